@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaRaft.Journals;
 
-/// <summary>Appends that wait for the journal, joined into larger events (group commit).</summary>
+/// <summary>Queues the log journal's appends, and merges them into larger events (group commit).</summary>
 internal sealed class AppendQueue(int maxEventBytes)
 {
     readonly Queue<AppendToLog> _waiting = new();

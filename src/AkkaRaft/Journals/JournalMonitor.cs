@@ -11,7 +11,7 @@ namespace AkkaRaft.Journals;
 internal sealed class JournalMonitor(JournalKind kind, string persistenceId, string pluginId, JournalClaim claim)
     : UntypedActor, IWithTimers
 {
-    /// <summary>A plug-in that has not answered by then was restarted, and never will.</summary>
+    /// <summary>A poll's timeout. A plug-in that takes longer was restarted, and will never answer.</summary>
     internal static readonly TimeSpan Overdue = TimeSpan.FromMinutes(1);
 
     readonly IActorRef _plugin = Persistence.Instance.Apply(Context.System).JournalFor(pluginId);

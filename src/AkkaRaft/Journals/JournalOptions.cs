@@ -2,6 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Journals;
 
+/// <summary>The configuration of a node's two journal actors, for its term and its log.</summary>
 internal sealed record JournalOptions
 {
     public required string JournalPluginId { get; init; }
@@ -9,7 +10,7 @@ internal sealed record JournalOptions
     /// <summary>Whether a deletion is cheap and shares the next write's sync, as in the WAL.</summary>
     public bool DeletionIsFree { get; init; }
 
-    /// <summary>Null unless the journals are in the write-ahead log.</summary>
+    /// <summary>The second copy of term and vote; null unless the journals are in the WAL.</summary>
     public VoteFile? Vote { get; init; }
 
     /// <summary>The maximum size of the entries in one event; a single larger entry is still written.</summary>
@@ -18,7 +19,7 @@ internal sealed record JournalOptions
     /// <summary>For tests: throttles the acknowledgements; 0 for no limit.</summary>
     public long BytesPerSecond { get; init; }
 
-    /// <summary>Shared by both journals; it outlives their restarts.</summary>
+    /// <summary>Tracks whether this process owns both journals. It outlives their restarts.</summary>
     public JournalClaim Claim { get; init; } = new();
 
     public TimeProvider Time { get; init; } = TimeProvider.System;

@@ -5,7 +5,7 @@ using Akka.Persistence.Journal;
 
 namespace AkkaRaft.Journals;
 
-/// <summary>Refuses journal plug-ins that would lose a vote or an entry.</summary>
+/// <summary>Validates a node's Akka.Persistence plug-ins at startup: none may lose confirmed data.</summary>
 internal static class JournalPolicy
 {
     const string PluginKey = "akka.raft.journal.plugin-id";
@@ -14,7 +14,7 @@ internal static class JournalPolicy
     const string InMemoryPlugin = "akka.persistence.journal.inmem";
     const string FallbackPath = "akka.persistence.journal-plugin-fallback";
 
-    /// <summary>Returns the plug-in's path; an empty one means Akka's default.</summary>
+    /// <summary>Validates the journal plug-in, and returns its path. An empty id means Akka's default.</summary>
     /// <exception cref="ConfigurationException">The plug-in is missing, is not durable, or hides a second
     /// writer.</exception>
     public static string Check(ActorSystem system, string pluginId, bool allowInMemory)

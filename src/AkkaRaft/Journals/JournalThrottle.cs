@@ -9,7 +9,7 @@ internal sealed class JournalThrottle(long bytesPerSecond, TimeProvider time)
     {
         if (bytesPerSecond <= 0) return TimeSpan.Zero;
         var now = time.GetElapsedTime(0);
-        // Makes up for late timers.
+        // Up to 50 ms of unused time is credited, to compensate for late timers.
         _freeAt = Max(_freeAt, now - TimeSpan.FromMilliseconds(50))
             + TimeSpan.FromSeconds((double)bytes / bytesPerSecond);
         return Max(_freeAt - now, TimeSpan.Zero);

@@ -5,16 +5,16 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// Stores a node's log (Raft figure 2). Entries that arrive during a write are batched into the next event. A
-/// truncation and the entries that follow it are one event, so no crash can separate them (B30). Events that a snapshot
-/// covers are deleted a few at a time between the writes, so that no write waits long.
+/// The persistent actor that stores a node's log (Raft figure 2). Entries that arrive during a write are batched into
+/// the next event. A truncation and the entries that follow it are one event, so no crash can separate them (B30).
+/// Events that a snapshot covers are deleted a few at a time between the writes, so that no write waits long.
 /// </summary>
 internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, JournalOptions options)
     : NodeJournal(JournalKind.Log, PersistenceIds.Of(JournalKind.Log, cluster, group, node), options)
 {
     const int MaxDeleted = 20;
 
-    /// <summary>SQLite reads what it deletes, and a write waits for that.</summary>
+    /// <summary>Bounds one deletion: SQLite reads what it deletes, and the next write waits for that.</summary>
     const long MaxDeletedBytes = 2 * 1024 * 1024;
 
     /// <summary>Under constant writes each deletion removes more than was added since the last.</summary>
@@ -29,10 +29,10 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
     readonly JournalOptions _options = options;
     readonly JournalThrottle _throttle = new(options.BytesPerSecond, options.Time);
 
-    // In order; consecutive appends are one request.
+    // The requests that wait to be written, in order. Consecutive appends share one AppendQueue.
     readonly Queue<object> _requests = [];
 
-    // Oldest first.
+    // The stored events that are not deleted yet, oldest first.
     readonly Queue<StoredEvent> _events = [];
 
     AppendQueue? _lastAppends;
@@ -45,7 +45,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
 
     SalvagingReplay? _replay = new();
 
-    // As it will be after all requested writes.
+    // The log's terms and bounds as they will be after all requested writes.
     LogOutline _outline = new();
     StorageId? _storage;
     ulong? _history;
@@ -106,7 +106,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
                 Compact(compact);
                 return true;
             case KeepHistory keep:
-                // This event compacts nothing. It will be deleted some day, so each later one repeats the history.
+                // Stores the recovery epoch in an event that compacts nothing. Each later compaction repeats it.
                 _history = keep.History;
                 Enqueue(CompactedTo(_outline.Base));
                 return true;
@@ -218,7 +218,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
         Enqueue(request);
     }
 
-    // A crash between these events leaves a shorter log, which the vote floor covers too.
+    // Replaces the log in a repair. A crash midway leaves a shorter log, which the VoteFloor covers too.
     void Rewrite(RewriteLog request)
     {
         (_storage, _keepsOldData) = (request.Storage, true);
@@ -270,7 +270,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
         switch (stored)
         {
             case LogRestarted restarted:
-                // Earlier events are void.
+                // The restart discards all earlier entries, so any later compaction may delete their events.
                 for (var left = _events.Count; left > 0; left--)
                     _events.Enqueue(_events.Dequeue() with { Last = LogIndex.Zero });
                 _events.Enqueue(new StoredEvent(LastSequenceNr, restarted.Base.Index, IsBoundary: true));

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Journals;
 
-/// <summary>The terms of a log without its entries: enough to refuse entries that do not fit.</summary>
+/// <summary>A log's terms and bounds without its entries, by which the log journal validates appends.</summary>
 internal sealed class LogOutline
 {
     // The first entry of each term.
@@ -12,7 +12,7 @@ internal sealed class LogOutline
     /// <summary>The last entry; <see cref="Base"/> if the log is empty.</summary>
     public EntryId Last { get; private set; }
 
-    /// <summary>Also true for <see cref="Base"/>.</summary>
+    /// <summary>Whether the log has this entry, or it is <see cref="Base"/>.</summary>
     public bool Contains(EntryId entry) => entry == Base
         || (entry.Index > Base.Index && entry.Index <= Last.Index && _terms[RunOf(entry.Index)].Term == entry.Term);
 

@@ -3,8 +3,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// Rebuilds the log from its events. After a deletion, the first event follows an entry that is no longer stored; a
-/// <see cref="LogCompacted" /> must cover that entry.
+/// Rebuilds the log from the <see cref="LogJournal"/>'s events. After a deletion, the first event follows an entry that
+/// is no longer stored; a <see cref="LogCompacted" /> must cover that entry.
 /// </summary>
 internal sealed class LogReplay
 {
@@ -18,12 +18,12 @@ internal sealed class LogReplay
 
     public ulong? History { get; private set; }
 
-    /// <summary>The newest <see cref="JournalClaim.Start"/>.</summary>
+    /// <summary>The start id (<see cref="JournalClaim.Start"/>) of the process that wrote last.</summary>
     public ulong Start { get; private set; }
 
     public LogOutline Outline { get; } = new();
 
-    /// <summary>Returns a contradiction to earlier events, or null.</summary>
+    /// <summary>Applies an event. Returns how it contradicts earlier ones, or null.</summary>
     public string? Add(JournalEvent stored, long sequenceNr)
     {
         _first ??= sequenceNr;
@@ -61,7 +61,7 @@ internal sealed class LogReplay
         }
     }
 
-    /// <summary>Returns what is missing, or null.</summary>
+    /// <summary>Ends the replay and gives the log. Returns why the log is incomplete, or null.</summary>
     public string? End(out (EntryId Base, IReadOnlyList<LogEntry> Entries) log)
     {
         log = (Outline.Base, _entries);

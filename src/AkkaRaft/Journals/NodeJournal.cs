@@ -7,12 +7,12 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Journals;
 
 /// <summary>
-/// The base of the term journal and the log journal. They acknowledge only what the plug-in has confirmed, and stop at
-/// the first failure: a failed write may still be on disk, and only a new replay can tell.
+/// The base of the term journal and the log journal. These persistent actors acknowledge only what the plug-in has
+/// confirmed, and stop at the first failure: a failed write may still be on disk, and only a new replay can tell.
 /// </summary>
 internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
 {
-    /// <summary>Akka's default store would make a folder in the working directory.</summary>
+    /// <summary>Disables Akka's snapshots: its default store would create a folder on disk.</summary>
     const string NoSnapshotStore = "akka.persistence.no-snapshot-store";
 
     readonly JournalKind _kind;
@@ -45,16 +45,16 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
 
     protected bool IsFinishing { get; private set; }
 
-    /// <summary>Throws if the event contradicts earlier ones.</summary>
+    /// <summary>Applies a replayed event. Throws if it contradicts earlier ones.</summary>
     protected abstract void Replay(JournalEvent stored);
 
-    /// <summary>Stored events are corrupt or missing; the replay continues after them.</summary>
+    /// <summary>Handles a gap of corrupt or missing events; the replay continues after it.</summary>
     protected abstract void Miss(MissingEvents missing);
 
-    /// <summary>Returns the message for the node.</summary>
+    /// <summary>Ends the replay, and returns the message that reports the recovered state to the node.</summary>
     protected abstract object Recovered();
 
-    /// <summary>The newest <see cref="JournalClaim.Start"/>.</summary>
+    /// <summary>The start id (<see cref="JournalClaim.Start"/>) of the process that wrote last.</summary>
     protected abstract ulong LastStart { get; }
 
     /// <summary>Writes the journal's state again with this process's start id.</summary>
@@ -62,7 +62,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
 
     protected ulong ThisStart => _claim.Start;
 
-    /// <summary>False if the request is not for this journal.</summary>
+    /// <summary>Queues or handles a request; false if it is not for this journal.</summary>
     protected abstract bool Request(object message);
 
     /// <summary>Begins the next write, if there is one. Called only while none is in flight.</summary>

@@ -3,7 +3,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Journals;
 
-/// <summary>A node's stores, in its data folder or in configured plug-ins.</summary>
+/// <summary>Opens a node's data folder or plug-ins, and provides the Props of its storage actors.</summary>
 internal sealed class NodeStores : IDisposable
 {
     readonly INodeStorage? _folder;
@@ -27,19 +27,18 @@ internal sealed class NodeStores : IDisposable
 
     public Props LogJournal { get; }
 
-    /// <summary>Null if no snapshot store is configured.</summary>
     public Props? SnapshotStore { get; }
 
     public string SnapshotPath { get; }
 
     public bool HasSnapshotFiles { get; }
 
-    /// <summary>Null without a data folder.</summary>
+    /// <summary>New member addresses that an operator has set offline; null without a data folder.</summary>
     public AddressFile? Addresses { get; }
 
     public JournalClaim Claim { get; }
 
-    /// <summary>Null unless the journals are in the write-ahead log.</summary>
+    /// <summary>Starts a pass that verifies the stored data; null unless the journals are in the WAL.</summary>
     public Func<LogScrub>? BeginScrub => _folder is LogStorage log ? log.BeginScrub : null;
 
     public NodeFault? FoundAtOpen => (_folder as LogStorage)?.FoundAtOpen;
@@ -90,10 +89,9 @@ internal sealed class NodeStores : IDisposable
 
     public void Restored() => _folder?.Restored();
 
-    /// <summary>Call it after the journals have stopped.</summary>
+    /// <summary>Releases the data folder. Call it after the journals have stopped.</summary>
     public void Dispose() => _folder?.Dispose();
 
-    // Null: no store is configured.
     static SnapshotOptions? SnapshotsOf(ActorSystem system, RaftSettings settings, INodeStorage? folder,
         TimeProvider time, JournalClaim claim)
     {

@@ -27,7 +27,7 @@ internal sealed class SalvagingReplay
     public void Miss(MissingEvents missing) =>
         (_first, _last, _suffix, _hasSuffixEntries) = (_first ?? missing, missing.Last, new LogReplay(), false);
 
-    /// <summary>Returns a contradiction to earlier events, or null.</summary>
+    /// <summary>Applies an event. Returns how it contradicts earlier ones, or null.</summary>
     public string? Add(JournalEvent stored, long sequenceNr)
     {
         var replay = _suffix ?? _prefix;
@@ -38,7 +38,7 @@ internal sealed class SalvagingReplay
         return null;
     }
 
-    /// <summary>Returns a contradiction, or null.</summary>
+    /// <summary>Ends the replay and gives the log. Returns why the events are inconsistent, or null.</summary>
     public string? End(out LogJournalRecovered found)
     {
         var reason = Result.End(out var log);

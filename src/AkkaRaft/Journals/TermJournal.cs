@@ -18,7 +18,7 @@ internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node,
     readonly VoteFile? _file = options.Vote;
     readonly TermReplay _replay = new();
 
-    // As they will be after all requested writes.
+    // The identity and state as they will be after all requested writes.
     NodeIdentity? _identity;
     TermChanged _state = new(Term.Zero, null);
 
@@ -35,7 +35,7 @@ internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node,
     bool _stateToStore;
     bool _mustRewrite;
 
-    // Since the last write of the identity.
+    // The number of states written since the identity was last written.
     int _changes;
 
     // The sequence number of the rewritten identity. Earlier events are deleted once a state follows it.
@@ -127,8 +127,8 @@ internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node,
     protected override void WriteNext()
     {
         if (_deleting) return;
-        // A vote is written to both copies in parallel. A floor is written to the file first, because any new event in
-        // the WAL hides that its end was lost.
+        // A vote is written to both copies in parallel. A VoteFloor is written to the file first, because any new event
+        // in the WAL hides that its end was lost.
         if ((_mustRewrite || _newestTerm is null) && NextCopy() is { } copy)
         {
             Write(copy);
@@ -173,7 +173,7 @@ internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node,
         _lossToStore = _attemptsToStore = _stateToStore = _mustRewrite = false;
     }
 
-    // A node with a repair basis has committed entries, so it no longer needs its bootstrap attempts.
+    // The state to store. A node with a RepairBasis has committed entries, and needs no bootstrap attempts.
     TermChanged Changed => _state with { Start = ThisStart, Attempts = _state.Basis is null ? _state.Attempts : null };
 
     string? Contradiction(JournalEvent stored) => stored switch
@@ -224,7 +224,7 @@ internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node,
                 ? new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{_file!.Path} is gone")
                 : null);
         }
-        // Without a basis, nothing would replace an unreadable file. Once readable again, it would undo later votes.
+        // Without a RepairBasis, nothing replaces an unreadable file. Once readable, it would undo later votes.
         catch (Exception unreadable) when (unreadable is InvalidDataException
             || (unreadable is ReadErrorException && _state.Basis is not null))
         {

@@ -29,7 +29,7 @@ internal sealed class TermReplay
         if (stored is MissingEvents gap) (FirstGap, EndsWithGap) = (FirstGap ?? gap, true);
     }
 
-    /// <summary>The journal wins a tie: the file may be written several times with one revision before it.</summary>
+    /// <summary>The newer state. The journal wins a tie, as the file may get several writes per revision.</summary>
     public TermChanged Newest(VoteCopy? copy) => copy?.State.Revision > State.Revision ? copy.State : State;
 
     public TermJournalRecovered End(VoteCopy? copy, string? votePath)

@@ -16,7 +16,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
     /// <summary>Collisions with another process's writes before a start gives up.</summary>
     public const int MaxCollisions = 5;
 
-    /// <summary>Special values of FencedAt.</summary>
+    /// <summary>Values of FencedAt: our start id is not stored yet; the journal was empty.</summary>
     const long NotFenced = long.MaxValue;
     const long NoPredecessor = long.MinValue;
 
@@ -68,7 +68,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
 
     public TimeSpan Now => time.GetElapsedTime(0);
 
-    // The term journal gets the start id first, and that alone stops the previous process.
+    // When the term journal got our start id, in ticks. It gets it first, and that alone stops the previous process.
     long FencedAt => Volatile.Read(ref _term.FencedAt);
 
     /// <summary>The last event that was confirmed or replayed.</summary>
@@ -105,7 +105,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
     /// <summary>Records a loss, unless one is recorded already.</summary>
     public void Lose(LostRows lost) => Interlocked.CompareExchange(ref _lost, lost, null);
 
-    /// <summary>Null if this process may use the replayed journal.</summary>
+    /// <summary>Why this process must not use the replayed journal; null if it may.</summary>
     public JournalRefusedException? WhyNot(JournalKind kind, long number, ulong lastStart)
     {
         var journal = Of(kind);
@@ -117,7 +117,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
         return collided && ++journal.Collisions >= MaxCollisions ? InUse : null;
     }
 
-    /// <summary>The journal has our start id, or is empty, as of the request at <paramref name="asked" />.</summary>
+    /// <summary>Records that the journal had our start id, or was empty, at <paramref name="asked" />.</summary>
     public void Begin(JournalKind kind, TimeSpan asked, bool isEmpty)
     {
         var journal = Of(kind);

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Node to journal; answered by <see cref="Written"/>.</summary>
+/// <summary>Node to journal: persist an effect of the Raft core. Answered by <see cref="Written"/>.</summary>
 internal sealed record Write(Effect Effect) : INoSerializationVerificationNeeded;
 
 /// <summary>Journal to node: the core's next input, and the event that it confirms.</summary>
@@ -10,7 +10,7 @@ internal sealed record Written(Input Input, AppendToLog? Event = null) : INoSeri
 
 internal enum JournalKind
 {
-    /// <summary>With identity and vote.</summary>
+    /// <summary>The journal of the node's identity, term and vote.</summary>
     Term,
 
     Log,
@@ -19,14 +19,14 @@ internal enum JournalKind
     Snapshots,
 }
 
-/// <summary>TermJournal to node. An empty journal has term 0.</summary>
+/// <summary>TermJournal to node: the state that the replay found. An empty journal has term 0.</summary>
 internal sealed record TermJournalRecovered(NodeIdentity? Identity, Term Term, NodeId? VotedFor)
     : INoSerializationVerificationNeeded
 {
     /// <summary>Confirmed data that the journals lost.</summary>
     public LostRows? Lost { get; init; }
 
-    /// <summary>Null if the node cannot repair itself.</summary>
+    /// <summary>What a repair needs to know if the log is lost; null if the node cannot repair itself.</summary>
     public RepairBasis? Basis { get; init; }
 
     public VoteFloor? Floor { get; init; }
@@ -51,7 +51,7 @@ internal sealed record StoreLoss(LostRows? Lost) : INoSerializationVerificationN
 
 internal sealed record LossStored(LostRows? Lost) : INoSerializationVerificationNeeded;
 
-/// <summary>Node to TermJournal; answered by <see cref="AttemptsStored"/>.</summary>
+/// <summary>Node to TermJournal: store the bootstrap attempts that the node has accepted.</summary>
 internal sealed record StoreAttempts(IReadOnlyList<Configuration> Attempts) : INoSerializationVerificationNeeded;
 
 internal sealed record AttemptsStored(int Count) : INoSerializationVerificationNeeded;
@@ -68,10 +68,10 @@ internal sealed record LogJournalRecovered(StorageId? Storage, IReadOnlyList<Log
     /// <summary>The last entry that a snapshot covers.</summary>
     public EntryId Base { get; init; } = EntryId.Zero;
 
-    /// <summary>See <see cref="KeepHistory"/>.</summary>
+    /// <summary>The recovery epoch that <see cref="KeepHistory"/> stored, if any.</summary>
     public ulong? History { get; init; }
 
-    /// <summary>If set, the entries are only those before the fault.</summary>
+    /// <summary>Corruption that the replay found. If set, the entries are only those before it.</summary>
     public NodeFault? Fault { get; init; }
 
     /// <summary>With a <see cref="Fault"/>: where the intact log ended; null if that is not known.</summary>
@@ -87,7 +87,7 @@ internal sealed record KeepHistory(ulong History) : INoSerializationVerification
 
 internal sealed record HistoryKept(ulong History) : INoSerializationVerificationNeeded;
 
-/// <summary>Node to LogJournal; answered by <see cref="LogCreated"/>.</summary>
+/// <summary>Node to LogJournal: begin a log for this storage id. Answered by <see cref="LogCreated"/>.</summary>
 internal sealed record CreateLog(StorageId Storage) : INoSerializationVerificationNeeded;
 
 internal sealed record LogCreated(StorageId Storage) : INoSerializationVerificationNeeded;

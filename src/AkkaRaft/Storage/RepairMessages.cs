@@ -2,17 +2,18 @@ using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Node to TermJournal, once the group uses format 5 and whenever the basis changes.</summary>
+/// <summary>Node to TermJournal, from format 5 on: store what a repair needs if the log is lost.</summary>
 internal sealed record StoreBasis(RepairBasis Basis) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Node to TermJournal: write both copies again, with this floor and, unless null, this basis. Answered by
-/// <see cref="Rewritten"/>.
+/// Node to TermJournal: write term and vote again to the journal and the vote file, with this vote floor and, unless
+/// null, this repair basis. Answered by <see cref="Rewritten"/>.
 /// </summary>
 internal sealed record RewriteTerm(VoteFloor? Floor, RepairBasis? Basis = null) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Node to LogJournal, once the floor is stored: replace the entire log. Answered by <see cref="Rewritten" />.
+/// Node to LogJournal, in a repair, after storing the vote floor: replace the entire log. Answered by
+/// <see cref="Rewritten" />.
 /// </summary>
 internal sealed record RewriteLog(StorageId Storage, EntryId Base, IReadOnlyList<LogEntry> Entries)
     : INoSerializationVerificationNeeded;

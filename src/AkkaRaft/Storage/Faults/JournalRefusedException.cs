@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>This process must not use the journal, and retrying cannot help. It carries the remedy.</summary>
+/// <summary>This process must not use the journal, and a retry cannot help. Has advice for operators.</summary>
 internal sealed class JournalRefusedException(string what, string remedy) : Exception(what)
 {
     public string Remedy => remedy;

@@ -16,11 +16,11 @@ internal enum FaultType
     /// <summary>Stored bytes were corrupt or missing, and the storage rewrites them from another copy.</summary>
     Rewritten,
 
-    /// <summary>It needs an operator: a missing privilege, data of a newer release, a second process.</summary>
+    /// <summary>An operator must act: a missing privilege, data of a newer release, a second process.</summary>
     Permanent,
 }
 
-/// <summary>A fault of a node's storage. <c>RecoveryPolicy</c> decides what follows.</summary>
+/// <summary>A fault of a node's storage. <c>RecoveryPolicy</c> chooses retry, repair or stop.</summary>
 internal sealed record NodeFault(JournalKind Component, FaultType Kind, string What, Exception? Cause = null)
     : INoSerializationVerificationNeeded
 {

@@ -10,7 +10,7 @@ internal static class Remedies
 
     public const string OfReadError = "The data may be intact: check the disk and its mount, and start again.";
 
-    /// <summary>For journals that are intact up to the corruption.</summary>
+    /// <summary>Advice for a corrupt journal whose earlier events are intact.</summary>
     public const string OfCorruption =
         OfLostEnd + " If the group uses format 5, recover keeps what precedes the corruption.";
 

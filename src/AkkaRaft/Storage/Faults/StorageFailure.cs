@@ -26,7 +26,7 @@ internal enum FailureCause
 /// </summary>
 internal static class StorageFailure
 {
-    /// <summary>The outermost nested exception that is not transient decides.</summary>
+    /// <summary>Returns the cause of the outermost exception that is not transient, if there is one.</summary>
     public static FailureCause Classify(Exception? failure) => CauseOf(Decisive(failure));
 
     /// <summary>Advice for an operator; null for a transient failure.</summary>

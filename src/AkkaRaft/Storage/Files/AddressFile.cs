@@ -15,7 +15,7 @@ internal sealed class AddressFile(string path)
 
     public IReadOnlyList<MovedMember> Moved { get; private set; } = Read(path);
 
-    /// <summary>Null for a node without a data folder.</summary>
+    /// <summary>Reads the node's address file; null for a node without a data folder.</summary>
     /// <exception cref="RaftStorageException">The file cannot be read.</exception>
     public static AddressFile? Open(RaftSettings settings)
     {

@@ -6,10 +6,10 @@ namespace AkkaRaft.Storage;
 /// <summary>Small files with a checksum, which are always read and replaced completely.</summary>
 internal static class CheckedFile
 {
-    /// <summary>Begins the last line of a text. Release 0.2 ignores that line, and writes none.</summary>
+    /// <summary>The prefix of a text file's checksum line. Release 0.2 ignores it, and writes none.</summary>
     const string ChecksumLine = "# crc32 ";
 
-    /// <summary>Null if there is no such file.</summary>
+    /// <summary>Reads a file's bytes without verifying them; null if it does not exist.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static byte[]? ReadAll(IDiskFolder folder, string name)
@@ -26,7 +26,7 @@ internal static class CheckedFile
         }
     }
 
-    /// <summary>The CRC-32 of the content, little-endian, and the content.</summary>
+    /// <summary>Returns the content, preceded by its CRC-32 (little-endian).</summary>
     public static byte[] Seal(ReadOnlySpan<byte> content)
     {
         var bytes = new byte[sizeof(uint) + content.Length];
@@ -35,7 +35,7 @@ internal static class CheckedFile
         return bytes;
     }
 
-    /// <summary>The content that was sealed; <paramref name="path"/> is for the error.</summary>
+    /// <summary>Verifies and strips the checksum; <paramref name="path"/> is for the error message.</summary>
     /// <exception cref="InvalidDataException">It is corrupt.</exception>
     public static ReadOnlySpan<byte> Unseal(ReadOnlySpan<byte> bytes, string path) =>
         // Content is never empty. Four zero bytes would otherwise pass as the checksum of empty content.
@@ -44,7 +44,7 @@ internal static class CheckedFile
             ? bytes[sizeof(uint)..]
             : throw new InvalidDataException($"the {bytes.Length} bytes of {path} are not those that were written");
 
-    /// <summary>The lines, and one more with their checksum.</summary>
+    /// <summary>Encodes the lines as UTF-8, followed by a line with their checksum.</summary>
     public static byte[] Seal(IEnumerable<string> lines)
     {
         var text = string.Concat(lines.Select(line => $"{line}\n"));

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>A folder of the operating system.</summary>
+/// <summary>The <see cref="IDiskFolder"/> of the real file system.</summary>
 internal sealed class DiskFolder(string path) : IDiskFolder
 {
     /// <summary>A new file is synced in pieces of this size: one large sync would delay the WAL's syncs.</summary>

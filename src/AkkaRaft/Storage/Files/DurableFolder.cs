@@ -6,8 +6,8 @@ using Microsoft.Win32.SafeHandles;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Folders that survive a power failure. On Unix that takes an fsync of the parent; without it a node could come back
-/// empty and vote twice.
+/// Creates folders, and creates and deletes files, so that the change survives a power failure. On Unix that takes an
+/// fsync of the parent; without it a node could come back empty and vote twice.
 /// </summary>
 internal static class DurableFolder
 {
@@ -16,10 +16,10 @@ internal static class DurableFolder
     // errno.h: EINVAL and ENOTSUP, from a file system that cannot sync folders.
     static readonly int[] NotSupported = [22, OperatingSystem.IsLinux() ? 95 : 45];
 
-    // Static, because it depends only on the machine's mounts, and the callers of Sync have no logger.
+    // The folders that cannot be synced, with the errno. Static: it depends only on mounts, and Sync has no logger.
     static readonly ConcurrentDictionary<string, int> Unsynced = new(StringComparer.Ordinal);
 
-    /// <summary>Also syncs an existing folder, since an earlier start may have crashed before its sync.</summary>
+    /// <summary>Creates a folder durably. Syncs an existing one too: a crash may have preceded its sync.</summary>
     /// <exception cref="IOException">A folder cannot be made or synced.</exception>
     public static void Create(string fullPath)
     {
@@ -77,7 +77,7 @@ internal static class DurableFolder
         }
     }
 
-    /// <summary>Null unless the file system has refused to sync this folder, or one below it.</summary>
+    /// <summary>A warning if the file system refused to sync this folder or one below it; else null.</summary>
     public static string? Warning(string folder)
     {
         if (Unsynced.IsEmpty) return null;

@@ -23,7 +23,7 @@ internal static class DurableRename
     const int Retries = 10;
     static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>On Unix it is durable after <see cref="DurableFolder.Sync"/>.</summary>
+    /// <summary>Renames a file. On Unix that is durable only after <see cref="DurableFolder.Sync"/>.</summary>
     /// <exception cref="IOException">The file keeps its name.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static void Move(string from, string to, bool overwrite)

@@ -25,7 +25,7 @@ internal static class FileErrors
         }
     }
 
-    /// <summary>Unlike <see cref="File.Exists" />, it throws if it cannot tell.</summary>
+    /// <summary>Whether the file exists. Unlike <see cref="File.Exists" />, throws if that is unknown.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static bool Exists(string path)

@@ -30,10 +30,10 @@ internal sealed class FolderLock : IDisposable
         return new FolderLock(held);
     }
 
-    /// <summary>Keeps the file: deleting it could delete the next owner's lock.</summary>
+    /// <summary>Unlocks, but keeps the file: deleting it could delete the next owner's lock.</summary>
     public void Dispose() => _held.Dispose();
 
-    /// <summary>Returns null if the lock is held already.</summary>
+    /// <summary>Opens the lock file exclusively; null if it is locked already.</summary>
     static FileStream? TryHold(string path, string folder, out Exception? failure)
     {
         FileStream? held = null;

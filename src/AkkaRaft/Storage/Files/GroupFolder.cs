@@ -17,7 +17,7 @@ internal sealed class GroupFolder : IDisposable
 
     public IDiskFolder Files => new DiskFolder(Path);
 
-    /// <summary>With <paramref name="isRestoring"/>, other opens fail until <see cref="Restored"/>.</summary>
+    /// <summary>Creates and locks the folder. A restore marks it unusable until <see cref="Restored"/>.</summary>
     /// <exception cref="RaftStorageException">The folder is in use or not writable.</exception>
     public static GroupFolder Open(string dataFolder, GroupId group, NodeId node, bool isRestoring)
     {

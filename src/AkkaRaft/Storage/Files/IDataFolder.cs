@@ -25,7 +25,7 @@ internal interface IDataFolder
     bool IsEmptied(GroupId group);
 }
 
-/// <summary>A data folder of the operating system.</summary>
+/// <summary>The <see cref="IDataFolder"/> of the real file system.</summary>
 internal sealed class DataFolder(string path) : IDataFolder
 {
     public IDiskFolder Log { get; } = new DiskFolder(LogStorage.FolderIn(path));

@@ -7,7 +7,7 @@ namespace AkkaRaft.Storage;
 /// <remarks>A callback may run before its method returns, and on any thread.</remarks>
 internal interface IDiskFolder
 {
-    /// <summary>For messages.</summary>
+    /// <summary>The folder's path, for error messages.</summary>
     string Path { get; }
 
     /// <summary>The names of all files.</summary>
@@ -38,11 +38,11 @@ internal interface IDiskFolder
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     void ReplaceNow(string name, ReadOnlySpan<byte> content);
 
-    /// <summary>Not durable: the file may reappear after a power failure. Open files stay readable.</summary>
+    /// <summary>Deletes a file, which may reappear after a power failure. Open files stay readable.</summary>
     /// <exception cref="IOException">It cannot be deleted.</exception>
     void Delete(string name);
 
-    /// <summary>Touches the disk only at the first use.</summary>
+    /// <summary>Opens a file of table rows lazily: the disk is accessed only at the first use.</summary>
     Storage.IRowFile OpenRows(string name, Storage.RowFileMode mode) =>
         new Storage.SqliteRowFile(System.IO.Path.Combine(Path, name), mode);
 }
@@ -56,7 +56,7 @@ internal interface IDiskFile : IDisposable
     /// <exception cref="ReadErrorException">The disk failed.</exception>
     int Read(Span<byte> target, long offset);
 
-    /// <summary>Durable after the next successful <see cref="Sync"/>.</summary>
+    /// <summary>Writes bytes, which are durable after the next successful <see cref="Sync"/>.</summary>
     /// <exception cref="IOException">The disk is full or failed.</exception>
     void Write(ReadOnlySpan<byte> bytes, long offset);
 
@@ -68,5 +68,5 @@ internal interface IDiskFile : IDisposable
     SyncResult? Sync(Action<SyncResult> later);
 }
 
-/// <summary>Without a failure, the earlier writes are durable.</summary>
+/// <summary>The outcome of a sync. Without a failure, the earlier writes are durable.</summary>
 internal readonly record struct SyncResult(Exception? Failure);

@@ -10,18 +10,18 @@ internal interface INodeStorage : IDisposable
 
     string JournalPluginId { get; }
 
-    /// <summary>Null if the snapshots are files in <see cref="SnapshotFolder"/>.</summary>
+    /// <summary>The snapshot plug-in; null if the snapshots are files in <see cref="SnapshotFolder"/>.</summary>
     string? SnapshotPluginId { get; }
 
-    /// <summary>Null if the snapshots are in a plug-in.</summary>
+    /// <summary>The folder of the snapshot files; null if the snapshots are in a plug-in.</summary>
     IDiskFolder? SnapshotFolder { get; }
 
-    /// <summary>For messages.</summary>
+    /// <summary>Where the snapshots are stored, for error messages.</summary>
     string SnapshotPath { get; }
 
     /// <summary>Adds the plug-ins, also to a running system. The application's own settings win.</summary>
     void AddTo(ActorSystem system);
 
-    /// <summary>A restore is done: the node may start.</summary>
+    /// <summary>Marks the restore of a backup as complete, so that the node may start.</summary>
     void Restored();
 }

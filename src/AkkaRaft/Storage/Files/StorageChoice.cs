@@ -55,7 +55,7 @@ internal static class StorageChoice
     static bool UsesLog(RaftSettings settings) =>
         settings.JournalStore == RaftJournalStore.Log && settings.MaxFormat >= Formats.OwnLog;
 
-    /// <summary>Null if the data is in SQLite, or is to begin there.</summary>
+    /// <summary>Finds or creates the marker of data in the WAL; null if the node is to use SQLite.</summary>
     static LogMarker? FindLog(RaftSettings settings, GroupFolder folder, string owner, Func<ulong> entropy)
     {
         var file = SqliteStorage.FileIn(folder.Path);

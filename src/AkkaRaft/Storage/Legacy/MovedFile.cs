@@ -6,7 +6,7 @@ namespace AkkaRaft.Storage;
 /// </summary>
 internal static class MovedFile
 {
-    /// <summary>Stored as the owner. Earlier releases print that the file "was made for" this.</summary>
+    /// <summary>The owner text in the stub. Earlier releases print that the file "was made for" this.</summary>
     public const string Owner = "a later release of AkkaRaft, which keeps the data of this node in the folder +log "
         + "beside its own: start that release again";
 

@@ -25,7 +25,7 @@ internal interface ISlots : IDisposable
     /// </summary>
     void Load(Action<SnapshotDirectory?, Exception?> done);
 
-    /// <summary>The directory may have been stored even if this fails.</summary>
+    /// <summary>Stores the directory. It may have been stored even if this fails.</summary>
     void Save(SnapshotDirectory directory, Action<Exception?> done);
 
     ISlotWriter Write(int slot, int maxUnsynced);
@@ -65,15 +65,15 @@ internal interface ISlotWriter
     /// <summary>The number of bytes added so far.</summary>
     long Length { get; }
 
-    /// <summary>Their <see cref="SnapshotChecksum"/>.</summary>
+    /// <summary>The <see cref="SnapshotChecksum"/> of those bytes.</summary>
     ulong Checksum { get; }
 
     /// <summary>How many bytes may be acknowledged to the sender. It runs a bounded amount ahead of the disk.</summary>
     long Accepted { get; }
 
     /// <summary>
-    /// <paramref name="done"/> is called when more may be added, or, for the last bytes, when all are durable. It is
-    /// not called after an earlier failure or <see cref="End"/>.
+    /// Appends bytes. <paramref name="done"/> is called when more may be added, or, for the last bytes, when all are
+    /// durable. It is not called after an earlier failure or <see cref="End"/>.
     /// </summary>
     void Add(ReadOnlyMemory<byte> bytes, bool isLast, Action<Exception?> done);
 

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The in-memory state of the directory: which slots hold which snapshots. A slot may be deleted once it has no reader
-/// and the stored directory does not list it.
+/// The in-memory state of the snapshot directory: the list of which numbered slot (a file, or a set of rows) holds
+/// which snapshot. A slot may be deleted once it has no reader and the stored directory does not list it.
 /// </summary>
 internal sealed class SlotDirectory
 {
@@ -21,7 +21,7 @@ internal sealed class SlotDirectory
     readonly List<int> _deletable = [];
     readonly List<EntryId> _readers = [];
 
-    // They are not read any more, but stay listed until another snapshot covers the same entries.
+    // Corrupt slots are not read any more, but stay listed until another snapshot covers the same entries.
     readonly HashSet<int> _corrupt = [];
 
     long _version;
@@ -101,7 +101,7 @@ internal sealed class SlotDirectory
         return gone.Count > 0;
     }
 
-    /// <summary>The node's own snapshot and a leader's may differ in bytes for the same entries.</summary>
+    /// <summary>Finds this exact snapshot: the node's own and a leader's may differ for the same entries.</summary>
     public SnapshotSlot? Find(StoredSnapshot snapshot) => Find(slot => slot.Snapshot == snapshot);
 
     public SnapshotSlot? Find(EntryId last) => Find(slot => slot.Snapshot.Last == last);

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Loads and saves the directory of snapshots, and deletes the slots that it no longer lists. A snapshot is committed
-/// by saving a directory that lists it, after all its bytes are durable. So a partial snapshot is never visible (B60).
+/// Loads and saves the <see cref="SlotDirectory"/>, the list of snapshots, and deletes those that it no longer lists. A
+/// snapshot is committed by listing it after all its bytes are durable, so a partial one is never visible (B60).
 /// </summary>
 internal sealed class SnapshotCatalog(string id, ISlots slots, SnapshotReporter node, SnapshotOptions options)
 {

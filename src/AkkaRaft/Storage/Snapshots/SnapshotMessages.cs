@@ -35,17 +35,17 @@ internal sealed record SnapshotOptions
 /// <summary>SnapshotStore to node, at startup: the newest snapshot, if any.</summary>
 internal sealed record SnapshotsRecovered(StoredSnapshot? Newest) : INoSerializationVerificationNeeded;
 
-/// <summary>SnapshotStore to node; answers <see cref="SendSnapshotChunk"/>.</summary>
+/// <summary>SnapshotStore to node: the message to send for a <see cref="SendSnapshotChunk"/>.</summary>
 internal sealed record SnapshotChunkRead(NodeId To, InstallSnapshot Message) : INoSerializationVerificationNeeded;
 
-/// <summary>Node to SnapshotStore: keep the snapshot for a client that reads it.</summary>
+/// <summary>Node to SnapshotStore: do not delete this snapshot while a backup client reads it.</summary>
 internal sealed record LendSnapshot(SnapshotName Snapshot) : INoSerializationVerificationNeeded;
 
 /// <summary>Node to SnapshotStore; answered by <see cref="BackupChunkRead"/>, except after a read error.</summary>
 internal sealed record ReadBackupChunk(IActorRef Client, BackupChunkRequest Request, int Length)
     : INoSerializationVerificationNeeded;
 
-/// <summary>SnapshotStore to node; no bytes if the snapshot is gone.</summary>
+/// <summary>SnapshotStore to node: a chunk for a backup client; no bytes if the snapshot is gone.</summary>
 internal sealed record BackupChunkRead(IActorRef Client, BackupChunkRequest Request, ReadOnlyMemory<byte>? Bytes)
     : INoSerializationVerificationNeeded;
 
@@ -102,8 +102,8 @@ internal sealed record PiecesRead(IReadOnlyList<ReadOnlyMemory<byte>> Pieces) : 
 internal sealed record EndReading(IActorRef Machine, EntryId? Last) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Node to SnapshotStore, with either content or a flush; answered by <see cref="SnapshotStored"/> or
-/// <see cref="SnapshotNotStored"/>.
+/// Node to SnapshotStore: store the node's own snapshot, given as its bytes or as the changed rows of tables on disk.
+/// Answered by <see cref="SnapshotStored"/> or <see cref="SnapshotNotStored"/>.
 /// </summary>
 internal sealed record WriteSnapshot(SnapshotMeta At, IAsyncEnumerable<ReadOnlyMemory<byte>>? Content,
     TableFlush? Flush = null) : INoSerializationVerificationNeeded;

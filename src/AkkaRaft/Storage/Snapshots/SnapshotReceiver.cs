@@ -10,14 +10,14 @@ internal sealed class SnapshotReceiver(
     /// <summary>Bounds the bytes that wait for the disk, because the log's syncs queue behind them.</summary>
     public const int MaxUnsynced = 16 * 1024 * 1024;
 
-    // Complete and verified, but the directory that lists them is not stored yet.
+    // Snapshots that are complete and verified, but the directory that lists them is not stored yet.
     readonly List<Incoming> _committing = [];
 
     Incoming? _receiving;
 
     /// <summary>
-    /// Null unless the transfer is in progress. It is found by its id, not by its snapshot: another transfer may carry
-    /// the same snapshot, and fail without the node's knowledge.
+    /// The writer of a transfer in progress; else null. It is found by the transfer's id, not by its snapshot: another
+    /// transfer may carry the same snapshot, and fail without the node's knowledge.
     /// </summary>
     public ISlotWriter? WriterOf(TransferId? transfer) =>
         _committing.Append(_receiving).FirstOrDefault(one => one is not null && one.Transfer == transfer)?.Writer;

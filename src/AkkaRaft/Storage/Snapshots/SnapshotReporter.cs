@@ -8,7 +8,7 @@ internal sealed class SnapshotReporter(IActorRef node, IActorRef store, string l
     /// <summary>Where the snapshots are stored, for error messages.</summary>
     public string Location => location;
 
-    /// <summary>Any other failure may be transient.</summary>
+    /// <summary>Whether the failure means corrupt or unreadable data. Any other may be transient.</summary>
     public static bool IsCorruption(Exception cause) =>
         cause is System.Runtime.Serialization.SerializationException or InvalidDataException or ReadErrorException
         || (cause.InnerException is { } inner && IsCorruption(inner));

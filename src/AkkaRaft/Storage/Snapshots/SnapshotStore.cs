@@ -22,7 +22,7 @@ internal sealed class SnapshotStore(string id, SnapshotOptions options) : Untype
     public static Props Props(ClusterId cluster, GroupId group, NodeId node, SnapshotOptions options) =>
         Akka.Actor.Props.Create(typeof(SnapshotStore), PersistenceIdOf(cluster, group, node), options);
 
-    /// <summary>Must never change: the directory and the slots are stored under it.</summary>
+    /// <summary>The id under which the node's snapshots are stored. It must never change.</summary>
     public static string PersistenceIdOf(ClusterId cluster, GroupId group, NodeId node) =>
         $"raft/{cluster}/{group}/{node}/snapshots";
 

@@ -3,13 +3,13 @@ using Akka.Actor;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Stores the node's own snapshots and flushes, one at a time. Each takes three durable steps: the directory reserves a
-/// slot, the slot is written, and the directory lists it.
+/// Stores the node's own snapshots and table flushes, one at a time. Each takes three durable steps: the directory (the
+/// list of snapshots) reserves a numbered slot, the slot is written, and the directory lists it.
 /// </summary>
 internal sealed class SnapshotWriter(
     ISlots slots, SnapshotCatalog catalog, SnapshotReporter node, IActorContext context, SnapshotOptions options)
 {
-    // Of the snapshot in progress. A flush has neither a slot writer nor a producer.
+    // The snapshot in progress. A flush (the changed rows of tables on disk) has no slot writer and no producer.
     SnapshotMeta? _at;
     int _slot;
     ISlotWriter? _writer;

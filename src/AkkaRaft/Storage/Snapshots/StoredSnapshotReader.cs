@@ -13,13 +13,13 @@ internal sealed class StoredSnapshotReader(
     /// <summary>How many snapshots are held for backup clients.</summary>
     const int MaxLent = 2;
 
-    /// <summary>Counted from the client's last read.</summary>
+    /// <summary>How long a snapshot is kept for a backup client after its last read.</summary>
     static readonly TimeSpan LentFor = TimeSpan.FromSeconds(30);
 
     readonly SlotDirectory _directory = catalog.Directory;
     readonly List<SnapshotName> _lent = [];
 
-    // There can be several: a state machine may still be restoring one snapshot when it is sent the next.
+    // The restores in progress. A state machine may still be restoring one snapshot when it is sent the next.
     readonly List<Restore> _restores = [];
 
     // A version in a table file is held for a full pass of the scrubber, during which many flushes would replace it.
@@ -40,7 +40,7 @@ internal sealed class StoredSnapshotReader(
         });
     }
 
-    /// <summary><paramref name="incoming"/> is the writer of the named transfer, if that is in progress.</summary>
+    /// <summary>Keeps a snapshot for a restore. <paramref name="incoming"/> is set if it still arrives.</summary>
     public void BeginRestore(BeginReading begin, ISlotWriter? incoming)
     {
         // The transfer has already failed, so the node will replace this state machine.

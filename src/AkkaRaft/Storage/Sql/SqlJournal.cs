@@ -37,7 +37,7 @@ internal sealed class SqlJournal : SqlWriteJournal
         await _tables.Ensure<JournalRow>(Create, cancellationToken);
         if (!_hasUniqueIndex) await RequireUniqueNumbers(persistenceId, cancellationToken);
         var highest = await base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellationToken);
-        // Only a replay begins at 0.
+        // Before a replay (the only caller that passes 0), makes sure that the rows are durable: see Commit.
         for (var kept = 0L; fromSequenceNr == 0 && highest > kept;)
         {
             kept = highest;

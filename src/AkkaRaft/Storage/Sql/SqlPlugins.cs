@@ -15,7 +15,7 @@ internal static class SqlPlugins
 {
     const string Suffix = "~raft";
 
-    /// <summary>Returns <paramref name="plugin"/> itself if it needs no replacement.</summary>
+    /// <summary>Registers the replacement and returns its id; <paramref name="plugin"/> if it needs none.</summary>
     public static string Replace(ActorSystem system, string plugin)
     {
         var block = system.Settings.Config.GetConfig(plugin);

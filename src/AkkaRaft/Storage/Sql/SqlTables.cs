@@ -7,9 +7,9 @@ using LinqToDB.Async;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Creates only missing tables. With <c>auto-initialize</c>, Akka.Persistence.Sql runs its statements at each start.
-/// They lock the tables, wait for a long reader such as a dump, and hold up all writes. They need more rights than a
-/// node, and nothing reports their failure.
+/// Creates the SQL plug-ins' tables, only if they are missing. With <c>auto-initialize</c>, Akka.Persistence.Sql runs
+/// its statements at each start. They lock the tables, wait for a long reader such as a dump, and hold up all writes.
+/// They need more rights than a node, and nothing reports their failure.
 /// </summary>
 internal sealed class SqlTables(AkkaPersistenceDataConnectionFactory connections, bool mayCreate)
 {
@@ -17,7 +17,7 @@ internal sealed class SqlTables(AkkaPersistenceDataConnectionFactory connections
 
     bool _exist = !mayCreate;
 
-    /// <summary><typeparamref name="TRow"/> is a row of the table that is created first.</summary>
+    /// <summary>Creates the tables, unless the first one, of <typeparamref name="TRow"/>, exists.</summary>
     public async Task Ensure<TRow>(
         Func<AkkaDataConnection, CancellationToken, Task> create, CancellationToken cancellation)
         where TRow : class

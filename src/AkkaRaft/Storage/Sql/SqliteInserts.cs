@@ -12,7 +12,7 @@ namespace AkkaRaft.Storage;
 /// <summary>linq2db's SQLite provider, but with the SQL of a one-row INSERT cached (docs/performance.md).</summary>
 internal static class SqliteInserts
 {
-    /// <summary>Must begin with "SQLite": else Akka.Persistence.Sql makes no unique index.</summary>
+    /// <summary>The provider's name. Without the prefix "SQLite", the plug-in creates no unique index.</summary>
     public static string ProviderName { get; } = Register();
 
     // With a newer linq2db our types may not load; its own provider works, only slower.

@@ -18,10 +18,10 @@ internal sealed class SqliteJournalFile(string path, int pageBytes = SqliteJourn
     const int ReadOnly = 8;
     const int Full = 13;
 
-    /// <summary>SQLite's default; for small rows.</summary>
+    /// <summary>SQLite's default page size, for small rows.</summary>
     public const int SmallPages = 4096;
 
-    /// <summary>For rows of a megabyte: half the CPU of small pages.</summary>
+    /// <summary>The page size for rows of a megabyte, which halves the CPU time.</summary>
     public const int LargePages = 32 * 1024;
 
     public string ConnectionString { get; } =
@@ -67,7 +67,7 @@ internal sealed class SqliteJournalFile(string path, int pageBytes = SqliteJourn
     /// <exception cref="RaftStorageException">It cannot be read.</exception>
     public bool IsMigrated() => Use("read", OwnerIn) is MovedFile.Owner;
 
-    /// <summary>Lets the folder be moved or deleted.</summary>
+    /// <summary>Closes pooled connections, so that the folder can be moved or deleted.</summary>
     public void CloseIdleConnections()
     {
         using var connection = new SqliteConnection(ConnectionString);
@@ -110,9 +110,8 @@ internal sealed class SqliteJournalFile(string path, int pageBytes = SqliteJourn
 
     void RequireWal(SqliteConnection connection)
     {
-        // Only for a new file.
+        // The page size takes effect only in a new file.
         Run(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA page_size = {pageBytes}"));
-        // The file keeps the mode.
         var mode = Run(connection, "PRAGMA journal_mode = WAL") as string;
         if (!string.Equals(mode, "wal", StringComparison.OrdinalIgnoreCase))
             throw new RaftStorageException(

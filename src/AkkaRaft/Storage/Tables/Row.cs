@@ -3,12 +3,12 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// An encoded row in one immutable array, as in a snapshot: the key's length, the key, the index of the value's
-/// <see cref="ValueForm"/> in its table, and the value. Both numbers have two bytes.
+/// A row of a state machine's table in one immutable array, as in a snapshot: the key's length, the key, the index of
+/// the value's <see cref="ValueForm"/> (its serializer), and the value. Both numbers have two bytes.
 /// </summary>
 internal readonly struct Row(byte[] bytes)
 {
-    /// <summary>The form of a null value.</summary>
+    /// <summary>The form (serializer index) that marks a null value.</summary>
     public const int NoValue = 0;
 
     /// <summary>The form of a tombstone: a row in a write buffer that marks its key as removed.</summary>

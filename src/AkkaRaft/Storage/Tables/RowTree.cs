@@ -10,7 +10,7 @@ internal sealed class RowTree
 {
     const int Width = 64;
 
-    // Nodes of another owner are frozen.
+    // A token that Freeze replaces. Only nodes with the current token may be changed in place.
     object _owner = new();
     Node _root;
 
@@ -21,7 +21,7 @@ internal sealed class RowTree
     /// <summary>The total size of the rows.</summary>
     public long Bytes { get; private set; }
 
-    /// <returns>The default if there is no such row.</returns>
+    /// <returns>The row with this key, or the default.</returns>
     public Row Find(ReadOnlySpan<byte> key) => Find(_root, key);
 
     static Row Find(Node node, ReadOnlySpan<byte> key)
@@ -116,7 +116,7 @@ internal sealed class RowTree
 
         public long Bytes => bytes;
 
-        /// <returns>The default if there is no such row.</returns>
+        /// <returns>The row with this key, or the default.</returns>
         public Row Find(ReadOnlySpan<byte> key) => RowTree.Find(root, key);
 
         /// <param name="from">The lowest key; null for the first.</param>
@@ -142,7 +142,7 @@ internal sealed class RowTree
         }
     }
 
-    /// <summary>In a branch, row i is the lowest key that child i may have; that of child 0 is not used.</summary>
+    /// <summary>A leaf or a branch. In a branch, row i is child i's lower bound; row 0 is not used.</summary>
     internal sealed class Node(object owner, bool isLeaf)
     {
         // The first eight bytes of each key. Most comparisons end here, without a cache miss on the row.

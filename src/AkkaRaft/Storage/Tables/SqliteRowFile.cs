@@ -4,8 +4,8 @@ using static SQLitePCL.raw;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Rows in a SQLite file. The writer, the state machine and the readers of older versions each have a connection, so
-/// that none waits for another.
+/// The <see cref="IRowFile"/> that stores a state machine's tables in SQLite. The writer, the state machine and the
+/// readers of older versions each have a connection, so that none waits for another.
 /// </summary>
 internal sealed class SqliteRowFile : IRowFile
 {

@@ -7,7 +7,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
 {
     const int RowsPerStep = 20_000;
 
-    /// <summary>16 MiB.</summary>
+    /// <summary>How much one garbage collection step shrinks the file: 16 MiB.</summary>
     const int PagesPerStep = 2048;
 
     static readonly string Creation = $"PRAGMA page_size = {PageChecksums.PageBytes}; "

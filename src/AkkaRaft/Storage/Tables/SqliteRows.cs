@@ -16,12 +16,12 @@ internal static class SqliteRows
           value BLOB, UNIQUE (key, died));
         """;
 
-    /// <summary>What <see cref="Read"/> needs.</summary>
+    /// <summary>The columns that <see cref="Read"/> expects. "born" is the version that wrote the row.</summary>
     public const string Columns = "key, born, form, checksum, value";
 
     const int TableBytes = sizeof(int);
 
-    /// <summary>The stored key begins with the number of its table.</summary>
+    /// <summary>Binds a key as it is stored: prefixed with the number of its table.</summary>
     public static void BindKey(sqlite3_stmt statement, int index, int table, ReadOnlySpan<byte> key)
     {
         Span<byte> stored = stackalloc byte[TableBytes + key.Length];

@@ -43,8 +43,8 @@ internal sealed class TableCorruption(TimeProvider time)
     }
 
     /// <summary>
-    /// A read error leads to a repair only if it persists. A repair discards the file, and a brief error on all nodes
-    /// must not make them all do that.
+    /// Records a failure. A read error leads to a repair only if it persists: a repair discards the file, and a brief
+    /// error on all nodes must not make them all do that.
     /// </summary>
     public void Record(int file, Exception cause)
     {

@@ -14,7 +14,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     volatile Exception? _fault;
     int _lastTable;
 
-    /// <summary>The number of the slot for which it was created.</summary>
+    /// <summary>The number in the file's name: that of the snapshot slot for which it was created.</summary>
     public int Number => number;
 
     public string Path => System.IO.Path.Combine(folder.Path, SnapshotNames.OfTables(number));
@@ -22,7 +22,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     /// <summary>Distinguishes it from other nodes' files of the same number; 0 until it has a version.</summary>
     public ulong Identity { get; set; }
 
-    /// <summary>Set if it is corrupt or a state machine's read failed, even if a handler caught the error.</summary>
+    /// <summary>The first corruption or failed read of the state machine, even if a handler caught it.</summary>
     public Exception? Fault => _fault;
 
     public byte[] ReadHead() => corruption.AtStart(number) is { } known ? throw known : _rows.ReadHead() ?? [];
@@ -85,7 +85,7 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
     public void Pin(object holder, TableVersion version) =>
         Pin(holder, version.Index, version.Parts.Select(part => part.Id));
 
-    /// <summary>The machine and the next start need the latest version, even if no slot has it.</summary>
+    /// <summary>Pins the latest version: the state machine and the next start need it, even without a slot.</summary>
     public void PinLatest(TableVersion version)
     {
         Pin(this, version);

@@ -3,7 +3,7 @@ using Google.Protobuf;
 namespace AkkaRaft.Storage;
 
 /// <summary>An incremental snapshot of tables on disk: the rows that have changed since the last flush.</summary>
-/// <param name="File">Null if the tables have no file yet.</param>
+/// <param name="File">The file to write to; null if the tables have none yet.</param>
 /// <param name="HeadId">The id of a new table for <paramref name="Messages"/>, higher than any before.</param>
 /// <param name="Messages">The snapshot's messages that precede the tables.</param>
 /// <param name="Tables">The non-empty tables, ordered by name.</param>
@@ -12,7 +12,7 @@ internal sealed record TableFlush(TableFile? File, int HeadId, IEnumerable<IMess
 {
     volatile TableFile? _writtenTo;
 
-    /// <summary>The store sets it after the commit. The state machine may then drop its frozen buffers.</summary>
+    /// <summary>The file, set after the commit. The state machine may then drop its frozen buffers.</summary>
     public TableFile? WrittenTo { get => _writtenTo; set => _writtenTo = value; }
 
     /// <summary>The parts of the new version; set once <see cref="Rows"/> has been enumerated.</summary>

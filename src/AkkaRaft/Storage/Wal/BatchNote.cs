@@ -4,11 +4,11 @@ using System.Numerics;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Metadata of a batch that distinguishes a torn write from corruption (<see cref="LogTail" />). It is stored as a
+/// Metadata of a WAL batch that distinguishes a torn write from corruption (<see cref="LogTail" />). It is stored as a
 /// stream record of the unused group 0 with trailing bytes; release 0.2 ignores both.
 /// </summary>
 /// <param name="IsClosing">The batch has no event and no deletion: nothing is lost with it.</param>
-/// <param name="Blankness">The batch's blankness as it was written (<see cref="BlanknessOf" />).</param>
+/// <param name="Blankness">A score of its all-zero sectors as written (<see cref="BlanknessOf" />).</param>
 internal readonly record struct BatchNote(bool IsClosing, int Blankness)
 {
     public const int SectorBytes = 512;
@@ -22,7 +22,7 @@ internal readonly record struct BatchNote(bool IsClosing, int Blankness)
 
     public static byte[] Key { get; } = EventStream.KeyOf(0, "");
 
-    /// <summary>Null for another record.</summary>
+    /// <summary>Parses a record as a note; null if it is not one.</summary>
     public static BatchNote? Of(LogRecord record) => record is { Group: 0, Rest: { Length: RestBytes } rest }
         ? new BatchNote(rest[At] != 0, ~BinaryPrimitives.ReadInt32LittleEndian(rest[(At + 1)..]))
         : null;
@@ -46,7 +46,7 @@ internal readonly record struct BatchNote(bool IsClosing, int Blankness)
         return sum;
     }
 
-    /// <summary>Inverted, so that the record's last byte is not zero: no sector with a part of it is blank.</summary>
+    /// <summary>Writes the note. The score is inverted, so that no sector with a part of it is all zeros.</summary>
     public void WriteTo(Span<byte> rest)
     {
         rest[..At].Clear();

@@ -2,7 +2,7 @@ namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Reads and verifies a range of a stream's events. It copies their locations when it is created, so the WAL may be
-/// written meanwhile. <paramref name="name"/> is for messages.
+/// written meanwhile. <paramref name="name"/> is for error messages.
 /// </summary>
 internal sealed class EventReader(EventStream stream, string name, long from = 0, long to = long.MaxValue,
     long max = long.MaxValue)

@@ -13,7 +13,7 @@ internal sealed class EventReplay
     volatile Exception? _failure;
     bool _hasEnded;
 
-    /// <summary>Unless <paramref name="lost"/> is null, it says why events may be missing at the end.</summary>
+    /// <summary>Prepares a replay. <paramref name="lost"/>, if set, says why final events may be missing.</summary>
     public EventReplay(ReplayMessages request, EventStream stream, string? lost)
     {
         (_request, _lost) = (request, lost);
@@ -117,6 +117,6 @@ internal sealed class EventReplay
 /// <summary>Replayed in place of corrupt or missing events, with the last of their sequence numbers.</summary>
 /// <param name="What">A description, with file and offset.</param>
 /// <param name="Last">Where the Raft log ended after the journal's newest event; null if that is not known.</param>
-/// <param name="Cause">Null if the bytes were read.</param>
+/// <param name="Cause">The read error; null if the bytes are corrupt or missing instead.</param>
 internal sealed record MissingEvents(string What, EntryId? Last, ReadErrorException? Cause)
     : INoSerializationVerificationNeeded;

@@ -21,7 +21,7 @@ internal sealed class EventStream(ulong group, string name)
     /// <summary>Group and name, encoded as in each record.</summary>
     public byte[] Key { get; } = KeyOf(group, name);
 
-    /// <summary>The highest number that was ever stored; deletions do not lower it.</summary>
+    /// <summary>The highest sequence number that was ever stored; deletions do not lower it.</summary>
     public long Highest { get; private set; }
 
     public long DeletedTo { get; private set; }
@@ -53,7 +53,7 @@ internal sealed class EventStream(ulong group, string name)
         return key;
     }
 
-    /// <summary>During a scan, events come in any order, and twice if they were moved: the later copy wins.</summary>
+    /// <summary>Indexes an event. A scan finds them in any order, and moved ones twice: the later wins.</summary>
     public void Add(EventLocation location)
     {
         if (_first + _count == _locations.Length) Grow();
@@ -94,7 +94,7 @@ internal sealed class EventStream(ulong group, string name)
         if (_last is not { } known || sequence >= known.Sequence) _last = (sequence, entry);
     }
 
-    /// <summary>Null if it is not known for this event.</summary>
+    /// <summary>Where the Raft log ended after this event; null if that is not known.</summary>
     public EntryId? LastEntryAfter(long sequence) => _last?.Sequence == sequence ? _last.Value.Entry : null;
 
     public void DeleteAll()

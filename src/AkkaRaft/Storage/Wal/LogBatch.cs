@@ -4,18 +4,18 @@ using System.IO.Hashing;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Records that are written and synced together. The next batch begins only after that sync, so only the last one in a
-/// log can be torn.
+/// Encodes WAL records that are written and synced together. The next batch begins only after that sync, so only the
+/// last one in a log can be torn.
 /// </summary>
 internal sealed class LogBatch
 {
-    /// <summary>Checksum, length, batch number, WAL id.</summary>
+    /// <summary>The size of a batch's head: checksum, length, batch number, WAL id.</summary>
     public const int HeadBytes = 24;
 
-    /// <summary>Sequence, serializer, length of the manifest, length of the writer.</summary>
+    /// <summary>The size of an event's head: sequence, serializer id, lengths of manifest and writer.</summary>
     public const int EventHeadBytes = 15;
 
-    /// <summary>A <see cref="BatchNote"/> follows the head, and <see cref="Finish"/> may add one at the end.</summary>
+    /// <summary>The size of a <see cref="BatchNote"/>. One follows the head, and one may end the batch.</summary>
     public const int NoteBytes = RecordBytes + sizeof(ulong) + 1 + BatchNote.RestBytes;
 
     const int EmptyBytes = HeadBytes + NoteBytes;
@@ -29,7 +29,7 @@ internal sealed class LogBatch
 
     public bool IsEmpty => Length == EmptyBytes;
 
-    /// <summary>Returns the record's offset in the batch.</summary>
+    /// <summary>Adds an event's record, and returns its offset in the batch.</summary>
     public int AddEvent(EventStream stream, long sequence, int serializer, string manifest, string writer,
         ReadOnlySpan<byte> payload)
     {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>The in-memory index of a WAL: its groups and their streams.</summary>
+/// <summary>The in-memory index of a WAL: its groups, and their streams (one per journal).</summary>
 internal sealed class LogContents
 {
     readonly Dictionary<(ulong Group, string Name), EventStream> _streams = [];
@@ -12,7 +12,7 @@ internal sealed class LogContents
 
     public IReadOnlyCollection<EventStream> Streams => _streams.Values;
 
-    /// <summary>The owner of each group, by its number.</summary>
+    /// <summary>The owner ("cluster/group/node") of each group, by its random number in the WAL.</summary>
     public IReadOnlyDictionary<ulong, string> Groups => _groups;
 
     public EventStream Stream(ulong group, string name)
@@ -21,7 +21,7 @@ internal sealed class LogContents
         return _streams[(group, name)] = new EventStream(group, name);
     }
 
-    /// <summary>Null if the WAL has no such stream.</summary>
+    /// <summary>The stream of a group's term or log journal; null if the WAL has none.</summary>
     public EventStream? Find(ulong group, JournalKind kind) =>
         _streams.GetValueOrDefault((group, PersistenceIds.NameOf(kind)));
 

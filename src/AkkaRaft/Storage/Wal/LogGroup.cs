@@ -1,7 +1,7 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>One node of a group in a <see cref="LogStore"/>.</summary>
-/// <param name="Owner">Cluster, group and node.</param>
+/// <summary>A node's registration with the WAL that its data folder shares (<see cref="LogStore"/>).</summary>
+/// <param name="Owner">The node's ids, as "cluster/group/node".</param>
 /// <param name="Number">The random id in each of its records. A node whose folder was emptied gets a new one.</param>
 internal sealed record LogGroup(string Owner, ulong Number)
 {
@@ -11,7 +11,7 @@ internal sealed record LogGroup(string Owner, ulong Number)
     /// <summary>Whether its <see cref="LogMarker" /> records that, with a checksum.</summary>
     public bool HasMarker { get; set; }
 
-    /// <summary>Offline work may read what is left of corrupt journals, on which no node could start.</summary>
+    /// <summary>Whether an offline tool opened it, which may read what is left of corrupt journals.</summary>
     public bool IsOffline { get; init; }
 
     /// <inheritdoc cref="VoteFile.Read(IDiskFolder)" />

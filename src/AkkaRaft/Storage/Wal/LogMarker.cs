@@ -20,13 +20,13 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
 {
     public const string FileName = "log.group";
 
-    /// <summary>False for a file of release 0.2, which has no checksum.</summary>
+    /// <summary>Whether the file has a checksum. Release 0.2 wrote none.</summary>
     public bool IsChecked { get; init; } = true;
 
     /// <summary>If this was rebuilt from the <see cref="VoteFile" />: what was wrong with the marker file.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>Null if there is none. A corrupt or missing marker is rebuilt from the vote file.</summary>
+    /// <summary>Reads the marker; null if there is none. The vote file replaces a corrupt or missing one.</summary>
     /// <exception cref="RaftStorageException">It cannot be read.</exception>
     public static LogMarker? Read(IDiskFolder folder)
     {
@@ -72,7 +72,7 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
         return marker;
     }
 
-    /// <summary>Durable when it returns.</summary>
+    /// <summary>Writes the marker file durably.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public void Store(IDiskFolder folder) =>

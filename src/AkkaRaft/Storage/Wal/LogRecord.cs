@@ -17,12 +17,12 @@ internal enum LogRecordKind : byte
 }
 
 /// <summary>
-/// A record of a batch: length, checksum, kind, group, name, and a body that depends on the kind. It does not depend on
-/// its offset, so it can be copied unchanged.
+/// A record of a WAL batch: length, checksum, kind, group, name, and a body that depends on the kind. It does not
+/// depend on its offset, so it can be copied unchanged.
 /// </summary>
 internal readonly ref struct LogRecord
 {
-    /// <summary>Length and checksum.</summary>
+    /// <summary>The size of the length and the checksum.</summary>
     public const int HeadBytes = 8;
 
     const int GroupAt = HeadBytes + 1;
@@ -43,7 +43,7 @@ internal readonly ref struct LogRecord
 
     int RestAt => NameAt + 1 + Bytes[NameAt];
 
-    /// <summary>False if no intact record begins there.</summary>
+    /// <summary>Parses and verifies a record; false if no intact one begins there.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, out LogRecord record)
     {
         record = default;

@@ -42,7 +42,7 @@ internal sealed class LogScan
 
     LogScan(IDiskFolder folder) => _folder = folder;
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>The segment files that have batches, oldest first.</summary>
     public IReadOnlyList<LogSegment> Segments => _segments;
 
     /// <summary>Files without any batch, which can be deleted.</summary>
@@ -82,8 +82,8 @@ internal sealed class LogScan
     public string? LostEnd { get; private set; }
 
     /// <summary>
-    /// <paramref name="forget"/> removes the groups that are abandoned. <paramref name="failedWrites"/> has the batches
-    /// that this process failed to write.
+    /// Scans all segments. <paramref name="forget"/> removes the groups that are abandoned.
+    /// <paramref name="failedWrites"/> has the batches that this process failed to write.
     /// </summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
@@ -135,7 +135,7 @@ internal sealed class LogScan
             if (length <= SegmentLayout.Block || !bytes[SegmentLayout.Block..].ContainsAnyExcept((byte)0))
                 _unused.Add(name);
             else AddHeadless(name);
-            // It may have acknowledged batches, and its witness may be missing. Only a later file can rule that out.
+            // It may have acknowledged batches, and no SegmentWitness. Only a later file can rule that out.
             if (_isFirstBatchUnreadable) LostEnd = _corruptions[^1];
         }
         catch
@@ -345,7 +345,7 @@ internal sealed class LogScan
         LastFile = Math.Max(LastFile, newest.Segment);
         var found = _segments.Find(segment => segment.Number == newest.Segment);
         if (_lastStored > newest.Segment || (_lastStored == newest.Segment && found?.Bytes >= newest.Bytes)) return;
-        // The witness is made when the first batch is synced, so that batch was not torn.
+        // The witness file names the newest segment once its first batch is synced, so that batch was not torn.
         if (found is not null) Quarantine(found, found.Bytes < newest.Bytes ? found.Bytes : found.End);
         else _corruptions.Add($"{PathOf(SegmentLayout.NameOf(newest.Segment))} is gone or unreadable");
         LostEnd = _corruptions[^1];

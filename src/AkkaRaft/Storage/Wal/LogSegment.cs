@@ -17,10 +17,10 @@ internal sealed class LogSegment(int number, IDiskFile file, int bytes)
     /// <summary>Bytes of events here that are not deleted.</summary>
     public long Live { get; set; }
 
-    /// <summary>It is corrupt, and is kept for an operator to examine: it is never deleted.</summary>
+    /// <summary>Whether the file is corrupt, and so is never deleted: an operator can examine it.</summary>
     public bool IsKept { get; set; }
 
-    /// <summary>Another program has deleted the file. It stays readable until it is closed.</summary>
+    /// <summary>Whether another program has deleted the file. It stays readable until it is closed.</summary>
     public bool IsDeleted { get; set; }
 
     public string Name => SegmentLayout.NameOf(number);

@@ -12,7 +12,7 @@ namespace AkkaRaft.Storage;
 internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, LogMarker marker,
     LogStore store, LogGroup group) : INodeStorage
 {
-    /// <summary>No group has such a name.</summary>
+    /// <summary>The WAL's folder in the data folder. No group id can collide with it.</summary>
     const string LogFolder = "+log";
 
     const string LogSource = "AkkaRaft.Raft";
@@ -29,7 +29,7 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
 
     public VoteFile Vote { get; } = new(files, marker.Number);
 
-    /// <summary>Null if <see cref="LogMarker"/> was intact.</summary>
+    /// <summary>The fault of a <see cref="LogMarker"/> that had to be rebuilt; null if it was intact.</summary>
     public NodeFault? FoundAtOpen =>
         marker.Fault is { } fault ? new(JournalKind.Log, FaultType.Rewritten, fault) : null;
 
@@ -125,7 +125,7 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
         held?.Dispose();
     }
 
-    /// <summary>Whether the owner's folder has another number, was emptied, or is gone.</summary>
+    /// <summary>Whether this WAL data is obsolete: its owner's folder has another number, or was emptied.</summary>
     public static bool IsAbandoned(IDataFolder data, string owner, ulong number)
     {
         try

@@ -20,7 +20,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// </summary>
     static readonly TimeSpan ReadErrorGrace = TimeSpan.FromSeconds(1);
 
-    // By the prefix of their persistence ids.
+    // The groups that use the WAL, by the prefix of their persistence ids.
     readonly Dictionary<string, LogGroup> _groups = new(StringComparer.Ordinal);
 
     readonly ConcurrentQueue<LogGroup> _leaving = [];
@@ -37,7 +37,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// <summary>The lock for <see cref="Log" /> and the groups.</summary>
     public Lock Gate { get; } = new();
 
-    /// <summary>Null before it is opened, and after it was closed.</summary>
+    /// <summary>The open WAL; null before it is opened, and after it was closed.</summary>
     public SegmentLog? Log { get; private set; }
 
     /// <summary>Whether the data of a group, given by owner and number, is no longer needed.</summary>
@@ -45,7 +45,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>For messages.</summary>
+    /// <summary>The WAL's folder, for error messages.</summary>
     public string Path => folder.Path;
 
     /// <summary>Adds a group. The first one locks the WAL's folder.</summary>
@@ -59,7 +59,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
     }
 
-    /// <summary>Call it after the group's journals have ended.</summary>
+    /// <summary>Removes a group. Call it after the group's journals have stopped.</summary>
     public void Leave(LogGroup group)
     {
         _leaving.Enqueue(group);
@@ -94,7 +94,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
     }
 
-    /// <summary>Hold the gate. Removes the groups that have left, and closes the WAL after the last one.</summary>
+    /// <summary>Removes the groups that have left, and closes the WAL after the last. Needs the lock.</summary>
     public void RemoveLeavers()
     {
         if (_leaving.IsEmpty) return;
@@ -118,7 +118,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
     }
 
-    /// <summary>Hold the gate. Finds group and stream name of a persistence id.</summary>
+    /// <summary>Finds the group and stream name of a persistence id. Needs the lock.</summary>
     public bool TryFind(string persistenceId, [NotNullWhen(true)] out LogGroup? group, out string stream)
     {
         var end = persistenceId.LastIndexOf('/') + 1;
@@ -126,7 +126,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         return _groups.TryGetValue(persistenceId[..end], out group);
     }
 
-    /// <summary>Hold the gate. Opens the WAL, or reopens it after a failure.</summary>
+    /// <summary>Opens the WAL, or reopens it after a failure. Needs the lock.</summary>
     public void Open(Action<Action> later, Action<Exception?> done)
     {
         if (_groups.Count == 0)
@@ -176,8 +176,8 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
             : null;
 
     /// <summary>
-    /// Opening writes to the WAL, so it is refused unless some group can start: until then, an operator can still put
-    /// the missing files back.
+    /// Scans the WAL. Opening writes to it, so that is refused unless some group can start: until then, an operator can
+    /// still put the missing files back.
     /// </summary>
     LogScan Read()
     {

@@ -13,15 +13,15 @@ internal enum TailState
 }
 
 /// <summary>
-/// Classifies what follows the last intact batch of a file. A file starts as zeros, a disk writes a sector entirely or
-/// not at all, and a batch begins only when the previous one is synced. So a crash leaves at most one incomplete batch,
-/// which has a sector of zeros in place of written bytes. Anything else is corruption of a batch that may have been
-/// acknowledged.
+/// Classifies what follows the last intact batch of a WAL file. A file starts as zeros, a disk writes a sector entirely
+/// or not at all, and a batch begins only when the previous one is synced. So a crash leaves at most one incomplete
+/// batch, which has a sector of zeros in place of written bytes. Anything else is corruption of a batch that may have
+/// been acknowledged.
 /// </summary>
 internal static class LogTail
 {
     /// <param name="tail">From where the batch begins to the end of the file.</param>
-    /// <param name="length">As the batch's head says; null if the head is invalid.</param>
+    /// <param name="length">The batch's length according to its head; null if the head is invalid.</param>
     public static TailState Of(ReadOnlySpan<byte> tail, int? length)
     {
         if (length is not { } bytes) return WithoutHead(tail);

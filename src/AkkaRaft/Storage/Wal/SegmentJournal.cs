@@ -18,7 +18,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
     /// <summary>A larger replay runs in a child actor, so that it does not block the writes of other groups.</summary>
     const int MaxInlineReplayBytes = 64 * 1024;
 
-    /// <summary>After this long without a write, the WAL gets a closing batch. A busy WAL needs none.</summary>
+    /// <summary>After this idle time, an empty closing batch proves that the last batch was synced.</summary>
     static readonly TimeSpan QuietBeforeClosing = TimeSpan.FromMilliseconds(20);
 
     readonly string _folder;

@@ -17,9 +17,7 @@ internal static class SegmentLayout
 
     static ReadOnlySpan<byte> Magic => "AkkaRaft"u8;
 
-    /// <summary>
-    /// <paramref name="log" /> is the WAL's random id, by which the files of another WAL are recognized.
-    /// </summary>
+    /// <summary>Encodes a segment's head. <paramref name="log" /> is the random id of its WAL.</summary>
     public static byte[] Head(int number, ulong log)
     {
         var head = new byte[HeadBytes];
@@ -46,12 +44,12 @@ internal static class SegmentLayout
 
     public static string NameOf(int number) => number.ToString("d8", CultureInfo.InvariantCulture) + Extension;
 
-    /// <summary>Null for a file of another kind.</summary>
+    /// <summary>The segment number in a file name; null if the file is not a segment.</summary>
     public static int? NumberOf(string file) =>
         file.EndsWith(Extension, StringComparison.Ordinal)
         && int.TryParse(file.AsSpan(0, file.Length - Extension.Length), NumberStyles.None, CultureInfo.InvariantCulture,
             out var number) && number > 0 && NameOf(number) == file ? number : null;
 
-    /// <summary>Rounded up to whole blocks.</summary>
+    /// <summary>Rounds a size in bytes up to a multiple of <see cref="Block"/>.</summary>
     public static int Blocks(int bytes) => checked(bytes + Block - 1) / Block * Block;
 }

@@ -172,7 +172,7 @@ internal sealed class SegmentLog : IDisposable
         _pending.Batch.AddGroup(group, owner);
     }
 
-    /// <summary>Called when all that was added until now is durable, or failed.</summary>
+    /// <summary>Registers a callback for when all that was added until now is durable, or has failed.</summary>
     public void WhenStored(Action<Exception?> done) => _pending.WhenStored(done);
 
     /// <summary>Writes the pending batch, unless a write is in flight.</summary>
@@ -419,7 +419,7 @@ internal sealed class SegmentLog : IDisposable
         }
     }
 
-    /// <summary>After a failure, the next batch retries it.</summary>
+    /// <summary>Deletes a segment's file. After a failure, the next batch retries it.</summary>
     bool TryDelete(LogSegment segment)
     {
         if (FileErrors.Try(() => _folder.Delete(segment.Name)) is not null) return false;

@@ -13,7 +13,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
     /// <summary>Whether a segment has events that must move.</summary>
     public bool HasWork => _from is { Live: > 0 } && _at < _from.End;
 
-    /// <summary>Call it after each batch, and when segments have gone.</summary>
+    /// <summary>Picks the segment to empty next. Call it after each batch, and when segments have gone.</summary>
     public void ChooseSegment()
     {
         if (HasWork) return;
@@ -47,7 +47,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
     /// <summary>Forgets its progress, after its copies were dropped for lack of a new segment.</summary>
     public void Reset() => _from = null;
 
-    /// <summary>Adds some of its events to the next batch.</summary>
+    /// <summary>Copies some live events of the chosen segment into the next batch.</summary>
     public void Move(PendingBatch target)
     {
         try

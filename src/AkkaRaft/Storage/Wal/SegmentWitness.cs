@@ -10,11 +10,11 @@ internal readonly record struct SegmentWitness(int Segment, int Bytes)
 
     string Name => string.Create(CultureInfo.InvariantCulture, $"{Segment:d8}-{Bytes}{Extension}");
 
-    /// <summary>Oldest first. A power failure may leave several, or none.</summary>
+    /// <summary>The folder's witness files, oldest first. A power failure may leave several, or none.</summary>
     public static IReadOnlyList<SegmentWitness> In(IDiskFolder folder) =>
         [.. folder.List().Select(Parse).OfType<SegmentWitness>().OrderBy(witness => witness.Segment)];
 
-    /// <summary>Best effort: no write waits for it or fails with it, since the WAL is valid without it.</summary>
+    /// <summary>Replaces the witness file, as a best effort: the WAL is valid without it.</summary>
     public void Store(IDiskFolder folder)
     {
         var name = Name;

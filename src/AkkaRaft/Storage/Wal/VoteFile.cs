@@ -5,9 +5,9 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The second copy of a node's identity, term, vote and floor, outside the WAL. No peer can restore a node's vote, and
-/// a WAL that has lost its end may show an old term; with either copy the node still knows what it promised. It exists
-/// only from format 5 on, because release 0.2 would update the journal alone.
+/// The second copy of a node's identity, term, vote and vote floor, outside the WAL. No peer can restore a node's vote,
+/// and a WAL that has lost its end may show an old term; with either copy the node still knows what it promised. It
+/// exists only from format 5 on, because release 0.2 would update the journal alone.
 /// </summary>
 /// <remarks>
 /// The mutable state is in the first sector, which is overwritten in place. So an election needs no free blocks, and
@@ -26,7 +26,7 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
 
     public string Path => System.IO.Path.Combine(folder.Path, FileName);
 
-    /// <summary>Null if there is none.</summary>
+    /// <summary>Reads and verifies the folder's vote file; null if it does not exist.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     /// <exception cref="InvalidDataException">It is corrupt.</exception>
@@ -41,7 +41,7 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
         return RaftJournalSerializer.ReadVoteCopy([.. state, .. identity]);
     }
 
-    /// <summary>Null also if it cannot be used.</summary>
+    /// <summary>Reads the vote file; null if it is missing, corrupt or unreadable.</summary>
     public static VoteCopy? TryRead(IDiskFolder folder)
     {
         try
@@ -63,8 +63,8 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
             Remedies.OfLostEnd);
 
     /// <summary>
-    /// Unless <paramref name="isIntact" />, it replaces the entire file. <paramref name="done" /> may be called
-    /// synchronously, or on any thread.
+    /// Stores the state durably: in place if the file <paramref name="isIntact" />, else in a new file.
+    /// <paramref name="done" /> may be called synchronously, or on any thread.
     /// </summary>
     public void Store(NodeIdentity identity, TermChanged state, bool isIntact, Action<Exception?> done)
     {

@@ -23,7 +23,7 @@ internal sealed class DiskIoQueue(IActorContext context)
     /// <summary>Once set, new operations are dropped. Those in flight still complete.</summary>
     public bool IsClosed { get; set; }
 
-    /// <summary>A <see cref="DiskRunner"/>.</summary>
+    /// <summary>Queues an operation on the writing child; usable as a <see cref="DiskRunner"/>.</summary>
     public void Run(Action<Action<Exception?>> operation, Action<Exception?> done) => Send(_writer, operation, done);
 
     public void Run(Action operation, Action<Exception?> done) => Send(_writer, Synchronous(operation), done);

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>The slots of a folder that are plain files: <c>snapshot-7</c> holds the bytes of slot 7.</summary>
+/// <summary>Stores snapshots as plain files, one per numbered slot: <c>snapshot-7</c> holds slot 7.</summary>
 internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, DiskIoQueue disk)
 {
     readonly Dictionary<int, SnapshotFile> _open = [];
@@ -52,7 +52,7 @@ internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, Dis
         disk.Run(() => folder.Delete(SnapshotNames.OfSlot(slot)), done);
     }
 
-    // After a failure, the next start retries.
+    // Deletes the files of earlier runs that the directory does not list. After a failure, the next start retries.
     public void DeleteStrays(Predicate<int> isStray)
     {
         List<int> slots = [];

@@ -1,16 +1,16 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Stores snapshots in a folder. A slot is either a plain file (<see cref="FileSlots"/>) or a version in a
-/// <see cref="TableFile"/>. Both read as the same bytes, so peers, backups and in-memory state machines see no
-/// difference. <paramref name="owner"/> identifies the node.
+/// Stores snapshots in a folder. Each has a numbered slot, which is either a plain file (<see cref="FileSlots"/>) or a
+/// version in a <see cref="TableFile"/>. Both read as the same bytes, so peers, backups and in-memory state machines
+/// see no difference. <paramref name="owner"/> identifies the node.
 /// </summary>
 internal sealed class FolderSlots(string owner, IDiskFolder folder, SnapshotOptions options, DiskIoQueue disk) : ISlots
 {
     readonly FileSlots _plain = new(folder, options, disk);
     readonly SortedDictionary<int, TableFile> _files = [];
 
-    // By slot, from when it is reserved until it is deleted.
+    // The table file of each slot, from when the slot is reserved until it is deleted.
     readonly Dictionary<int, TableFile> _fileOf = [];
     readonly Dictionary<int, (TableVersion Version, TableStream Stream)> _versions = [];
 
@@ -186,7 +186,7 @@ internal sealed class FolderSlots(string owner, IDiskFolder folder, SnapshotOpti
         _fileOf[slot] = _files[number] =
             _files.GetValueOrDefault(number) ?? new TableFile(number, folder, mode, options.Corruption);
 
-    // One read can take long: it may have to skip all the rows that were written after its version.
+    // Reads on the reader child, because it may have to skip all the rows that were written after its version.
     void ReadVersion(SnapshotSlot slot, Func<TableStream, ReadOnlyMemory<byte>> read,
         Action<ReadOnlyMemory<byte>, Exception?> done)
     {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>Builds a new table file from the bytes of a snapshot that has tables.</summary>
+/// <summary>Writes an incoming snapshot that has tables into a new <see cref="TableFile"/>, row by row.</summary>
 internal sealed class ImportWriter(
     TableFile file, string owner, DiskIoQueue disk, int maxUnsynced, Action<int, TableVersion> onWritten) : ISlotWriter
 {
@@ -16,7 +16,7 @@ internal sealed class ImportWriter(
 
     public long Length { get; private set; }
 
-    /// <summary>Known only after the last write.</summary>
+    /// <summary>The snapshot's checksum; 0 until the last write.</summary>
     public ulong Checksum => _version?.Checksum ?? 0;
 
     public long Accepted => Math.Min(Length, _stored + maxUnsynced);

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Names the files of a snapshot folder, and reads and writes its directory file.</summary>
+/// <summary>Names a snapshot folder's files, and reads and writes the directory file that lists them.</summary>
 internal static class SnapshotNames
 {
     /// <summary>The file holds a CRC32 (little-endian), followed by a SnapshotDirectory of raft.proto.</summary>
@@ -22,7 +22,7 @@ internal static class SnapshotNames
     /// <exception cref="IOException">The folder cannot be read.</exception>
     public static IEnumerable<int> TablesIn(IDiskFolder folder) => NumbersIn(folder, Tables, OfTables);
 
-    /// <summary>Null if there is none.</summary>
+    /// <summary>Reads the stored list of snapshots; null if the file does not exist.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="InvalidDataException">It is corrupt, or a newer release wrote it.</exception>
     public static SnapshotDirectory? ReadDirectory(IDiskFolder folder) =>

@@ -16,7 +16,7 @@ internal sealed class SnapshotPlugin(IActorRef plugin, IActorRef self, SnapshotO
 
     public bool IsBusy => _inFlight is not null;
 
-    /// <summary>The row may have been stored even if this fails.</summary>
+    /// <summary>Saves a row. It may have been stored even if this fails.</summary>
     public void Save(string id, long number, object row, Action<Exception?> done) => Ask(
         new SaveSnapshot(new SnapshotMetadata(id, number, options.Time.GetUtcNow().UtcDateTime), row),
         answer => done((answer as SaveSnapshotFailure)?.Cause));
@@ -56,7 +56,7 @@ internal sealed class SnapshotPlugin(IActorRef plugin, IActorRef self, SnapshotO
         SendNext();
     }
 
-    /// <summary>Waits while a request is in flight, or while another process may still use the rows.</summary>
+    /// <summary>Sends the next request, unless one is in flight or another process may still use the rows.</summary>
     public void SendNext()
     {
         if (_inFlight is not null || _waiting.Count == 0) return;
