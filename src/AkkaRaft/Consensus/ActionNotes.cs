@@ -31,8 +31,8 @@ internal readonly record struct ActionOrdinal(long Index, int Ordinal) : ICompar
 }
 
 /// <summary>
-/// A timer is due. It names the entry that set the timer and the due time, so it has no effect if the timer has since
-/// fired, or was replaced or canceled: however many leaders append it, the command is applied once.
+/// A note (<see cref="MachineNote"/>) that a timer is due. It has no effect if the timer that the entry at SetAt set
+/// has since fired, or was replaced or canceled: however many leaders append it, the command is applied once.
 /// </summary>
 internal sealed record TimerFired(string Name, LogIndex SetAt, long Due) : MachineNote
 {
@@ -49,15 +49,15 @@ internal sealed record DeliveryEnded(ActionOrdinal Message, Payload? Result, str
 }
 
 /// <summary>
-/// From format 6: a delivery attempt begins, and counts as a crash until a second note says that the process survived
-/// it.
+/// From format 6: marks the start of an attempt to deliver an outbox message. The attempt counts as a crash until a
+/// second note says that the process survived it.
 /// </summary>
 internal sealed record AttemptMarked(ActionOrdinal Message, bool Begins) : MachineNote
 {
     public override int Size => 32;
 }
 
-/// <summary>Retention is the leader's decision, so that all replicas keep the same changes.</summary>
+/// <summary>Drops a feed's old changes. The leader decides, so that all replicas keep the same ones.</summary>
 internal sealed record FeedTrimmed(string Feed, ActionOrdinal Through) : MachineNote
 {
     public override int Size => Encoding.UTF8.GetByteCount(Feed) + 32;

@@ -1,12 +1,13 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The interval in which a message arrived. It may have waited since then, during a process pause or for a durable
-/// term.
+/// The interval in which a message arrived. The exact time is unknown: the message may have waited during a process
+/// pause, or until the term was durable.
 /// </summary>
 /// <param name="Earliest">The age of its information is measured from here.</param>
 /// <param name="Latest">
-/// When the node first saw it. Vote promises are measured from here, because it was sent earlier.
+/// When the node first saw it. A follower's promise to vote for no other node counts from here, because the message was
+/// sent earlier.
 /// </param>
 internal readonly record struct Arrival(TimeSpan Earliest, TimeSpan Latest);
 
@@ -26,7 +27,7 @@ internal sealed class Pauses(TimeSpan wait)
         _recent.Enqueue((since, now + wait));
     }
 
-    /// <summary>Only for a message that is handled for the first time.</summary>
+    /// <summary>When a message may have arrived. Call it only when the message is first handled.</summary>
     public Arrival Arrival(TimeSpan now)
     {
         while (_recent.TryPeek(out var pause) && pause.Until <= now) _recent.Dequeue();

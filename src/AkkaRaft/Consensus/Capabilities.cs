@@ -23,7 +23,7 @@ internal sealed record Capabilities
     public int Size =>
         Commands.Sum(SizeOf) + Members.Sum(type => SizeOf(type.Key) + type.Value.Sum(SizeOf)) + sizeof(int);
 
-    /// <summary>The newer description of a type replaces the older one.</summary>
+    /// <summary>The union of both. The newer description of a type replaces the older one.</summary>
     public Capabilities With(Capabilities gained) => new()
     {
         Commands = Commands.Union(gained.Commands),

@@ -3,7 +3,7 @@ namespace AkkaRaft.Consensus;
 /// <summary>The limits and timeouts of the core, already validated by RaftSettings.</summary>
 internal sealed record CoreOptions
 {
-    /// <summary>The newest format for <see cref="FormatSwitch"/>.</summary>
+    /// <summary>The newest format to which a leader may switch (<see cref="FormatSwitch"/>).</summary>
     public int MaxFormat { get; init; } = Formats.First;
 
     /// <summary>The hash of the cluster id; see <see cref="NoOpEntry.Origin"/>.</summary>
@@ -27,9 +27,7 @@ internal sealed record CoreOptions
     /// <summary>A longer gap between two ticks means that the process was paused (B91).</summary>
     public TimeSpan PauseThreshold => ElectionTimeoutMin / 2;
 
-    /// <summary>
-    /// A leader that is idle for this long becomes quiescent (<see cref="Quiescence"/>); null for never.
-    /// </summary>
+    /// <summary>The idle time before a leader enters <see cref="Quiescence"/>; null for never.</summary>
     public TimeSpan? QuiesceAfter { get; init; }
 
     /// <summary>A quiescent node resumes normal ticks after this long without a coalesced heartbeat.</summary>
@@ -46,12 +44,12 @@ internal sealed record CoreOptions
 
     public int MaxInflightBytes { get; init; } = 2 * 1024 * 1024;
 
-    /// <summary>Counts entries of a leadership until they are durable and applied at the leader.</summary>
+    /// <summary>The most entries of its own term that a leader may have unapplied or not yet durable.</summary>
     public int MaxPendingProposals { get; init; } = 20_000;
 
     public long MaxPendingProposalBytes { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary>A follower that keeps up has about as much unapplied as its leader has pending.</summary>
+    /// <summary>A follower's backlog limit. One that keeps up has about what its leader has pending.</summary>
     public double MaxUnappliedBytes => 2.0 * MaxPendingProposalBytes;
 
     public int MaxPendingReads { get; init; } = 20_000;
@@ -64,7 +62,7 @@ internal sealed record CoreOptions
 
     public bool TakesSnapshots { get; init; }
 
-    /// <summary>A snapshot is a flush, which writes only what has changed (<see cref="WriteBuffers"/>).</summary>
+    /// <summary>Whether tables are on disk. A snapshot then only flushes the <see cref="WriteBuffers"/>.</summary>
     public bool TablesOnDisk { get; init; }
 
     /// <summary>A node takes a snapshot after this many applied entries, or somewhat earlier.</summary>
@@ -94,8 +92,6 @@ internal sealed record CoreOptions
     /// <summary>The lease must end before the fastest clock has counted the minimum election timeout.</summary>
     public TimeSpan LeaseDuration => ElectionTimeoutMin / (1 + ClockDriftBound);
 
-    /// <summary>
-    /// How many messages may wait for a durable term. Further ones are dropped, which Raft tolerates.
-    /// </summary>
+    /// <summary>How many messages may wait for a durable term. More are dropped, which Raft tolerates.</summary>
     public int MaxDeferredMessages { get; init; } = 256;
 }

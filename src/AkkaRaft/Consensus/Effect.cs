@@ -3,14 +3,14 @@ namespace AkkaRaft.Consensus;
 /// <summary>Something that the node must do for the core, in the order of the effects.</summary>
 internal abstract record Effect;
 
-/// <summary>The message may be lost, duplicated or reordered.</summary>
+/// <summary>Send the message to a peer. It may be lost, duplicated or reordered.</summary>
 internal sealed record Send(NodeId To, RaftMessage Message) : Effect;
 
-/// <summary>Make both durable, then input <see cref="TermPersisted"/> (Raft figure 2).</summary>
+/// <summary>Make term and vote durable, then input <see cref="TermPersisted"/> (Raft figure 2).</summary>
 internal sealed record PersistTerm(Term Term, NodeId? VotedFor) : Effect;
 
 /// <summary>
-/// Store the lower floor; null ends the repair. Nothing waits for that: after a crash the old one is safe too.
+/// Store a lower <see cref="VoteFloor"/>; null ends the repair. Nothing waits for it: the old one is safe too.
 /// </summary>
 internal sealed record PersistFloor(VoteFloor? Floor) : Effect;
 
@@ -88,7 +88,7 @@ internal sealed record RenewMachine : Effect
     public static readonly RenewMachine Instance = new();
 }
 
-/// <summary>Whether the proposal stays in the log is known when an entry is committed at its index.</summary>
+/// <summary>The proposal is in the log. Whether it stays is known once its index is committed.</summary>
 internal sealed record ProposalAppended(long ProposalId, EntryId Entry) : Effect;
 
 /// <summary>The proposal never was in the log, and never will be.</summary>
@@ -103,7 +103,7 @@ internal sealed record ReadRefused(long ReadId, RequestRefusal Reason) : Effect
     public LogIndex Applied { get; init; }
 }
 
-/// <summary>The snapshot is durable and covers what was wanted; null if it could not be taken or stored.</summary>
+/// <summary>Answers <see cref="RequestSnapshot"/> with a durable snapshot; null if that failed.</summary>
 internal sealed record SnapshotRequestEnded(long RequestId, StoredSnapshot? Snapshot) : Effect;
 
 internal sealed record TransferEnded(long RequestId, TransferOutcome Outcome, NodeId? Target, string Why) : Effect;
@@ -111,6 +111,7 @@ internal sealed record TransferEnded(long RequestId, TransferOutcome Outcome, No
 /// <summary>Ends a <see cref="ChangeMembership"/>. The index is that of the configuration in force.</summary>
 internal sealed record MembershipEnded(long RequestId, MembershipOutcome Outcome, LogIndex Index, string Why) : Effect;
 
+/// <summary>Why the core refused a proposal or a read.</summary>
 internal enum RequestRefusal
 {
     NotLeader,

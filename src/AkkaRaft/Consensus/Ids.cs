@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace AkkaRaft;
 
-/// <summary>The name of a Raft node, permanently unique in its cluster, whatever its address or process.</summary>
+/// <summary>The id of a Raft node, permanently unique in its cluster, whatever its address or process.</summary>
 /// <param name="Value">1 to 64 characters of <c>A-Z a-z 0-9 - _ .</c>; <see cref="Parse"/> checks it.</param>
 public readonly record struct NodeId(string Value) : IComparable<NodeId>
 {
@@ -41,7 +41,7 @@ public readonly record struct ClusterId(string Value)
     public override string ToString() => Value;
 }
 
-/// <summary>The name of one node's storage, drawn when it is made: a wiped disk gets another one.</summary>
+/// <summary>The random id of one node's stored data. A wiped disk gets a new one.</summary>
 /// <param name="Value">32 lower-case hexadecimal digits.</param>
 public readonly record struct StorageId(string Value)
 {

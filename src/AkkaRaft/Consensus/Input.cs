@@ -1,8 +1,9 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The core reads no clock. Monotonic time measures timeouts, from any origin; UTC stamps entries.</summary>
+/// <summary>The time of a step of the core. Monotonic time measures timeouts; UTC stamps entries.</summary>
 internal readonly record struct Instant(TimeSpan Monotonic, DateTimeOffset Utc);
 
+/// <summary>What <see cref="RaftCore.Step"/> handles: a message, a tick, a request or an I/O result.</summary>
 internal abstract record Input;
 
 internal sealed record Tick : Input
@@ -48,14 +49,15 @@ internal sealed record Read(IReadOnlyList<long> ReadIds) : Input
 internal sealed record ReadLocal(IReadOnlyList<LocalRead> Reads) : Input;
 
 /// <summary>
-/// It waits until the state machine has applied <paramref name="MinIndex"/>, and its state is new enough
+/// A read that waits until the state machine has applied <paramref name="MinIndex"/>, and its state is new enough
 /// (<see cref="StateAge"/>; null for any age).
 /// </summary>
 internal readonly record struct LocalRead(long ReadId, LogIndex MinIndex, TimeSpan? MaxStaleness, TimeSpan Wait);
 
+/// <summary>The state machine has applied all entries up to the index.</summary>
 internal sealed record Applied(LogIndex Index) : Input
 {
-    /// <summary>Something in the state expires by the <see cref="GroupClock"/>.</summary>
+    /// <summary>Whether something in the state expires by the <see cref="GroupClock"/>.</summary>
     public bool HasDeadlines { get; init; }
 
     /// <summary>With tables on disk: the size of the write buffer that no flush has taken yet.</summary>
@@ -97,10 +99,10 @@ internal sealed record MachineRenewed(TransferId Transfer) : Input;
 /// <summary>Answers <see cref="RestoreMachine"/>.</summary>
 internal sealed record MachineRestored(LogIndex Index) : Input;
 
-/// <summary>Thesis 3.10. Without a target the leader chooses. Ends with <see cref="TransferEnded"/>.</summary>
+/// <summary>Asks for a transfer (thesis 3.10); null for any voter. Ends with <see cref="TransferEnded"/>.</summary>
 internal sealed record TransferLeadership(long RequestId, NodeId? To) : Input
 {
-    /// <summary>The id when nobody asked: the leader has no vote any more, or no healthy machine.</summary>
+    /// <summary>The request id when the leader starts a transfer: it has lost its vote, or is unhealthy.</summary>
     public const long ByItself = 0;
 }
 
@@ -116,18 +118,19 @@ internal sealed record ChangeMembership(long RequestId, IReadOnlyList<Member> Vo
     /// <summary>Make the change even if a majority of the voters is unreachable or lacks the log.</summary>
     public bool Force { get; init; }
 
-    /// <summary>A new learner that has asked to join: no other storage may take its place.</summary>
+    /// <summary>A new learner that asked to join, with its storage id: no other disk may take its place.</summary>
     public (NodeId Node, StorageId Storage)? Joiner { get; init; }
 
     public StorageId? StorageOf(NodeId node) => Joiner is var (id, storage) && id == node ? storage : null;
 }
 
 /// <summary>
-/// For a node with an empty log: all initial members have accepted this configuration, and none of them was in a later
-/// term. The empty configuration revokes that.
+/// Gives a node with an empty log its first configuration, which all initial members have accepted. None of them was in
+/// a later term. An empty configuration revokes it.
 /// </summary>
 internal sealed record Bootstrap(Configuration Configuration, Term Term) : Input;
 
+/// <summary>Reports an initial member's storage id (<see cref="MemberStorages"/>).</summary>
 internal sealed record InitialMemberSeen(NodeId Node, StorageId Storage) : Input;
 
 /// <summary>
@@ -135,6 +138,7 @@ internal sealed record InitialMemberSeen(NodeId Node, StorageId Storage) : Input
 /// </summary>
 internal sealed record ClusterHeard : Input;
 
+/// <summary>A peer has reported the newest format that it reads (<see cref="Formats"/>).</summary>
 internal sealed record PeerFormatSeen(NodeId Node, int Newest) : Input;
 
 /// <summary>
@@ -161,9 +165,7 @@ internal sealed record Campaign : Input
     public static readonly Campaign Instance = new();
 }
 
-/// <summary>
-/// Send the commit index now: feed readers wait at the followers, and no append is pending to carry it.
-/// </summary>
+/// <summary>Send the commit index now, for change feed readers at followers: no append will carry it.</summary>
 internal sealed record AnnounceCommit : Input
 {
     public static readonly AnnounceCommit Instance = new();

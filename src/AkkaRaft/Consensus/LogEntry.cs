@@ -22,19 +22,19 @@ internal abstract record LogEntry(EntryId Id, DateTimeOffset Time)
 }
 
 /// <summary>
-/// Only by committing its own first entry does a leader learn what is committed (Raft 8, thesis 6.4).
+/// An entry without a command. A leader begins with one, to learn what is committed (Raft 8, thesis 6.4).
 /// </summary>
 internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id, Time)
 {
     /// <summary>
-    /// The seed of <c>Entry.Random</c>, in a leader's first entry of format 5 or later; otherwise 0. Each start of a
-    /// node draws another one, so two restores of one backup do not produce the same numbers.
+    /// The seed of <c>Entry.Random</c>, in a leader's first entry of format 5 or later; otherwise 0. It is random at
+    /// each start of a node, so two restores of one backup do not produce the same numbers.
     /// </summary>
     public UInt128 Seed { get; init; }
 
     /// <summary>
-    /// With a seed: the same for all leaders since the bootstrap, the last restore or the last recovery. Where it
-    /// changes along a log, a new history begins.
+    /// Identifies the history: the part of the log since the bootstrap, the last restore or the last forced recovery.
+    /// All its leaders write the same value. Set only together with a seed.
     /// </summary>
     public ulong Origin { get; init; }
 
@@ -43,22 +43,22 @@ internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id,
 
 internal sealed record CommandEntry(EntryId Id, DateTimeOffset Time, Payload Command) : LogEntry(Id, Time)
 {
-    /// <summary>Null outside of a session.</summary>
+    /// <summary>The command's position in its client's session; null outside of a session.</summary>
     public SessionStamp? Stamp { get; init; }
 
     protected override int OwnSize => Command.Size + (Stamp is null ? 0 : SessionStamp.Size);
 }
 
 /// <summary>
-/// All members have these capabilities, so later entries may need them. An agreement is never revoked: otherwise one
-/// member that is down would stop all writes.
+/// Records that all members have these capabilities, so later entries may need them. An agreement is never revoked:
+/// otherwise one member that is down would stop all writes.
 /// </summary>
 internal sealed record AgreementEntry(EntryId Id, DateTimeOffset Time, Capabilities Gained) : LogEntry(Id, Time)
 {
     protected override int OwnSize => Gained.Size;
 }
 
-/// <summary>In force as soon as it is in the log, committed or not (Raft 6, thesis 4.1).</summary>
+/// <summary>A membership change, in force once it is in the log, committed or not (Raft 6, thesis 4.1).</summary>
 internal sealed record ConfigurationEntry(EntryId Id, DateTimeOffset Time, Configuration Configuration)
     : LogEntry(Id, Time)
 {

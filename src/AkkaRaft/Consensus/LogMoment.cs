@@ -5,7 +5,7 @@ internal static class Formats
 {
     public const int First = 1;
 
-    /// <summary>Entries carry the group clock, and sessions have names of their own.</summary>
+    /// <summary>Entries carry the group clock, and sessions have random ids.</summary>
     public const int GroupClock = 2;
 
     /// <summary>The log says what all members' state machines support, and payloads name their types.</summary>
@@ -25,7 +25,7 @@ internal static class Formats
     /// </summary>
     public const int Tables = SelfRepair;
 
-    /// <summary>The same format, for auto-join: configurations remember the storages that were removed.</summary>
+    /// <summary>The same format, for auto-join: configurations remember removed storage ids.</summary>
     public const int AutoJoin = SelfRepair;
 
     /// <summary>The same format, for timers, the outbox and change feeds.</summary>

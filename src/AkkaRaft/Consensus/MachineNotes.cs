@@ -6,6 +6,7 @@ internal sealed record NoteEntry(EntryId Id, DateTimeOffset Time, MachineNote No
     protected override int OwnSize => Note.Size;
 }
 
+/// <summary>A note: what a leader logs for the state machines, such as "this timer has fired".</summary>
 internal abstract record MachineNote
 {
     /// <summary>An upper bound of its bytes on the wire.</summary>
@@ -25,7 +26,7 @@ internal sealed record FailureRecord(IReadOnlyList<FailedCommand> Commands) : Ma
     public override int GetHashCode() => Commands.Count;
 }
 
-/// <summary>The stamp is null outside of a session.</summary>
+/// <summary>A command whose handler threw. The stamp is null outside of a session.</summary>
 internal sealed record FailedCommand(LogIndex Index, SessionStamp? Stamp, CommandFailure Failure)
 {
     public int Size => SessionStamp.Size + Failure.Size + 32;
@@ -46,6 +47,7 @@ internal sealed record CommandFailure(FailureEffect Effect, string Type, string 
         Encoding.UTF8.GetBytes(text?.Length > MaxLength ? $"{text[..MaxLength]} ..." : text ?? ""));
 }
 
+/// <summary>What became of the changes that a handler made before it threw.</summary>
 internal enum FailureEffect
 {
     /// <summary>Rolled back on this node. Without a record, another build may have applied the command.</summary>
@@ -58,7 +60,7 @@ internal enum FailureEffect
     Partial,
 }
 
-/// <summary>Each replica captures its state here, for the leader to compare.</summary>
+/// <summary>Begins a state check: each replica captures its state here, for the leader to compare.</summary>
 internal sealed record CheckBegun : MachineNote
 {
     public static readonly CheckBegun Instance = new();
@@ -66,7 +68,7 @@ internal sealed record CheckBegun : MachineNote
     public override int Size => 8;
 }
 
-/// <summary>What is known of the replicas after a check. It is in the log so that every node reports it.</summary>
+/// <summary>The result of a state check. It is in the log so that every node reports it.</summary>
 internal sealed record CheckEnded(RaftStateCheckStatus Status) : MachineNote
 {
     public override int Size => 64 + (Status.Divergence is { } found

@@ -41,7 +41,7 @@ internal sealed class NodeState
 
     public NodeId Self { get; }
 
-    /// <summary>Null where nodes have none.</summary>
+    /// <summary>The id of this node's disk; null if nodes run without storage ids.</summary>
     public StorageId? Storage { get; }
 
     /// <summary>The storage ids of initial members that this node saw before the log named any.</summary>
@@ -146,7 +146,7 @@ internal sealed class NodeState
 
     public LogIndex CommitIndex { get; set; }
 
-    /// <summary>Null if the commit index has not risen since the start. No rule reads it.</summary>
+    /// <summary>When the commit index last rose; null if not since the start. For diagnosis only.</summary>
     public TimeSpan? LastCommit { get; set; }
 
     /// <summary>The last index sent to the state machine.</summary>
@@ -156,7 +156,7 @@ internal sealed class NodeState
 
     public ApplyBacklog Backlog { get; }
 
-    /// <summary>No rule of Raft's safety reads it.</summary>
+    /// <summary>The health of the state machine. No safety rule of Raft depends on it.</summary>
     public RaftMachineCondition Machine { get; set; }
 
     /// <summary>Whether the state may lack acknowledged writes.</summary>
@@ -192,7 +192,7 @@ internal sealed class NodeState
     /// <summary>Where the last snapshot was taken or tried: the next interval counts from here.</summary>
     public LogIndex LastSnapshotTry { get; set; }
 
-    /// <summary>From 0 to 1, drawn for each snapshot, so that not all nodes take theirs at once.</summary>
+    /// <summary>From 0 to 1, random for each snapshot, so that not all nodes take theirs at once.</summary>
     public double SnapshotShare { get; set; }
 
     public IncomingSnapshot? Incoming { get; set; }
@@ -243,7 +243,7 @@ internal sealed class NodeState
 
     public SortedSet<NodeId> VotesRefused { get; } = [];
 
-    /// <summary>No rule reads it.</summary>
+    /// <summary>For diagnosis only.</summary>
     public CampaignRecord? LastCampaign { get; set; }
 
     public QuiescenceState Quiescence { get; } = new();
@@ -287,7 +287,7 @@ internal sealed record RecoveredState(Term Term, NodeId? VotedFor, Configuration
 
     public VoteFloor? Floor { get; init; }
 
-    /// <summary>See <see cref="NoOpEntry.Seed"/>. It is drawn anew even where elections have a fixed seed.</summary>
+    /// <summary>See <see cref="NoOpEntry.Seed"/>. It is random even where elections have a fixed seed.</summary>
     public UInt128 Seed { get; init; }
 
     /// <summary>See <see cref="RepairState"/>.</summary>
@@ -299,6 +299,7 @@ internal sealed record RecoveredState(Term Term, NodeId? VotedFor, Configuration
     public TimeSpan PredecessorLease { get; init; }
 }
 
+/// <summary>A snapshot that this node is receiving from a leader.</summary>
 internal sealed class IncomingSnapshot(NodeId from, TransferId transfer, StoredSnapshot snapshot)
 {
     public NodeId From => from;

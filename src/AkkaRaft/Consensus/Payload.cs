@@ -11,7 +11,7 @@ internal sealed class Payload : IEquatable<Payload>
     /// <summary>Bytes besides manifest and content, on the wire and in the journal; rounded up.</summary>
     public const int Overhead = 24;
 
-    /// <summary>The checksum is given for bytes that were stored or sent, and is computed for new ones.</summary>
+    /// <summary>Pass the checksum for bytes that were stored or sent; for new ones it is computed.</summary>
     public Payload(int serializerId, string manifest, ReadOnlyMemory<byte> bytes, uint? checksum = null)
     {
         var actual = Crc32.HashToUInt32(bytes.Span);

@@ -14,7 +14,7 @@ namespace AkkaRaft.Consensus;
 internal readonly record struct PayloadReference(
     int SerializerId, string Manifest, int Length, uint Checksum, long Number)
 {
-    /// <summary>Negative, unlike the ids of serializers.</summary>
+    /// <summary>The serializer id that marks a reference. Those of real serializers are not negative.</summary>
     const int Id = -7464;
 
     const int Size = 20;
@@ -29,7 +29,7 @@ internal readonly record struct PayloadReference(
         return new Payload(Id, large.Manifest, bytes);
     }
 
-    /// <summary>Null for an ordinary payload.</summary>
+    /// <summary>The reference that the payload encodes; null for an ordinary payload.</summary>
     public static PayloadReference? In(Payload? payload)
     {
         if (payload is not { SerializerId: Id, Bytes: { Length: Size, Span: var bytes } }

@@ -12,7 +12,7 @@ internal sealed class RaftCore
     public RaftCore(NodeId self, CoreOptions options, RecoveredState recovered, ulong seed, Instant now) =>
         _node = new NodeState(self, options, recovered, seed, now);
 
-    /// <summary>Only the rules change it.</summary>
+    /// <summary>The node's state, for reading: only the core's rules change it.</summary>
     public NodeState State => _node;
 
     /// <summary>Handles one input, and adds what is to be done, in order. Monotonic time must never decrease.</summary>
@@ -120,7 +120,7 @@ internal sealed class RaftCore
         if (_node.TermAndVote.NextWrite() is { } changed) effects.Add(changed);
     }
 
-    /// <summary>Only here does a message raise the term (Raft 5.1).</summary>
+    /// <summary>Handles a peer's message. Only here does a message raise the term (Raft 5.1).</summary>
     void Receive(RaftMessage message, Arrival arrival, Effects effects)
     {
         _node.Arrival = arrival;

@@ -37,9 +37,9 @@ public sealed record RaftDivergence(LogIndex After, LogIndex Index, IReadOnlyLis
 }
 
 /// <summary>What the group knows of its replicas' states, as far as this node has applied the log.</summary>
-/// <param name="CheckedAt">The index of the last check; zero if none.</param>
+/// <param name="CheckedAt">The index of the last comparison of the states; zero if none.</param>
 /// <param name="EqualAt">The index of the last check that found all members equal; zero if none.</param>
-/// <param name="Divergence">Stays until a check finds those nodes equal; else null.</param>
+/// <param name="Divergence">The difference found, until a check finds those nodes equal; else null.</param>
 public sealed record RaftStateCheckStatus(LogIndex CheckedAt, LogIndex EqualAt, RaftDivergence? Divergence)
 {
     /// <summary>No check has ended.</summary>

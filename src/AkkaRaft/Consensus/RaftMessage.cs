@@ -3,7 +3,7 @@ namespace AkkaRaft.Consensus;
 /// <summary>A message between the nodes of a group (Raft figure 2), with its sender's term.</summary>
 internal abstract record RaftMessage(NodeId From, Term Term) : Input
 {
-    /// <summary>From the message's header, if the configuration here names no storage for the sender.</summary>
+    /// <summary>The sender's storage id, from the header, if the local configuration has none for it.</summary>
     public StorageId? FromStorage { get; init; }
 }
 
@@ -26,7 +26,7 @@ internal sealed record VoteRequest(NodeId From, Term Term, ElectionKind Kind, lo
     /// <summary>The leader asked for this election (thesis 3.10): a live leader is no reason to refuse.</summary>
     public bool IsTransfer { get; init; }
 
-    /// <summary>The storage that the candidate's log names for the receiving voter; null if none.</summary>
+    /// <summary>The receiving voter's storage id in the candidate's log; null if it has none.</summary>
     public StorageId? VoterStorage { get; init; }
 
     public Term ElectionTerm => Kind == ElectionKind.PreVote ? Term.Next : Term;
@@ -49,7 +49,7 @@ internal enum VoteRefusal
     /// 4.2.3).</summary>
     LeaderAlive,
 
-    /// <summary>The voter may have lost its log, or the candidate has another storage than before (B71).</summary>
+    /// <summary>The voter may have lost its log, or the candidate's storage id has changed (B71).</summary>
     NotAdmitted,
 }
 
@@ -75,10 +75,10 @@ internal sealed record AppendEntries(
     /// <summary>The group clock, only in heartbeats; 0 in format 1.</summary>
     public TimeSpan Clock { get; init; }
 
-    /// <summary>By the leader's monotonic clock, with <see cref="Clock"/>.</summary>
+    /// <summary>When <see cref="Clock"/> was read, by the leader's monotonic clock.</summary>
     public TimeSpan SentAt { get; init; }
 
-    /// <summary>In heartbeats to a peer that reports a repair.</summary>
+    /// <summary>The leader's answer to a peer that reports lost entries; only in heartbeats.</summary>
     public RepairAnswer? Repair { get; init; }
 }
 
@@ -98,10 +98,10 @@ internal enum AppendOutcome
 /// <param name="Term">Its term.</param>
 /// <param name="Outcome">Decides which fields below count.</param>
 /// <param name="Round">The newest round seen of this leader.</param>
-/// <param name="Match">Accepted: up to here the follower's DURABLE log equals the leader's.</param>
-/// <param name="Verified">Accepted: up to here its log in memory does; a crash may lose the rest.</param>
-/// <param name="Rejected">Conflict: the entry that it lacks.</param>
-/// <param name="Hint">Conflict: the logs agree nowhere above this (<see cref="RaftLog.LastPossibleMatch"/>).</param>
+/// <param name="Match">If accepted: up to here the follower's DURABLE log equals the leader's.</param>
+/// <param name="Verified">If accepted: up to here its log in memory does; a crash may lose the rest.</param>
+/// <param name="Rejected">On a conflict: the entry that it lacks.</param>
+/// <param name="Hint">On a conflict: the last possible match (<see cref="RaftLog.LastPossibleMatch"/>).</param>
 internal sealed record AppendEntriesReply(
     NodeId From, Term Term, AppendOutcome Outcome, long Round, LogIndex Match, LogIndex Verified, EntryId Rejected,
     EntryId Hint) : RaftMessage(From, Term)
@@ -155,7 +155,8 @@ internal sealed record InstallSnapshot(
 internal sealed record ReadIndexRequest(NodeId From, Term Term, long Request, bool ByLease) : RaftMessage(From, Term);
 
 /// <summary>
-/// The index was committed when the request came. A majority confirmed the leader after that, or its lease held then.
+/// Answers <see cref="ReadIndexRequest"/> with the commit index at the time of the request. A majority confirmed the
+/// leader after that, or its lease held then.
 /// </summary>
 internal sealed record ReadIndexReply(NodeId From, Term Term, long Request, LogIndex Index) : RaftMessage(From, Term);
 

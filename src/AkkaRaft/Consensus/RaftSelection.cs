@@ -37,7 +37,7 @@ public sealed record RaftSelection
     /// <summary>The name, or the state.</summary>
     public override string ToString() => Name ?? $"{State}".ToLowerInvariant();
 
-    /// <summary>Names are stored as UTF-8, in which two invalid ones could be equal.</summary>
+    /// <summary>Validates a name. Names are stored as UTF-8, in which two invalid ones could be equal.</summary>
     internal static string Checked(string name) =>
         name is { Length: > 0 and <= MaxNameLength } && Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(name)) == name
             ? name
@@ -49,7 +49,7 @@ public sealed record RaftSelection
 /// <param name="State">Pending or held.</param>
 /// <param name="CommandType">The type of its command.</param>
 /// <param name="DueIn">The time until it is due; negative if it is overdue.</param>
-/// <param name="Period">Null if it fires once.</param>
+/// <param name="Period">The interval at which it repeats; null if it fires once.</param>
 public sealed record RaftTimer(string Name, RaftActionState State, string CommandType, TimeSpan DueIn, TimeSpan? Period)
 {
     /// <summary>The command as it is stored, if that is JSON of at most 2 KiB.</summary>
@@ -62,7 +62,7 @@ public sealed record RaftTimer(string Name, RaftActionState State, string Comman
 /// <param name="MessageType">The type of the message.</param>
 /// <param name="Key">Its ordering key, if it has one.</param>
 /// <param name="RecordedAt">The time of the command that sent it.</param>
-/// <param name="Error">Of a failed message: the error of its last attempt.</param>
+/// <param name="Error">The error of the last attempt, if the message has failed.</param>
 public sealed record RaftOutboxMessage(
     string Id, RaftActionState State, string MessageType, string? Key, DateTimeOffset RecordedAt, string? Error)
 {

@@ -11,9 +11,7 @@ internal readonly record struct SessionStamp(LogIndex Session, long Sequence, lo
     public const int Size = 36;
 }
 
-/// <summary>
-/// Part of the entry that opens the session, so that all nodes decide alike whatever their settings say.
-/// </summary>
+/// <summary>A session's limits. They are logged, so that all nodes decide alike whatever their settings.</summary>
 /// <param name="Timeout">The session ends when the log's time has moved this far since its last entry.</param>
 /// <param name="MaxSessions">At this number, the longest idle session is evicted; in format 1 none is opened.</param>
 /// <param name="MaxResults">The maximum number of unanswered commands.</param>
@@ -31,8 +29,8 @@ internal sealed record KeepSession(LogIndex Session, long LowestUnanswered, bool
 internal sealed record OpenSessionEntry(EntryId Id, DateTimeOffset Time, SessionLimits Limits) : LogEntry(Id, Time)
 {
     /// <summary>
-    /// Drawn by the leader: after a recovery the log may use an index again, and a name must never identify two
-    /// clients. Null in format 1, where the entry's index is the name.
+    /// The session's id, chosen at random by the leader: after a recovery the log may use an index again, and an id
+    /// must never identify two clients. Null in format 1, where the entry's index is the id.
     /// </summary>
     public LogIndex? Name { get; init; }
 

@@ -25,8 +25,8 @@ internal static class BackupRestore
         if (settings.JournalPluginId.Length == 0 && SqliteStorage.Exists(settings.DataDir, settings.GroupId))
             throw NotEmpty($"data folder {Path.GetFullPath(settings.DataDir)}");
         var writing = settings.WithSnapshotWriteRate(int.MaxValue);
-        // The tool may not know the node's table-store setting. A node with tables in memory reads either form of
-        // snapshot, but one with tables on disk would load a plain snapshot into memory.
+        // The tool may not know the node's table-store setting. A node with tables in memory reads a table file too,
+        // but one with tables on disk would load a plain snapshot into memory.
         if (file.Header.Snapshot.Length > LargeBackup) writing = writing.WithTableStore(RaftTableStore.Disk);
         var stores = await OfflineStores.Open(system, writing, isRestoring: true).NoContext();
         await using var closing = stores.NoContext();

@@ -10,7 +10,7 @@ namespace AkkaRaft.Offline;
 /// <param name="Repair">The repair that corrupt data needs, or null.</param>
 internal sealed record OfflineStartup(StartupStep.Ready Ready, EntryId? Restart, RepairPlan? Repair)
 {
-    /// <summary>Returns null if the stores hold no node.</summary>
+    /// <summary>Simulates a start without writing. Returns null if the stores hold no node.</summary>
     public static OfflineStartup? Run(RaftSettings settings, OfflineStores stores, OfflineContents contents,
         RaftSetup setup)
     {

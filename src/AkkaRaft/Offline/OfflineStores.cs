@@ -26,7 +26,7 @@ internal sealed class OfflineStores : IAsyncDisposable
     /// <summary>What the stores held when they were opened.</summary>
     public OfflineContents Contents { get; private set; } = null!;
 
-    /// <summary>Null without a data folder.</summary>
+    /// <summary>The file with the addresses of moved members; null without a data folder.</summary>
     public AddressFile? Addresses => _stores.Addresses;
 
     /// <summary>The data folder or plug-in, for messages.</summary>

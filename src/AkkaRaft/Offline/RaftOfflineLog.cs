@@ -103,7 +103,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
             .Select(folder => MarkerIn(dataDir, folder)).OfType<LogMarker>()
             .Where(marker => marker.State == LogMarkerState.There && !contents.Groups.ContainsKey(marker.Number));
 
-    /// <summary>Null for a foreign folder, such as lost+found or a copy of a group's under another name.</summary>
+    /// <summary>The folder's marker file; null for a foreign folder, such as lost+found or a renamed copy.</summary>
     static LogMarker? MarkerIn(string dataDir, string folder)
     {
         try
@@ -131,7 +131,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     }
 }
 
-/// <summary>A journal in the log.</summary>
+/// <summary>One of a node's two journals in the write-ahead log.</summary>
 /// <param name="Cluster">Its node's cluster.</param>
 /// <param name="Group">Its node's group.</param>
 /// <param name="Node">Its node.</param>

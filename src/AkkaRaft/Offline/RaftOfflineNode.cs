@@ -117,8 +117,9 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// </summary>
     /// <param name="survivors">The remaining members, this node included. All others are removed.</param>
     /// <returns>What is stored afterwards.</returns>
-    /// <exception cref="ArgumentException">This node is not in the list, or a listed node is no member. Nothing was
-    /// changed.</exception>
+    /// <exception cref="ArgumentException">
+    /// This node is not in the list, or a listed node is not a member. Nothing was changed.
+    /// </exception>
     /// <exception cref="RaftStorageException">Corruption has left nothing to keep. Or the journals failed: open the
     /// data again to see its state.</exception>
     public async Task<RaftOfflineReport> Recover(params IReadOnlyCollection<NodeId> survivors)
@@ -126,7 +127,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(survivors);
         var entry = EntryOf(survivors);
         await FinishStartup().NoContext();
-        // The vote floor stays: the new entry reaches it, and without that entry the node must not start alone.
+        // The VoteFloor stays: the new entry reaches it, and without that entry the node must not start alone.
         if (_stores.Contents.Term.Basis is not null)
             await _stores.Rewrite(JournalKind.Term, new RewriteTerm(_recovered.Floor,
                 new RepairBasis(entry.Configuration.RecoveryEpoch, IsOnlyVoter: true))).NoContext();
@@ -142,7 +143,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
 
     /// <summary>The configuration that <see cref="Recover"/> would write.</summary>
     /// <param name="survivors">The remaining members, this node included.</param>
-    /// <exception cref="ArgumentException">This node is not in the list, or a listed node is no member.</exception>
+    /// <exception cref="ArgumentException">This node is not in the list, or a listed node is not a member.</exception>
     /// <exception cref="RaftStorageException">Corruption has left nothing to keep.</exception>
     public RaftConfiguration Plan(params IReadOnlyCollection<NodeId> survivors)
     {
@@ -160,8 +161,9 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <param name="members">All moved members, this one included, with canonical addresses. Replaces the last list; an
     /// empty one restores the log's addresses.</param>
     /// <returns>What is stored afterwards, with <see cref="RaftOfflineReport.Moved"/>.</returns>
-    /// <exception cref="ArgumentException">A node is no member, an address is invalid, or two are equal. Nothing was
-    /// changed.</exception>
+    /// <exception cref="ArgumentException">
+    /// A node is not a member, an address is invalid, or two are equal. Nothing was changed.
+    /// </exception>
     /// <exception cref="RaftStorageException">The list cannot be stored. The previous one stays in force.</exception>
     public RaftOfflineReport ChangeAddresses(params IReadOnlyCollection<RaftMember> members)
     {
@@ -171,7 +173,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
 
     /// <summary>The effect of <see cref="ChangeAddresses"/>: the members with new addresses.</summary>
     /// <param name="members">The moved members.</param>
-    /// <exception cref="ArgumentException">A node is no member, an address is invalid, or two are equal.</exception>
+    /// <exception cref="ArgumentException">A node is unknown, an address is invalid, or two are equal.</exception>
     public IReadOnlyList<RaftMember> PlanAddresses(params IReadOnlyCollection<RaftMember> members) =>
         [.. AddressChange.Plan(_state.Configuration, members).Select(moved => new RaftMember(moved.Id, moved.To))];
 

@@ -3,8 +3,8 @@ namespace AkkaRaft;
 /// <summary>What a stopped node has stored.</summary>
 /// <param name="Cluster">Its cluster.</param>
 /// <param name="Group">Its group.</param>
-/// <param name="Node">Its name.</param>
-/// <param name="Storage">Its storage.</param>
+/// <param name="Node">Its node id.</param>
+/// <param name="Storage">The random id of its disk.</param>
 /// <param name="Place">The data folder or journal plug-in, for messages.</param>
 public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage, string Place)
 {
@@ -15,7 +15,7 @@ public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId 
     public required EntryId Base { get; init; }
 
     /// <summary>
-    /// The last entry of log or snapshot. The survivor with the highest term, then index, has the most (Raft 5.4.1).
+    /// The last entry of log or snapshot. The highest term, then index, marks the best survivor (Raft 5.4.1).
     /// </summary>
     public required EntryId LastEntry { get; init; }
 
@@ -40,9 +40,7 @@ public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId 
     /// <summary>Confirmed data that the journals lost: the node refuses to start. Null if no loss is known.</summary>
     public RaftLostRows? Lost { get; init; }
 
-    /// <summary>
-    /// What is corrupt, with file and offset. The report covers the intact part. Null if all is intact.
-    /// </summary>
+    /// <summary>What is corrupt, with file and offset, or null. The report covers the intact part.</summary>
     public string? Corruption { get; init; }
 
     /// <summary>

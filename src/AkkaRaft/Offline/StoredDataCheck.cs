@@ -46,7 +46,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
             : RaftCheckOutcome.NeedsRecovery;
     }
 
-    /// <summary>Null if the node cannot find its data in the write-ahead log.</summary>
+    /// <summary>Checks the file that links the node to its data in the WAL; null if that link is lost.</summary>
     LogMarker? VerifyMarker(IDiskFolder files)
     {
         var path = Path.Combine(files.Path, LogMarker.FileName);
@@ -87,7 +87,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         return (term with { Basis = file.Copy?.State.Basis ?? term.Basis }, file.Copy is not null);
     }
 
-    // Only the newest counts: a start deletes the others.
+    // Verifies only the newest snapshot: a start deletes the others.
     (StoredSnapshot? Snapshot, SnapshotUnreadable? Unreadable) VerifySnapshot(IDiskFolder folder)
     {
         var directory = new SlotDirectory();

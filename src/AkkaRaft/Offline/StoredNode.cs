@@ -17,7 +17,7 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
     public static LogScan Scan(DataFolder data) => LogScan.Read(data.Log,
         contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
 
-    /// <summary>The directory's newest slot as a start would find it: a file of tables may be ahead.</summary>
+    /// <summary>The newest snapshot as a start would find it: a table file may be ahead of the directory.</summary>
     public static SnapshotSlot? Newest(IDiskFolder folder, SnapshotSlot? named)
     {
         if (named?.Tables is null) return named;
@@ -25,7 +25,7 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
         return TableVersion.Recover(file, named).Slot;
     }
 
-    /// <summary>Each piece is verified, and valid until the next one is read.</summary>
+    /// <summary>Reads a snapshot's bytes in verified pieces, each valid until the next one is read.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Pieces(IDiskFolder folder, SnapshotSlot slot) =>
         slot.Tables is null ? PlainPieces(folder, slot) : TablePieces(folder, slot);
 

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Initial members with empty logs elect a first leader among themselves. If their cluster exists already, with another
-/// list of initial members, that makes a second cluster of the same name, and both accept writes. So a node that has
-/// seen the existing one takes no part in such an election. It still follows a leader.
+/// Guards a group's first election, which initial members with empty logs hold among themselves. If their cluster
+/// exists already, with other initial members, that makes a second cluster of the same id, and both accept writes. So a
+/// node that has seen the existing one takes no part in such an election. It still follows a leader.
 /// </summary>
 internal static class Bootstrapping
 {

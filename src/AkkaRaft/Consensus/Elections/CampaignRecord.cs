@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The answers to this node's last campaign. Only <c>explain</c> reads them; no rule does.</summary>
+/// <summary>The voters' answers in this node's last campaign, only for <c>akkaraft explain</c>.</summary>
 internal sealed class CampaignRecord(ElectionKind kind, Term term, long round, TimeSpan began,
     IReadOnlyList<NodeId> asked)
 {

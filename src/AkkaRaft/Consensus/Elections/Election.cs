@@ -6,7 +6,7 @@ internal static class Election
     /// <summary>No leader was heard in time (Raft 5.2), or a <see cref="Campaign"/> came.</summary>
     public static void OnElectionTimeout(NodeState node, Effects effects)
     {
-        // A request to campaign does not end the promise to a leader.
+        // A request to campaign does not end the promise to a live leader to vote for no other node.
         if (node.LeaderIsAlive) return;
         // A leader that has been silent this long sends no more chunks. A restore that has begun continues.
         SnapshotReceiving.Abandon(node, effects);
@@ -48,7 +48,7 @@ internal static class Election
         });
     }
 
-    /// <summary>A request that brought a new term: term and vote are one write. A refusal has to wait.</summary>
+    /// <summary>Grants a vote that raised the term, in one write for both. A refusal has to wait.</summary>
     public static bool TryGrantInNewTerm(NodeState node, VoteRequest request, Effects effects)
     {
         if (request.Kind != ElectionKind.Vote || RefusalOf(node, request) != VoteRefusal.None) return false;
@@ -127,8 +127,8 @@ internal static class Election
     /// <summary>
     /// A node whose state machine cannot serve leaves the others time for several elections. Then it campaigns too: its
     /// log may be the only one that can win, and it transfers leadership once a healthy voter has that log. A diverged
-    /// node goes before the others: it applies entries, so it can lead the state check that ends their doubt and its
-    /// own.
+    /// node goes before the others: it applies entries, so it can lead the comparison of states that shows which
+    /// replicas are right.
     /// </summary>
     static bool YieldsToHealthyNodes(NodeState node) => node.Machine != RaftMachineCondition.Healthy
         && !node.IsOnlyVoter && node.Now.Monotonic - node.LeaderContact

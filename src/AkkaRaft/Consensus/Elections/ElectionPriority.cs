@@ -11,8 +11,8 @@ internal static class ElectionPriority
     public const int Highest = 100;
 
     /// <summary>
-    /// A new random wait (Raft 5.2). At the default it lies between the two election timeouts; at 100 in the earlier
-    /// half; at 0 after all nodes with the default. Never below the minimum: leaders and leases rely on that.
+    /// A random election timeout (Raft 5.2). At the default it lies between the two election timeouts; at 100 in the
+    /// earlier half; at 0 after all nodes with the default. Never below the minimum: leaders and leases rely on that.
     /// </summary>
     public static TimeSpan Wait(CoreOptions options, ElectionRandom random, int failedCampaigns)
     {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>SplitMix64: a seed gives the same run on every machine and version of .NET.</summary>
+/// <summary>The core's random source, SplitMix64: a seed gives the same run on every runtime.</summary>
 internal sealed class ElectionRandom(ulong seed)
 {
     ulong _state = seed;
@@ -14,11 +14,11 @@ internal sealed class ElectionRandom(ulong seed)
         return z ^ (z >> 31);
     }
 
-    /// <summary>Drawn anew each time, so that split votes are rare and resolve quickly (Raft 5.2).</summary>
+    /// <summary>A uniformly random timeout, so that split votes are rare and resolve quickly (Raft 5.2).</summary>
     public TimeSpan Between(TimeSpan min, TimeSpan max) =>
         max <= min ? min : min + TimeSpan.FromTicks((long)(Next() % (ulong)(max - min).Ticks));
 
-    /// <summary>As the least of four such draws. A square root is exact on every machine.</summary>
+    /// <summary>Distributed like the least of four uniform values. Sqrt is exact on every machine.</summary>
     public TimeSpan EarlyBetween(TimeSpan min, TimeSpan max) =>
         max <= min ? min : max - ((max - min) * Math.Sqrt(Math.Sqrt((max - Between(min, max)) / (max - min))));
 

@@ -73,9 +73,7 @@ internal static class LeadershipTransfer
         Advance(node, effects);
     }
 
-    /// <summary>
-    /// Whether this node leads, and could begin a transfer to a voter that has reported itself healthy.
-    /// </summary>
+    /// <summary>Whether this node leads, and could transfer to a voter that has reported itself healthy.</summary>
     public static bool HasSuccessor(NodeState node) => node.Leadership is { Transfer: null } leader
         && MostUpToDate(node, leader) is { } target && leader.Peers[target].HasAnswered;
 
@@ -104,7 +102,7 @@ internal static class LeadershipTransfer
         if (node.Applied < node.Log.Last.Index && now < transfer.DrainUntil) return;
         if (now < transfer.NextCall) return;
 
-        // Repeated, since a lost call would cost the whole attempt; a second one changes nothing.
+        // TimeoutNow is repeated, since a lost one would cost the whole attempt; a second one changes nothing.
         transfer.NextCall = now + node.Options.HeartbeatInterval;
         leader.DropLease();
         effects.Send(transfer.Target, new TimeoutNow(node.Self, node.Term, node.Log.Last));
@@ -118,7 +116,7 @@ internal static class LeadershipTransfer
         else End(leader, TransferOutcome.TimedOut, WhyNot(node, leader, transfer), effects);
     }
 
-    /// <summary>After a later term has begun, most likely the target leads.</summary>
+    /// <summary>Ends a pending transfer. If a later term has begun, most likely the target leads.</summary>
     public static void OnLeadershipLost(LeaderState leader, bool termRose, Effects effects)
     {
         if (termRose) End(leader, TransferOutcome.Transferred, "", effects);
@@ -141,8 +139,8 @@ internal static class LeadershipTransfer
     }
 
     /// <summary>
-    /// First voters with all committed entries, then by priority, log and last contact. Voters that have not answered a
-    /// new leader yet come last.
+    /// The best transfer target: voters with all committed entries first, then by priority, log and last contact.
+    /// Voters that have not answered a new leader yet come last.
     /// </summary>
     static NodeId? MostUpToDate(NodeState node, LeaderState leader)
     {
@@ -188,13 +186,14 @@ internal static class LeadershipTransfer
     }
 }
 
+/// <summary>A leadership transfer in progress, with the requests that wait for its outcome.</summary>
 internal sealed class PendingTransfer(NodeId target, TimeSpan begun, TimeSpan limit)
 {
     public NodeId Target => target;
 
     public TimeSpan Deadline => begun + limit;
 
-    /// <summary>Until then it also waits for the leader's own state machine.</summary>
+    /// <summary>Until then the transfer also waits for the leader's state machine to apply the log.</summary>
     public TimeSpan DrainUntil => begun + (limit / 2);
 
     public TimeSpan NextCall { get; set; }

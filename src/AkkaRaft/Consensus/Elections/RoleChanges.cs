@@ -1,11 +1,11 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>Only this changes the role (Raft figure 4). Any other transition is a bug and stops the node.</summary>
+/// <summary>All changes of role (Raft figure 4). Any other transition is a bug and stops the node.</summary>
 internal static class RoleChanges
 {
     /// <summary>
-    /// Raft 5.1, 5.2. The election timer keeps running unless this node led: only a grant or a valid leader restarts it
-    /// (B13).
+    /// Steps down, or adopts a later term (Raft 5.1, 5.2). The election timer keeps running unless this node led: only
+    /// a granted vote or a valid leader restarts it (B13).
     /// </summary>
     public static void BecomeFollower(NodeState node, Term term, string reason, Effects effects)
     {

@@ -15,10 +15,10 @@ internal sealed class TermAndVote(Term term, NodeId? votedFor)
 
     public Term DurableTerm { get; private set; } = term;
 
-    /// <summary>Until then, no message and no entry of this term may exist.</summary>
+    /// <summary>No message and no entry of this term may exist until this is true.</summary>
     public bool IsTermDurable => DurableTerm == Term;
 
-    /// <summary>Until then, the vote must not be announced.</summary>
+    /// <summary>The vote must not be announced until this is true.</summary>
     public bool IsVoteDurable => IsTermDurable && _durableVote == VotedFor;
 
     public void Raise(Term term)

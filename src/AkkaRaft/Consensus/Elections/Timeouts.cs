@@ -1,5 +1,6 @@
 namespace AkkaRaft.Consensus;
 
+/// <summary>Handles ticks: the election timeout, heartbeats, and a leader's reasons to step down.</summary>
 internal static class Timeouts
 {
     public static void OnTick(NodeState node, Effects effects)

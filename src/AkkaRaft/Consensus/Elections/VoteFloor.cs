@@ -11,7 +11,7 @@ internal readonly record struct VoteFloor(EntryId Last)
     /// <summary>The end of the lost log is unknown: only a log with an entry of a later term reaches it.</summary>
     public bool IsOpen => Last.Index == Unreachable;
 
-    /// <summary>A term is stored before its entries, so a node in this term had no entry of a later one.</summary>
+    /// <summary>A floor above all entries of the term. A term is stored first, so none was later.</summary>
     public static VoteFloor Open(Term term) => new(new EntryId(Unreachable, term));
 
     public bool IsReachedBy(EntryId last) => last.IsAtLeastAsUpToDateAs(Last);

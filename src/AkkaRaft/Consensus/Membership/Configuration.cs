@@ -61,7 +61,7 @@ internal sealed class Configuration : IEquatable<Configuration>
 
     public bool IsJoint => !Outgoing.IsEmpty;
 
-    /// <summary>A joint configuration that is left only on request.</summary>
+    /// <summary>Whether this joint configuration is left only on request.</summary>
     public bool StaysJoint { get; init; }
 
     /// <summary>
@@ -72,7 +72,7 @@ internal sealed class Configuration : IEquatable<Configuration>
     public ulong RecoveryEpoch { get; init; }
 
     /// <summary>
-    /// From format 5 on: hashes of the storages that were members, oldest first. Auto-join does not add them again.
+    /// From format 5 on: hashes of the storage ids of former members, oldest first. Auto-join does not add them again.
     /// They affect neither quorums nor equality.
     /// </summary>
     public ImmutableArray<ulong> Removed { get; init; } = [];
@@ -85,9 +85,7 @@ internal sealed class Configuration : IEquatable<Configuration>
     public static ulong BootstrapEpoch(ulong random) =>
         (BootstrapPrefix << BootstrapBits) | (random >> (64 - BootstrapBits));
 
-    /// <summary>
-    /// Whether a history began with a recovery or a restore, and not with a bootstrap of either kind.
-    /// </summary>
+    /// <summary>Whether the epoch comes from a forced recovery or a restore, and not from a bootstrap.</summary>
     public static bool IsRecovery(ulong epoch) => epoch != 0 && epoch >> BootstrapBits != BootstrapPrefix;
 
     public bool IsVoter(NodeId node) => Quorum.Contains(node);

@@ -27,12 +27,12 @@ internal sealed class ConfigurationHistory
 
     public Configuration CommittedAt(LogIndex commitIndex) => CommittedWithIndex(commitIndex).Configuration;
 
-    /// <summary>With the index from which it is known to be in force.</summary>
+    /// <summary>The newest committed configuration, and the index from which it is known to be in force.</summary>
     public (LogIndex Index, Configuration Configuration) CommittedWithIndex(LogIndex commitIndex) =>
         _history.FindLast(h => h.Index <= commitIndex) is { Configuration: not null } found ? found : _history[0];
 
     /// <summary>
-    /// Whether the node, with this very storage, is or was a member. A leader's snapshot clears this: only members get
+    /// Whether the node, with this storage id, is or was a member. A leader's snapshot clears this: only members get
     /// one, whatever its configuration says.
     /// </summary>
     public bool WasEverMember(NodeId node, StorageId? storage) =>
@@ -46,18 +46,16 @@ internal sealed class ConfigurationHistory
     }
 
     /// <summary>
-    /// A node that catches up passes through old configurations, in which its id may denote the storage that it
-    /// replaces. If that was the only voter, it would elect itself beside the real leader. A first configuration names
-    /// no storages, and means the disks that began with it.
+    /// Whether the node votes with this storage id. While it catches up, old configurations may use its node id for the
+    /// disk that it replaces. If that was the only voter, it would elect itself beside the real leader. A first
+    /// configuration has no storage ids, and means the disks that began with it.
     /// </summary>
     public bool IsVoter(Configuration configuration, NodeId node, StorageId? storage) =>
         configuration.IsVoter(node) && (storage is null || (configuration.Find(node)!.Storage is { } named
             ? named == storage
             : _isInitialMember || configuration.Members.Any(member => member.Storage is not null)));
 
-    /// <summary>
-    /// Keeps the newest configuration at or below <paramref name="index"/>: a truncation may bring it back.
-    /// </summary>
+    /// <summary>Drops configurations before the one in force at the index, which a truncation may restore.</summary>
     public void CompactTo(LogIndex index)
     {
         var first = _history.FindLastIndex(h => h.Index <= index);

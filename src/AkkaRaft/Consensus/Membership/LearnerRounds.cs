@@ -31,7 +31,7 @@ internal sealed class LearnerRounds
             || !learner.PromoteWhenCaughtUp)).ToList()) _rounds.Remove(gone);
     }
 
-    /// <summary>The peer lacks one message of entries at most: about an election timeout.</summary>
+    /// <summary>Whether the peer is replicating, and lacks at most one message's worth of entries.</summary>
     public static bool IsClose(NodeState node, Progress peer) =>
         peer is { State: ProgressState.Replicate } && node.Log.Last.Index - peer.Match <= node.Options.MaxAppendEntries;
 

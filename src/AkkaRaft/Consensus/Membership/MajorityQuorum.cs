@@ -5,12 +5,12 @@ internal sealed class MajorityQuorum(ImmutableArray<NodeId> voters)
 {
     public ImmutableArray<NodeId> Voters { get; } = voters;
 
-    /// <summary>More than half; without voters there is never a majority.</summary>
+    /// <summary>The size of a majority: more than half. Without voters there is never one.</summary>
     public int Size => Voters.Length / 2 + 1;
 
     public bool Contains(NodeId node) => Voters.Contains(node);
 
-    /// <summary>Only votes of voters count.</summary>
+    /// <summary>The outcome of an election so far. Only votes of voters count.</summary>
     public VoteOutcome Count(IReadOnlySet<NodeId> granted, IReadOnlySet<NodeId> refused)
     {
         var yes = Voters.Count(granted.Contains);

@@ -3,18 +3,18 @@ namespace AkkaRaft.Consensus;
 /// <summary>
 /// Forced recovery. After the permanent loss of a majority, which Raft cannot repair, an operator makes one survivor
 /// the only voter. Entries that only the lost nodes had are gone, and all of the survivor's entries count as committed.
-/// So the new configuration has a recovery epoch that fences out the nodes of the old history.
+/// So the new configuration has a recovery epoch that fences out the nodes that still have the old one.
 /// </summary>
 internal static class ManualRecovery
 {
-    /// <summary>More terms than the lost nodes can still reach: no entry of theirs ever has the id of ours.</summary>
+    /// <summary>How far the term jumps: beyond the lost nodes' reach, so that entry ids never collide.</summary>
     public const long TermsAhead = 1_000_000;
 
     /// <summary>
     /// The entry that makes the survivor the only voter. The other <paramref name="survivors"/> come back empty, as
     /// learners that vote when they have caught up.
     /// </summary>
-    /// <exception cref="ArgumentException">The survivor is not among them, or one of them is no member.</exception>
+    /// <exception cref="ArgumentException">This node is not listed, or a listed node is not a member.</exception>
     public static ConfigurationEntry Plan(NodeState state, IReadOnlyCollection<NodeId> survivors, ulong epoch,
         DateTimeOffset now)
     {
@@ -37,7 +37,7 @@ internal static class ManualRecovery
         }
 
         var self = state.Configuration.Find(state.Self)! with { Storage = state.Storage, PromoteWhenCaughtUp = false };
-        // With their old storages they would be the old members: they come back as new ones.
+        // With their old storage ids they would be the old members: they come back as new ones.
         var others = survivors.Distinct().Where(id => id != state.Self)
             .Select(id => state.Configuration.Find(id)! with { Storage = null, PromoteWhenCaughtUp = true });
         var last = state.Log.Last;

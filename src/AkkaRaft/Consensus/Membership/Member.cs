@@ -1,10 +1,10 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The <c>host:port</c> is exactly that of Akka.Remote (public-hostname, public-port).</summary>
+/// <summary>A node in a configuration. The address is Akka.Remote's public-hostname:public-port.</summary>
 internal sealed record Member(NodeId Id, string Address)
 {
     /// <summary>
-    /// Null until a leader has met the member. Then a node of this name with other storage is another node (B71).
+    /// Null until a leader has seen the member. Then the same node id with another storage id is another node (B71).
     /// </summary>
     public StorageId? Storage { get; init; }
 

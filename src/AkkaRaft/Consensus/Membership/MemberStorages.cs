@@ -1,14 +1,14 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// A voter is its name and its storage, which a leader writes into the configuration when it meets the member. Another
-/// storage of that name lacks what the member acknowledged: a disk was wiped, or the name is used twice (B71).
+/// Binds each member to its disk: a leader writes the member's storage id into the configuration on first contact. The
+/// same node id on another disk lacks what the member acknowledged: a disk was wiped, or the id is reused (B71).
 /// </summary>
 internal static class MemberStorages
 {
     /// <summary>
-    /// Only while the first configuration is in force, which names no storage: for a member that was added later, an
-    /// old message of other storage might come first (B93).
+    /// Records a storage id, but only under the first configuration, which has none: for a member that was added later,
+    /// an old message from another disk might come first (B93).
     /// </summary>
     public static void OnMet(NodeState node, InitialMemberSeen met)
     {
@@ -17,29 +17,30 @@ internal static class MemberStorages
     }
 
     /// <summary>
-    /// An initial member whose storage has changed neither votes for this node nor gets its vote: a leader that this
-    /// node has not seen yet may have committed what the first storage acknowledged (B71).
+    /// Whether the sender is an initial member whose storage id has changed. It neither votes for this node nor gets
+    /// its vote: a leader that this node has not seen yet may have committed what the first disk acknowledged (B71).
     /// </summary>
     public static bool IsOfAnother(NodeState node, RaftMessage message) =>
         message.FromStorage is { } storage && IsBootstrapping(node)
         && node.MetInitialMembers.TryGetValue(message.From, out var met) && met != storage;
 
     /// <summary>
-    /// The initial configuration, bootstrapped or restored, is in force: the first leader names at least its own
-    /// storage.
+    /// Whether the initial configuration, bootstrapped or restored, is in force. Only that one has no storage ids: the
+    /// first leader records at least its own.
     /// </summary>
     public static bool IsBootstrapping(NodeState node) =>
         !node.Configuration.Members.IsEmpty && node.Configuration.Members.All(member => member.Storage is null);
 
     /// <summary>
-    /// Only for a round that began when the node was a member: a node that had its name before never saw it (B93).
+    /// Records the sender's storage id. Call it only for a heartbeat round that began when the node was a member: an
+    /// earlier node with the same id never saw that round (B93).
     /// </summary>
     public static void OnAnswer(LeaderState leader, AppendEntriesReply reply)
     {
         if (reply.FromStorage is { } storage) leader.MetStorages[reply.From] = storage;
     }
 
-    /// <summary>This leader has met other storage of that name, which lacks what this one stores (B71).</summary>
+    /// <summary>Whether this leader knows the sender's node id with another storage id (B71).</summary>
     public static bool IsOfAnother(LeaderState leader, RaftMessage reply) =>
         reply.FromStorage is { } storage && leader.MetStorages.TryGetValue(reply.From, out var met) && met != storage;
 
@@ -53,7 +54,7 @@ internal static class MemberStorages
         return false;
     }
 
-    /// <summary>Whether the log names the member's storage; true where nodes have none.</summary>
+    /// <summary>Whether the log has the member's storage id; true if nodes run without storage ids.</summary>
     public static bool IsKnown(NodeState node, Member member) => node.Storage is null || member.Storage is not null;
 
     public static Configuration Bind(NodeState node, Configuration configuration) =>
@@ -62,9 +63,9 @@ internal static class MemberStorages
             : member);
 
     /// <summary>
-    /// The no-op, and in the same write the storages that the log lacks. They change no quorum, so they need not wait
-    /// for the no-op: the initial members are bound before anything is committed. After a bootstrap by auto-join no
-    /// other node has the configuration at all.
+    /// A new leader's no-op, and in the same write the storage ids that the log lacks. They change no quorum, so they
+    /// need not wait for the no-op: the initial members are bound before anything is committed. After a bootstrap by
+    /// auto-join no other node has the configuration at all.
     /// </summary>
     public static IReadOnlyList<LogEntry> FirstEntries(NodeState node, NoOpEntry noOp)
     {
@@ -76,7 +77,7 @@ internal static class MemberStorages
     }
 
     /// <summary>
-    /// How many entries must be sent together. A node that has the first no-op but not the storages behind it gets no
+    /// How many entries must be sent together. A node that has the first no-op but not the storage ids after it gets no
     /// vote from an empty member (<see cref="MayVote"/>), and gives none to it. If the leader then crashes before its
     /// own write, a group of two never elects another.
     /// </summary>
@@ -86,8 +87,8 @@ internal static class MemberStorages
             : 1;
 
     /// <summary>
-    /// A voter without a log may have lost it. It votes for a candidate whose log names this very storage; an initial
-    /// member also for one without a log, as when a cluster begins. Any other candidate may lack what the lost log
+    /// A voter without a log may have lost it. It votes for a candidate whose log has its storage id; an initial member
+    /// also for one without a log, as when a cluster begins. Any other candidate may lack what the lost log
     /// acknowledged (B71). A node that waits to be added is not an initial member.
     /// </summary>
     public static bool MayVote(NodeState node, VoteRequest request) =>

@@ -25,8 +25,8 @@ internal static class Membership
     }
 
     /// <summary>
-    /// Each step is an entry, and the next one waits until it is committed (thesis 4.1; B64), whichever node leads by
-    /// then (B68).
+    /// Takes the next step of a change. Each step is an entry, and the next one waits until it is committed (thesis
+    /// 4.1; B64), whichever node leads by then (B68).
     /// </summary>
     public static void Advance(NodeState node, Effects effects)
     {
@@ -47,7 +47,7 @@ internal static class Membership
         else if (!node.Quorum.Contains(node.Self)) RemovedMembers.Advance(node, leader, effects);
     }
 
-    /// <summary>Only the next leader can say what became of the change.</summary>
+    /// <summary>Ends a pending change as interrupted: only the next leader can say what became of it.</summary>
     public static void OnLeadershipLost(NodeState node, LeaderState leader, Effects effects)
     {
         if (leader.Change is not { } change) return;
@@ -107,8 +107,8 @@ internal static class Membership
                 $"nodes {string.Join(" and ", shared.Select(member => member.Id))} cannot both be at {shared.Key}");
         var target = TargetOf(node.Configuration, request);
         if (request.Force || node.Configuration.VotersUnlike(target) == 0) return default;
-        // Without a log it votes only for a candidate whose log names its storage (B71): others would wait for it in
-        // vain.
+        // A voter without a log votes only for a candidate whose log has its storage id (B71): others would wait for it
+        // in vain.
         if (target.Voters.FirstOrDefault(voter => !MemberStorages.IsKnown(node, voter)
             && !node.Configuration.IsVoter(voter.Id)) is { } unheard)
             return (MembershipOutcome.Refused,
@@ -128,7 +128,7 @@ internal static class Membership
             + string.Join("; ", missing.Select(voter => $"node {voter.Id} {WhyNotReady(node, leader, voter.Id)}")));
     }
 
-    /// <summary>Null for a voter that would answer at once and has nearly all of the log.</summary>
+    /// <summary>Why the voter cannot count yet; null if it is responsive and has nearly all of the log.</summary>
     static string? WhyNotReady(NodeState node, LeaderState leader, NodeId voter)
     {
         if (voter == node.Self) return null;
@@ -140,7 +140,7 @@ internal static class Membership
         if (node.Now.Monotonic - peer.LastContact > node.Options.ElectionTimeoutMax)
             return $"was last heard {(node.Now.Monotonic - peer.LastContact).TotalMilliseconds:0} ms ago";
         if (!peer.HasAnswered) return "has not answered this leader yet";
-        // A voter has no rounds, and one lost message on the way to it does not matter.
+        // A voter has no catch-up rounds, and one lost message on the way to it does not matter.
         var isClose = node.Configuration.IsVoter(voter)
             ? node.Log.Last.Index - peer.Match <= node.Options.MaxAppendEntries
             : LearnerRounds.IsClose(node, peer);
@@ -153,9 +153,7 @@ internal static class Membership
     static bool IsWellFormed(ChangeMembership request) =>
         !request.Voters.Concat(request.Learners).GroupBy(member => member.Id).Any(same => same.Count() > 1);
 
-    /// <summary>
-    /// What is wanted, with the storages that the log names. A node that asked to join brings its own.
-    /// </summary>
+    /// <summary>The requested configuration, with storage ids from the log or from the joining node.</summary>
     static Configuration TargetOf(Configuration current, ChangeMembership request) =>
         new Configuration(request.Voters.Select(voter => voter with { PromoteWhenCaughtUp = false }), request.Learners)
             { RecoveryEpoch = current.RecoveryEpoch }
@@ -200,7 +198,7 @@ internal enum JointUse
     AlwaysAndStay,
 }
 
-/// <summary>Nothing was changed, except by <c>Changed</c> and perhaps by <c>Interrupted</c>.</summary>
+/// <summary>How a membership request ended. Only <c>Changed</c> and <c>Interrupted</c> may have an effect.</summary>
 internal enum MembershipOutcome
 {
     Changed,

@@ -21,7 +21,7 @@ internal sealed class Quorum
             : [.. majorities.SelectMany(majority => majority.Voters).Distinct().Order()];
     }
 
-    /// <summary>One, or those of the voters after and before a joint configuration.</summary>
+    /// <summary>The voter sets: one, or in a joint configuration the new and then the old one.</summary>
     public ImmutableArray<MajorityQuorum> Majorities { get; }
 
     public ImmutableArray<NodeId> Voters { get; }
@@ -41,7 +41,7 @@ internal sealed class Quorum
         return null;
     }
 
-    /// <summary>Only votes of voters count.</summary>
+    /// <summary>The outcome of an election so far. Only votes of voters count.</summary>
     public VoteOutcome Count(IReadOnlySet<NodeId> granted, IReadOnlySet<NodeId> refused)
     {
         var outcome = VoteOutcome.Won;
@@ -55,7 +55,7 @@ internal sealed class Quorum
         return outcome;
     }
 
-    /// <summary>What each set has reached (<see cref="MajorityQuorum.ReachedByMajority"/>).</summary>
+    /// <summary>The highest value that a majority of each set has reached.</summary>
     public T ReachedByMajority<T>(Func<NodeId, T> valueOf, T none) where T : IComparable<T>
     {
         var reached = Majorities[0].ReachedByMajority(valueOf, none);

@@ -1,13 +1,13 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// A leader that loses its vote leads until that is committed and known, then transfers leadership and steps down
-/// (thesis 4.2.2; B69). A removed peer is sent entries until it knows that, for a bounded time (B70); later it is told
-/// when it asks for votes (B23).
+/// Handles removals. A leader that loses its vote leads until that is committed and known, then transfers leadership
+/// and steps down (thesis 4.2.2; B69). A removed peer is sent entries until it knows that, for a bounded time (B70);
+/// later it is told when it asks for votes (B23).
 /// </summary>
 internal static class RemovedMembers
 {
-    /// <summary>Only when the leader has no vote any more, and that is committed.</summary>
+    /// <summary>Retires a leader. Call it only when the loss of its vote is committed.</summary>
     public static void Advance(NodeState node, LeaderState leader, Effects effects)
     {
         var now = node.Now.Monotonic;
@@ -34,7 +34,7 @@ internal static class RemovedMembers
     }
 
     /// <summary>
-    /// A removed peer leaves at this index. One that is added again may have other storage: nothing is known of it.
+    /// Marks removed peers as leaving. Forgets a peer that is added again, since it may have another disk.
     /// </summary>
     public static void Follow(NodeState node, LeaderState leader)
     {

@@ -55,7 +55,7 @@ internal static class FollowerReads
         Ask(node, effects);
     }
 
-    /// <summary>A request or its answer may be lost, and a group without a leader never answers.</summary>
+    /// <summary>Repeats a request that may be lost, and refuses waiting reads if there is no leader.</summary>
     public static void OnTick(NodeState node, Effects effects)
     {
         var reads = node.Reads;

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// A follower that answers a round votes for no other node for a minimum election timeout after it got the round
-/// (thesis 6.4.1). So the lease counts from when the round was SENT, on the leader's own monotonic clock, never from an
-/// answer (B78).
+/// The time in which a leader may answer reads alone. A follower that gets a round of heartbeats votes for no other
+/// node for a minimum election timeout (thesis 6.4.1). So the lease counts from when the round was SENT, on the
+/// leader's own monotonic clock, never from an answer (B78).
 /// </summary>
 internal sealed class LeaderLease
 {

@@ -67,7 +67,7 @@ internal static class ReadIndex
         ReadAnswers.Give(node, effects);
     }
 
-    /// <summary>This node leads no more. Other nodes ask the next leader by themselves.</summary>
+    /// <summary>Refuses local reads when leadership ends. Other nodes ask the next leader by themselves.</summary>
     public static void RefuseAll(LeaderState leader, Effects effects)
     {
         foreach (var reader in leader.Reads.Select(read => read.Reader).Concat(leader.ReadsBeforeNoOp))

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// When this node, by its own clock, last heard a leader whose commit index it has applied. The message is older, and
-/// that leader may have lost its majority without knowing.
+/// Bounds the staleness of local reads: when this node, by its own clock, last got a message from a leader whose commit
+/// index it has applied. The message is older, and that leader may have lost its majority without knowing.
 /// </summary>
 internal sealed class StateAge
 {
@@ -10,10 +10,10 @@ internal sealed class StateAge
     (TimeSpan At, EntryId Commit)? _newest;
     (TimeSpan At, EntryId Commit)? _oldest;
 
-    /// <summary>Null if there was none since the start.</summary>
+    /// <summary>When that message arrived; null if there was none since the start.</summary>
     public TimeSpan? At { get; private set; }
 
-    /// <summary>The commit has the leader's commit index, and the leader's own term.</summary>
+    /// <summary>Records a leader's message: its commit index, paired with the leader's own term.</summary>
     public void Heard(TimeSpan at, EntryId commit)
     {
         _oldest ??= (at, commit);

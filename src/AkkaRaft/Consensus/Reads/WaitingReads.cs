@@ -22,13 +22,14 @@ internal sealed class WaitingReads(long requestsBefore)
     public TimeSpan AskedAt { get; set; }
 }
 
-/// <summary>The request is the first one that left after the read came.</summary>
+/// <summary>A read that waits for the leader to answer a request that was sent after the read came.</summary>
 internal readonly record struct ForwardedRead(long ReadId, long Request, bool ByLease);
 
 internal readonly record struct ConfirmedRead(long ReadId, LogIndex Index);
 
 internal readonly record struct WaitingLocalRead(LocalRead Read, TimeSpan Until);
 
+/// <summary>Answers waiting reads once the state machine has applied what they need.</summary>
 internal static class ReadAnswers
 {
     public static void Give(NodeState node, Effects effects)

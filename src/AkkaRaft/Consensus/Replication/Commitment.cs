@@ -1,7 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The commit index (Raft 5.3): raised here only, and never lowered (B33). <c>LeaderReplication</c> counts
-/// (Raft 5.4.2).</summary>
+/// <summary>Raises the commit index (Raft 5.3), which is never lowered (B33), and applies the new entries.</summary>
 internal static class Commitment
 {
     public static void RaiseTo(NodeState node, LogIndex index, Effects effects)

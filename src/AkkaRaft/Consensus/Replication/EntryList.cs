@@ -5,8 +5,8 @@ using System.Runtime.InteropServices;
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Consecutive entries. Most commands that were read from a journal stay bytes, and are decoded at each access: as
-/// objects, a long log costs a start more in garbage collection and cache misses than decoding it twice does.
+/// Consecutive entries. Most commands that were read from a journal stay bytes, and are decoded at each access: at
+/// startup, a long log of objects costs more in garbage collection and cache misses than decoding it twice.
 /// </summary>
 internal sealed class EntryList : IReadOnlyList<LogEntry>
 {
@@ -42,7 +42,7 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
         _slots.Add(entry);
     }
 
-    /// <summary>With <paramref name="packed"/>, only landmarks and the last entry are kept as objects.</summary>
+    /// <summary>With <paramref name="packed"/>, only <see cref="Landmarks"/> and the last entry stay objects.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddRange(IReadOnlyList<LogEntry> entries, PackedCommands? packed = null)
     {
@@ -67,8 +67,8 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
     public void Clear() => _slots.Clear();
 
     /// <summary>
-    /// In order, and without decoding the rest: at least every entry that is no command, and the first command of each
-    /// serializer and manifest.
+    /// The landmarks: at least every entry that is not a command, and the first command of each serializer and
+    /// manifest. They come in order, and the other entries are not decoded.
     /// </summary>
     public IEnumerable<LogEntry> Landmarks()
     {

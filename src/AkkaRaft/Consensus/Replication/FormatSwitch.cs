@@ -6,7 +6,7 @@ namespace AkkaRaft.Consensus;
 /// </summary>
 internal static class FormatSwitch
 {
-    /// <summary>Each node reports its highest readable format at least once after each start.</summary>
+    /// <summary>Records a peer's highest readable format, which it reports at least once per start.</summary>
     public static void OnPeerFormat(NodeState node, PeerFormatSeen told, Effects effects)
     {
         node.PeerFormats[told.Node] = told.Newest;
@@ -38,15 +38,15 @@ internal static class FormatSwitch
         };
 
     // A restore has another cluster id, and a forced recovery another epoch. Both, and a start that accepts lost rows,
-    // also skip a million terms. Half as many elections would only hold the timers and messages without need.
+    // also skip a million terms. Half as many elections change it too, which only pauses timers and outbox messages.
     static ulong OriginOf(NodeState node) => node.Options.ClusterHash
         ^ (Configuration.IsRecovery(node.Configuration.RecoveryEpoch) ? node.Configuration.RecoveryEpoch : 0)
         ^ (ulong)(node.Term.Value / (ManualRecovery.TermsAhead / 2));
 
     /// <summary>
-    /// A new group does not wait in an old format for an initial member that is late: it starts in the newest one that
-    /// all members that have reported read, from format 5 on. No data can be rolled back yet, and a late member of an
-    /// older release refuses the entries by name.
+    /// The format of a new leader's no-op. A new group does not wait for a late initial member: it starts in the newest
+    /// format, from 5 on, that all members that have reported can read. No data can be rolled back yet, and a late
+    /// member of an older release refuses the entries explicitly.
     /// </summary>
     public static int OfFirstEntry(NodeState node) =>
         node.Log.Last == EntryId.Zero

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The time under leaders since format 2 is in force. A leader adds its monotonic time to the value at which it
-/// started; without a leader the clock is paused. No wall clock decides what replicas must agree on.
+/// The time that log entries carry from format 2 on, by which sessions and timers expire. A leader adds its monotonic
+/// time to the value at which it started; without a leader the clock is paused. No wall clock affects it.
 /// </summary>
 /// <remarks>
 /// <para>The clock is never early: between two entries of one log it advances by at most the time that has passed.
@@ -14,7 +14,7 @@ namespace AkkaRaft.Consensus;
 /// </remarks>
 internal static class GroupClock
 {
-    /// <summary>The most time that deadlines gain when all nodes restart.</summary>
+    /// <summary>How often an idle leader logs the clock: the most that a restart of all nodes loses.</summary>
     public static readonly TimeSpan CheckpointInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>The moment of an entry that this leader appends now.</summary>

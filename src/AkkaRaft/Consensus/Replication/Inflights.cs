@@ -1,5 +1,6 @@
 namespace AkkaRaft.Consensus;
 
+/// <summary>The unacknowledged appends to one peer, which a leader limits in number and bytes.</summary>
 internal sealed class Inflights(int maxAppends, int maxBytes)
 {
     readonly Queue<(LogIndex Last, int Bytes)> _appends = [];

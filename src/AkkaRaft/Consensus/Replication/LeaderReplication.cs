@@ -35,7 +35,7 @@ internal static class LeaderReplication
         if (node.Quorum.Contains(node.Self)) leader.Retires = null;
         var newcomers = node.Configuration.Members.Where(member => member.Id != node.Self
             && !leader.Peers.ContainsKey(member.Id)).ToList();
-        // An answer to an earlier round is from another node that had a newcomer's name (B93). A leadership begins
+        // An answer to an earlier round is from another node that had a newcomer's id (B93). A leadership begins
         // without such answers.
         if (newcomers.Count > 0 && next > leader.FirstIndex) leader.Round++;
         foreach (var newcomer in newcomers)
@@ -58,13 +58,13 @@ internal static class LeaderReplication
     }
 
     /// <summary>
-    /// Between the intervals, for reads (thesis 6.4). Silent peers get none: messages would pile up there, and the next
-    /// heartbeat confirms the same reads.
+    /// An extra round of heartbeats, for reads (thesis 6.4). Silent peers get none: messages would pile up there, and
+    /// the next heartbeat confirms the same reads.
     /// </summary>
     public static void SendReadRound(NodeState node, Effects effects) =>
         BeginRound(node, peer => node.Now.Monotonic - peer.LastContact <= 2 * node.Options.HeartbeatInterval, effects);
 
-    /// <summary>A peer that answers a round took this node for the leader after the round began.</summary>
+    /// <summary>Sends numbered heartbeats. An answer proves that the peer followed after they were sent.</summary>
     static void BeginRound(NodeState node, Func<Progress, bool> takesPart, Effects effects, bool isForLease = true)
     {
         var leader = node.Leadership!;

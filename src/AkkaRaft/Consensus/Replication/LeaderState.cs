@@ -3,7 +3,7 @@ namespace AkkaRaft.Consensus;
 /// <summary>Volatile state on leaders (Raft figure 2), made new with each leadership.</summary>
 internal sealed class LeaderState
 {
-    /// <summary>Sorted, so that every run sends in the same order.</summary>
+    /// <summary>Each peer's progress. Sorted, so that every run sends in the same order.</summary>
     public SortedDictionary<NodeId, Progress> Peers { get; } = [];
 
     /// <summary>The index of this leadership's no-op: once it is committed, so is everything before it.</summary>
@@ -31,21 +31,21 @@ internal sealed class LeaderState
     /// <summary>While writes are in flight: since when the leader's journal has confirmed none.</summary>
     public TimeSpan LastWriteProgress { get; set; }
 
-    /// <summary>Since when there are uncommitted entries. No rule reads it.</summary>
+    /// <summary>Since when there are uncommitted entries. For diagnosis only.</summary>
     public TimeSpan WaitingSince { get; set; }
 
-    /// <summary>Meanwhile no proposal is taken.</summary>
+    /// <summary>The leadership transfer in progress, during which proposals are refused.</summary>
     public PendingTransfer? Transfer { get; set; }
 
     /// <summary>The id of the membership request that is being carried out.</summary>
     public long? Change { get; set; }
 
-    /// <summary>Of members that have answered, until the log names their storages.</summary>
+    /// <summary>The storage ids of members that have answered, until the log has them.</summary>
     public SortedDictionary<NodeId, StorageId> MetStorages { get; } = [];
 
     public LearnerRounds Learners { get; } = new();
 
-    /// <summary>This leader has no vote any more, and that is committed.</summary>
+    /// <summary>Set once the loss of this leader's vote is committed.</summary>
     public PendingRetirement? Retires { get; set; }
 
     public Queue<Reader> ReadsBeforeNoOp { get; } = [];
@@ -87,8 +87,8 @@ internal sealed class LeaderState
     public void DropLease() => Lease.GiveUp();
 }
 
-/// <summary>The asker is null for a read of this node.</summary>
+/// <summary>Who waits for a read index: a follower, or this node if the asker is null.</summary>
 internal readonly record struct Reader(NodeId? Asker, long Id);
 
-/// <summary>The round began after the read came; the state machine that answers must have applied the index.</summary>
+/// <summary>A read that waits for a majority to answer the round, and then for the index to be applied.</summary>
 internal readonly record struct PendingRead(Reader Reader, long Round, LogIndex Index);

@@ -24,7 +24,7 @@ internal static class MachineFeed
         Invariant.Holds(applied.Index >= node.Applied && applied.Index <= node.Applying);
         node.Applied = applied.Index;
         node.Leadership?.ReleasePending(node);
-        // A replica in doubt takes no snapshots, since it has to apply these entries again.
+        // A replica in doubt (a handler threw, perhaps only here) takes no snapshots: it must apply these again.
         if (node.Machine != RaftMachineCondition.InDoubt) node.Backlog.Release(applied.Index);
         node.Buffers.OnApplied(applied, node.LastSnapshotTry);
         if (node.Options.TablesOnDisk) SnapshotTaking.TakeIfDue(node, effects);

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Consensus;
 
+/// <summary>How a leader currently replicates to one peer.</summary>
 internal enum ProgressState
 {
     /// <summary>The leader searches for the last common entry, with one append at a time.</summary>
@@ -50,7 +51,7 @@ internal sealed class Progress
 
     public long AckedRound { get; private set; }
 
-    /// <summary>An answer to an earlier round is from another node that had the same name (B93).</summary>
+    /// <summary>The first round whose answers count. Older ones are from a former node of this id (B93).</summary>
     public long FirstRound { get; set; }
 
     /// <summary>The same for snapshot transfers.</summary>
@@ -58,13 +59,13 @@ internal sealed class Progress
 
     public int Priority { get; set; } = ElectionPriority.Default;
 
-    /// <summary>By its last reply.</summary>
+    /// <summary>Whether the peer last reported lost entries (<see cref="Repairing"/>).</summary>
     public bool IsRepairing { get; set; }
 
-    /// <summary>By its last reply.</summary>
+    /// <summary>The health of the peer's state machine, by its last reply.</summary>
     public RaftMachineCondition Machine { get; set; }
 
-    /// <summary>By its last reply it takes no entries (<see cref="ApplyBacklog"/>).</summary>
+    /// <summary>Whether the peer last reported that it takes no entries (<see cref="ApplyBacklog"/>).</summary>
     public bool IsFull { get; set; }
 
     /// <summary>The answer to the last repair that the peer reported.</summary>
@@ -189,7 +190,7 @@ internal sealed class Progress
     /// <summary>The peer has caught up, or has taken too long: the log is no longer retained for it.</summary>
     public void StopRetainingLog() => FollowsSnapshot = false;
 
-    /// <summary>Without a <paramref name="transfer"/> it waits for one.</summary>
+    /// <summary>Enters the snapshot state. Without a <paramref name="transfer"/> the peer waits for one.</summary>
     public void NeedsSnapshot(LogIndex compacted, OutgoingSnapshot? transfer)
     {
         Become(ProgressState.Snapshot);

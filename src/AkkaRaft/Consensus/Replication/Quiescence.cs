@@ -8,9 +8,7 @@ namespace AkkaRaft.Consensus;
 /// </summary>
 internal static class Quiescence
 {
-    /// <summary>
-    /// Takes the latest coalesced heartbeats. Runs before each step of a quiescent node, which gets few ticks.
-    /// </summary>
+    /// <summary>Takes the latest coalesced heartbeats, before each step of a quiescent node.</summary>
     public static void OnHeartbeats(NodeState node, HeartbeatsHeard heard)
     {
         var state = node.Quiescence;
@@ -30,7 +28,7 @@ internal static class Quiescence
             peer.ActiveAt = node.Now.Monotonic;
     }
 
-    /// <summary>After each step.</summary>
+    /// <summary>Decides after each step whether the node announces quiescence, and is quiescent.</summary>
     public static void AfterStep(NodeState node)
     {
         if (node.Options.QuiesceAfter is not { } after) return;
@@ -133,6 +131,7 @@ internal static class Quiescence
     }
 }
 
+/// <summary>One node's state for the rules of <see cref="Quiescence"/>.</summary>
 internal sealed class QuiescenceState
 {
     /// <summary>The process lists this node as quiescent in its coalesced heartbeats.</summary>

@@ -32,12 +32,12 @@ internal sealed class RaftLog
 
     public LogEntry this[LogIndex index] => _entries[SlotOf(index)];
 
-    /// <summary>Whether it is a command that each access decodes anew (<see cref="EntryList"/>).</summary>
+    /// <summary>Whether it is a command that each access decodes again (<see cref="EntryList"/>).</summary>
     public bool IsPacked(LogIndex index) => _entries.IsPacked(SlotOf(index));
 
     public IEnumerable<LogEntry> Landmarks() => _entries.Landmarks();
 
-    /// <summary>Also finds the id of the base.</summary>
+    /// <summary>Finds the id of an entry in the log, or of <see cref="Base"/>.</summary>
     public bool TryGetId(LogIndex index, out EntryId id)
     {
         id = index == Base.Index ? Base : default;
@@ -47,7 +47,10 @@ internal sealed class RaftLog
         return true;
     }
 
-    /// <summary>Everything below the base matches: it is committed, so every leader holds it (Raft 5.4; B43).</summary>
+    /// <summary>
+    /// Whether the log has the entry. Everything below the base matches: it is committed, so every leader holds it
+    /// (Raft 5.4; B43).
+    /// </summary>
     public bool Matches(EntryId id) =>
         id.Index < Base.Index || (TryGetId(id.Index, out var mine) && mine.Term == id.Term);
 
@@ -109,8 +112,8 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// Decided only now (B38): a write from before the latest truncation does not confirm the current log. The
-    /// truncating write is still to be confirmed, and covers everything before it.
+    /// Records a durable write, judged only now (B38): one from before the latest truncation does not confirm the
+    /// current log. The truncating write is still to be confirmed, and covers everything before it.
     /// </summary>
     /// <returns>Whether more is durable than before.</returns>
     public bool Confirm(EntriesPersisted write)
@@ -122,7 +125,7 @@ internal sealed class RaftLog
         return true;
     }
 
-    /// <summary>Only for committed, durable entries that a snapshot covers (Raft 7).</summary>
+    /// <summary>Drops entries up to the index. They must be committed, durable and in a snapshot (Raft 7).</summary>
     public void CompactTo(LogIndex index)
     {
         Invariant.Holds(index > Base.Index && index <= Durable);
@@ -132,8 +135,8 @@ internal sealed class RaftLog
     }
 
     /// <summary>
-    /// If this log holds the snapshot's last entry, what follows stays: a majority may depend on this copy (B53).
-    /// Otherwise the log has diverged, and none of it may reappear (Raft 7; B55).
+    /// Installs a snapshot. If this log holds its last entry, what follows stays: a majority may depend on this copy
+    /// (B53). Otherwise the log has diverged, and none of it may reappear (Raft 7; B55).
     /// </summary>
     /// <returns>What the LogJournal must be told; null if the log stays as it is.</returns>
     public RestartLog? Install(EntryId snapshot)

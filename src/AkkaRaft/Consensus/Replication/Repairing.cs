@@ -11,8 +11,8 @@ namespace AkkaRaft.Consensus;
 internal static class Repairing
 {
     /// <summary>
-    /// At the leader: the peer's earlier acknowledgements no longer hold, and its earlier replies are stale. Otherwise
-    /// the leader would ignore its rejections forever (B35).
+    /// At the leader: when a peer reports a new repair, its earlier acknowledgements and replies no longer count.
+    /// Otherwise the leader would ignore its rejections forever (B35).
     /// </summary>
     public static void OnReport(NodeState node, Progress peer, ulong repair, Effects effects)
     {
@@ -39,8 +39,8 @@ internal static class Repairing
     }
 
     /// <summary>
-    /// After each step. The repair ends when the part of the log that is durable and equals the leader's reaches the
-    /// floor: from then on the log itself refuses what the floor refused.
+    /// Ends the repair when the part of the log that is durable and equals the leader's reaches the floor: from then on
+    /// the log itself refuses what the floor refused.
     /// </summary>
     public static void AfterStep(NodeState node, Effects effects)
     {
@@ -54,7 +54,7 @@ internal static class Repairing
     }
 }
 
-/// <summary>A repair in progress. Its <paramref name="id"/> is drawn at each start, and is not 0.</summary>
+/// <summary>A repair in progress. Its <paramref name="id"/> is random at each start, and is not 0.</summary>
 internal sealed class RepairState(VoteFloor floor, ulong id)
 {
     public ulong Id => id;

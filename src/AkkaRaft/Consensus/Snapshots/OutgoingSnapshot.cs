@@ -1,8 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>
-/// A snapshot transfer to one peer: a sliding window of bytes in flight, with go-back-N retransmission.
-/// </summary>
+/// <summary>A snapshot transfer to one peer: a sliding window of bytes, with go-back-N retransmission.</summary>
 internal sealed class OutgoingSnapshot(TransferId transfer, StoredSnapshot snapshot, TimeSpan now)
 {
     public TransferId Transfer => transfer;

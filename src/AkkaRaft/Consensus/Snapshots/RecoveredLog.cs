@@ -8,7 +8,7 @@ internal sealed record RecoveredLog(EntryId Base, IReadOnlyList<LogEntry> Entrie
 {
     public EntryId Last => Entries is [.., var last] ? last.Id : Base;
 
-    /// <returns>Null if there is a gap between the two: entries that this node acknowledged are lost here.</returns>
+    /// <returns>The log after the snapshot; null if a gap between the two has lost acknowledged entries.</returns>
     public static RecoveredLog? Of(StoredSnapshot? snapshot, EntryId @base, IReadOnlyList<LogEntry> entries)
     {
         if (snapshot is null) return @base.Index == LogIndex.Zero ? new RecoveredLog(@base, entries, false) : null;

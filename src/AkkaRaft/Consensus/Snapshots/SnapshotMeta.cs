@@ -12,7 +12,7 @@ internal sealed record StoredSnapshot(SnapshotMeta Meta, long Length, ulong Chec
     public EntryId Last => Meta.Last;
 }
 
-/// <summary>One sending to one peer, named by the term's only leader. Chunks of two are never mixed (B59).</summary>
+/// <summary>Identifies one snapshot transfer to one peer. Chunks of two are never mixed (B59).</summary>
 internal readonly record struct TransferId(Term Term, long Number)
 {
     public override string ToString() => $"{Term}.{Number}";

@@ -94,7 +94,7 @@ internal static class SnapshotReceiving
         if (node.Incoming is { } incoming && HasAll(node, incoming.Snapshot)) Abandon(node, effects);
     }
 
-    /// <summary>The leader is silent or deposed, or the node needs its snapshot no more.</summary>
+    /// <summary>Drops the incoming snapshot: the leader is silent or deposed, or it is no longer needed.</summary>
     public static void Abandon(NodeState node, Effects effects)
     {
         if (node.Incoming is not { } incoming) return;

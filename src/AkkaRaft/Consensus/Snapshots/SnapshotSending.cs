@@ -3,10 +3,10 @@ namespace AkkaRaft.Consensus;
 /// <summary>The leader's side of InstallSnapshot (Raft 7).</summary>
 internal static class SnapshotSending
 {
-    /// <summary>Enough that chunks never stop flowing; each costs both nodes a message.</summary>
+    /// <summary>Progress reports per window: enough to keep chunks flowing, but each costs a message.</summary>
     const int ReportsInWindow = 8;
 
-    /// <summary>The peer needs entries that are compacted (B62).</summary>
+    /// <summary>Starts to send a snapshot to a peer that needs compacted entries (B62).</summary>
     public static void Begin(NodeState node, Progress peer, Effects effects)
     {
         var leader = node.Leadership!;

@@ -3,10 +3,10 @@ namespace AkkaRaft.Consensus;
 /// <summary>When a node takes a snapshot, and how far it then compacts its log (Raft 7, thesis 5.1).</summary>
 internal static class SnapshotTaking
 {
-    /// <summary>The newest and one being sent: with one being written the store is full.</summary>
+    /// <summary>The most snapshots kept: the newest and one being sent. Writing a third fills the store.</summary>
     const int MaxKept = 2;
 
-    /// <summary>The least log, in intervals, that is kept for a peer that gets a snapshot slowly.</summary>
+    /// <summary>The least log, in snapshot intervals, kept for a peer that gets a snapshot slowly.</summary>
     const int IntervalsForSlowPeers = 4;
 
     /// <summary>Up to this size a snapshot is cheap, and the configured interval applies.</summary>
@@ -21,8 +21,8 @@ internal static class SnapshotTaking
     }
 
     /// <summary>
-    /// Also at each tick: a snapshot may become due while another is written or sent, and without new writes the log
-    /// would stay.
+    /// Takes a snapshot if one is due. It also runs at each tick: one may become due while another is written or sent,
+    /// and without new writes the log would stay.
     /// </summary>
     public static void TakeIfDue(NodeState node, Effects effects)
     {
@@ -41,8 +41,8 @@ internal static class SnapshotTaking
     }
 
     /// <summary>
-    /// The state machine has all that the snapshot had, so the node takes another one, also at the same index. Peers
-    /// that were being sent the corrupt one get the next when they are heard again.
+    /// Replaces a corrupt snapshot from the state machine, which has all that it had, even at the same index. Peers
+    /// that were being sent the corrupt one get the next when they answer again.
     /// </summary>
     public static void OnCorrupt(NodeState node, StoredSnapshot corrupt, Effects effects)
     {
@@ -94,7 +94,7 @@ internal static class SnapshotTaking
         AnswerRequests(node, effects);
     }
 
-    /// <summary>The log still has it all. The next attempt comes after another interval, or on request.</summary>
+    /// <summary>A snapshot failed, which loses nothing. The next comes after an interval, or on request.</summary>
     public static void OnFailed(NodeState node, SnapshotMeta at, Effects effects)
     {
         Invariant.Holds(at == node.Taking);
@@ -216,14 +216,14 @@ internal static class SnapshotTaking
         ? node.BytesFed - sent.BytesFedBefore > BytesForSlowPeers(node, sent.Snapshot)
         : sent.Snapshot.Length <= node.BytesSinceSnapshot;
 
-    /// <summary>Tables on disk may exceed the memory, in which the log for a peer is kept.</summary>
+    /// <summary>The most log to keep in memory for a slow peer. Tables on disk may exceed the memory.</summary>
     static double BytesForSlowPeers(NodeState node, StoredSnapshot snapshot) => Math.Max(
         (double)node.Options.SnapshotBytes * IntervalsForSlowPeers,
         Math.Min(snapshot.Length, (double)node.Options.SnapshotBytes * node.Options.SnapshotMaxIntervals));
 
     static bool MayTake(NodeState node) => node.Options.TakesSnapshots && node.Taking is null && !node.IsInstalling;
 
-    /// <summary>Counts from the last snapshot, or the last try.</summary>
+    /// <summary>Whether this many snapshot intervals have passed since the last snapshot or attempt.</summary>
     static bool HavePassed(NodeState node, double intervals)
     {
         var entries = node.Applying - node.LastSnapshotTry;

@@ -1,17 +1,16 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// What a state machine with tables on disk has in memory only. A full buffer makes a flush due, and two stop the
-/// feed, so a slow or full disk causes backpressure. With tables in memory it stays empty.
+/// Tracks the size of the changes that a state machine with tables on disk has in memory only. A full buffer makes a
+/// flush due; with two, no entries are applied, so a slow or full disk causes backpressure. Unused for tables in
+/// memory.
 /// </summary>
 internal sealed class WriteBuffers(CoreOptions options)
 {
     long _active;
     long _frozen;
 
-    /// <summary>
-    /// Set after a flush has failed: the feed may be stopped, so no entry would make the next one due.
-    /// </summary>
+    /// <summary>When to retry a failed flush. Applying may have stopped, so no entry would trigger it.</summary>
     public TimeSpan? RetryAt { get; private set; }
 
     public bool AreFull => _active + _frozen >= 2.0 * options.SnapshotBytes;
