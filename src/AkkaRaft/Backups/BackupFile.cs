@@ -9,22 +9,16 @@ using Google.Protobuf;
 namespace AkkaRaft.Backups;
 
 /// <summary>An open backup file whose checksums have been verified.</summary>
-internal sealed class BackupFile : IDisposable
+internal sealed class BackupFile(FileStream file, BackupHeader header, long contentAt, string sha256) : IDisposable
 {
     const int PieceBytes = 256 * 1024;
 
-    readonly FileStream _file;
-    readonly long _contentAt;
+    public BackupHeader Header => header;
 
-    BackupFile(FileStream file, BackupHeader header, long contentAt, string sha256) =>
-        (_file, Header, _contentAt, Sha256) = (file, header, contentAt, sha256);
-
-    public BackupHeader Header { get; }
-
-    public long FileBytes => _file.Length;
+    public long FileBytes => file.Length;
 
     /// <summary>The SHA-256 of the entire file, as sha256sum prints it.</summary>
-    public string Sha256 { get; }
+    public string Sha256 => sha256;
 
     /// <exception cref="RaftBackupException">The file is not a backup, or is of a newer version, corrupt or
     /// unreadable.</exception>
@@ -60,17 +54,17 @@ internal sealed class BackupFile : IDisposable
         for (var read = 0L; read < Header.Snapshot.Length;)
         {
             var length = (int)Math.Min(pieceBytes, Header.Snapshot.Length - read);
-            ReadAt(_contentAt + read, piece.AsSpan(0, length));
+            ReadAt(contentAt + read, piece.AsSpan(0, length));
             checksum.Append(piece.AsSpan(0, length));
             read += length;
             yield return piece.AsMemory(0, length);
         }
 
         if (checksum.Value != Header.Snapshot.Checksum)
-            throw Corrupt(_file.Name, "its content was changed while it was read");
+            throw Corrupt(file.Name, "its content was changed while it was read");
     }
 
-    public void Dispose() => _file.Dispose();
+    public void Dispose() => file.Dispose();
 
     static BackupFile Verify(FileStream file, CancellationToken cancellation)
     {
@@ -152,12 +146,12 @@ internal sealed class BackupFile : IDisposable
     {
         try
         {
-            _file.Position = at;
-            _file.ReadExactly(bytes);
+            file.Position = at;
+            file.ReadExactly(bytes);
         }
         catch (IOException cause)
         {
-            throw Unreadable(_file.Name, cause);
+            throw Unreadable(file.Name, cause);
         }
     }
 

@@ -24,21 +24,15 @@ internal abstract class BackupTarget : IDisposable
 }
 
 /// <summary>Writes to a temporary file, syncs it and renames it, so that the backup appears atomically.</summary>
-internal sealed class BackupFileTarget : BackupTarget
+internal sealed class BackupFileTarget(string path, bool overwrite, Action<string> syncFolder) : BackupTarget
 {
     const int BufferBytes = 256 * 1024;
 
-    readonly string _path;
-    readonly string _partial;
-    readonly bool _overwrite;
-    readonly Action<string> _syncFolder;
+    readonly string _partial = path + ".partial";
 
     FileStream? _stream;
 
-    BackupFileTarget(string path, bool overwrite, Action<string> syncFolder) =>
-        (_path, _partial, _overwrite, _syncFolder) = (path, path + ".partial", overwrite, syncFolder);
-
-    public override string Name => _path;
+    public override string Name => path;
 
     /// <exception cref="RaftBackupException">The file exists, or the folder is not writable.</exception>
     public static BackupFileTarget Open(string path, bool overwrite, Action<string>? syncFolder = null)
@@ -67,7 +61,7 @@ internal sealed class BackupFileTarget : BackupTarget
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {
-            throw NotWritten(_path, cause);
+            throw NotWritten(path, cause);
         }
     }
 
@@ -80,32 +74,32 @@ internal sealed class BackupFileTarget : BackupTarget
             DurableFile.Sync(_stream);
             _stream.Dispose();
             CheckFree();
-            replaces = File.Exists(_path);
+            replaces = File.Exists(path);
             // Also fails if the name was taken meanwhile.
-            DurableRename.Move(_partial, _path, _overwrite);
+            DurableRename.Move(_partial, path, overwrite);
             _stream = null;
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {
-            throw NotWritten(_path, cause);
+            throw NotWritten(path, cause);
         }
 
         try
         {
-            _syncFolder(Path.GetDirectoryName(_path)!);
+            syncFolder(Path.GetDirectoryName(path)!);
         }
         catch (IOException cause) when (replaces)
         {
             // The older backup has been replaced, so deleting this one would leave none.
-            throw new RaftBackupException($"The backup {_path} is complete, but a power failure may restore the older "
+            throw new RaftBackupException($"The backup {path} is complete, but a power failure may restore the older "
                 + $"file that it replaced: {FileErrors.MessageOf(cause)}. Make another backup elsewhere.",
                 RaftBackupFailure.NotWritten, cause);
         }
         catch (IOException cause)
         {
             // A power failure could remove the name again.
-            Delete(_path);
-            throw NotWritten(_path, cause);
+            Delete(path);
+            throw NotWritten(path, cause);
         }
     }
 
@@ -127,11 +121,11 @@ internal sealed class BackupFileTarget : BackupTarget
 
     void CheckFree()
     {
-        if (Directory.Exists(_path))
-            throw new RaftBackupException($"{_path} is a folder. Nothing was written. Name a file in it.",
+        if (Directory.Exists(path))
+            throw new RaftBackupException($"{path} is a folder. Nothing was written. Name a file in it.",
                 RaftBackupFailure.FileExists);
-        if (!_overwrite && File.Exists(_path))
-            throw new RaftBackupException($"The file {_path} is there already. Nothing was written. Name another one, "
+        if (!overwrite && File.Exists(path))
+            throw new RaftBackupException($"The file {path} is there already. Nothing was written. Name another one, "
                 + "or say that it may be overwritten (RaftBackupOptions.Overwrite; --force).",
                 RaftBackupFailure.FileExists);
     }

@@ -5,7 +5,7 @@ using Akka.Event;
 namespace AkkaRaft.Settings;
 
 /// <summary>Remembers the warnings logged in an ActorSystem, so that no node or restart repeats one.</summary>
-internal sealed class Notices : IExtension
+internal sealed class Notices : ExtensionIdProvider<Notices>, IExtension
 {
     /// <summary>Bounds memory, because a remote sender can cause any number of different texts.</summary>
     const int Capacity = 1000;
@@ -15,7 +15,9 @@ internal sealed class Notices : IExtension
 
     readonly ConcurrentDictionary<string, byte> _logged = new(StringComparer.Ordinal);
 
-    public static Notices Of(ActorSystem system) => system.WithExtension<Notices, NoticesProvider>();
+    public static Notices Of(ActorSystem system) => system.WithExtension<Notices, Notices>();
+
+    public override Notices CreateExtension(ExtendedActorSystem system) => new();
 
     public static void WarnOnce(ActorSystem system, string text)
     {
@@ -23,9 +25,4 @@ internal sealed class Notices : IExtension
     }
 
     public bool IsNew(string text) => _logged.Count >= Capacity ? !_logged.ContainsKey(text) : _logged.TryAdd(text, 0);
-}
-
-internal sealed class NoticesProvider : ExtensionIdProvider<Notices>
-{
-    public override Notices CreateExtension(ExtendedActorSystem system) => new();
 }

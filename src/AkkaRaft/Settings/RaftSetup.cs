@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Actor.Setup;
@@ -42,10 +41,5 @@ public sealed class RaftSetup : Setup
     /// <summary>What the system was created with, or the defaults.</summary>
     internal static RaftSetup Of(ActorSystem system) => system.Settings.Setup.Get<RaftSetup>().GetOrElse(Create());
 
-    static ulong FromOperatingSystem()
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
-        RandomNumberGenerator.Fill(bytes);
-        return BinaryPrimitives.ReadUInt64LittleEndian(bytes);
-    }
+    static ulong FromOperatingSystem() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 }

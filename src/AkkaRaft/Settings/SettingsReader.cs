@@ -7,27 +7,15 @@ namespace AkkaRaft.Settings;
 /// <remarks>
 /// An unreadable value is recorded and replaced by its default, so that all errors are reported together.
 /// </remarks>
-internal sealed class SettingsReader
+internal sealed class SettingsReader(
+    Config own, Config defaults, Func<string, string> pathOf, string listedIn = "hocon/raft.conf")
 {
-    readonly Config _own;
-    readonly Config _defaults;
-    readonly Func<string, string> _pathOf;
     readonly ImmutableDictionary<string, string>.Builder _errors =
         ImmutableDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
     readonly ImmutableDictionary<string, string>.Builder _warnings =
         ImmutableDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-    readonly IReadOnlyList<(string Path, string Written)> _loops;
+    readonly IReadOnlyList<(string Path, string Written)> _loops = AkkaHocon.Loops(own);
     readonly List<string> _keys = [];
-    readonly string _listedIn;
-
-    public SettingsReader(Config own, Config defaults, Func<string, string> pathOf, string listedIn = "hocon/raft.conf")
-    {
-        _listedIn = listedIn;
-        _own = own;
-        _defaults = defaults;
-        _pathOf = pathOf;
-        _loops = AkkaHocon.Loops(own);
-    }
 
     /// <summary>Unreadable values, by key.</summary>
     public ImmutableDictionary<string, string> Errors => _errors.ToImmutable();
@@ -44,7 +32,7 @@ internal sealed class SettingsReader
     {
         var path = Text(key);
         if (path.Any(char.IsControl))
-            _warnings[key] = $"{_pathOf(key)} = {OneLine(path)}: there is a line break or another control character "
+            _warnings[key] = $"{pathOf(key)} = {OneLine(path)}: there is a line break or another control character "
                 + "in this path. Within quotes a backslash is written twice, or as /.";
         return path;
     }
@@ -53,7 +41,7 @@ internal sealed class SettingsReader
         Read(key, "a time, such as 100ms, 5s or 1m", (config, k) =>
     {
         var time = config.GetTimeSpan(k, null, allowInfinite);
-        if (config == _own && WithoutUnit(_pathOf(k), config.GetString(k)) is { } warning)
+        if (config == own && WithoutUnit(pathOf(k), config.GetString(k)) is { } warning)
             _warnings[k] = warning;
         return time;
     });
@@ -138,7 +126,7 @@ internal sealed class SettingsReader
     /// <summary>Adds an error; only a key's first one counts.</summary>
     public void Add(string key, string message)
     {
-        if (!_errors.ContainsKey(key)) _errors[key] = $"{_pathOf(key)} = {Shown(key)}: {message}";
+        if (!_errors.ContainsKey(key)) _errors[key] = $"{pathOf(key)} = {Shown(key)}: {message}";
     }
 
     /// <summary>Refuses unknown keys, except those of other readers.</summary>
@@ -172,7 +160,7 @@ internal sealed class SettingsReader
             return value.GetObject().Items.OrderBy(pair => pair.Key, StringComparer.Ordinal)
                 .SelectMany(inner => Unknown($"{key}.{inner.Key}", inner.Value, path));
         return [($"{path}.{key}", $"{path}.{key} = {OneLine(AkkaHocon.TextOf(value))}: there is no such setting. "
-            + $"{_listedIn} lists all of them.{NearestKey.Hint(key, _keys)}")];
+            + $"{listedIn} lists all of them.{NearestKey.Hint(key, _keys)}")];
     }
 
     T Read<T>(string key, string expected, Func<Config, string, T> read)
@@ -182,15 +170,15 @@ internal sealed class SettingsReader
         {
             if (key != path && !key.StartsWith(path + ".", StringComparison.Ordinal)) continue;
             RefuseLoop(path, written);
-            return read(_defaults, key);
+            return read(defaults, key);
         }
 
-        if (_own.HasPath(key))
+        if (own.HasPath(key))
         {
             try
             {
                 // A block in place of a value would read as empty.
-                if (!_own.GetValue(key).IsObject()) return read(_own, key);
+                if (!own.GetValue(key).IsObject()) return read(own, key);
             }
             catch (Exception wrong) when (wrong is FormatException or OverflowException or NotSupportedException
                 or ArgumentException or InvalidCastException or HoconFileException)
@@ -201,12 +189,12 @@ internal sealed class SettingsReader
             Add(key, $"it must be {expected}.");
         }
 
-        return read(_defaults, key);
+        return read(defaults, key);
     }
 
-    void RefuseLoop(string key, string written) => _errors[key] = $"{_pathOf(key)} = {written}: {AkkaHocon.Misread}";
+    void RefuseLoop(string key, string written) => _errors[key] = $"{pathOf(key)} = {written}: {AkkaHocon.Misread}";
 
-    string Shown(string key) => OneLine(AkkaHocon.TextOf((_own.HasPath(key) ? _own : _defaults).GetValue(key)));
+    string Shown(string key) => OneLine(AkkaHocon.TextOf((own.HasPath(key) ? own : defaults).GetValue(key)));
 
     static string OneLine(string? hocon)
     {

@@ -13,13 +13,13 @@ internal interface INodeObserver
     void Stepped(RaftCore core, Input input, IReadOnlyList<Effect> effects);
 
     /// <summary>The journals failed, or the node stops. Not called in a crash.</summary>
-    void Left();
+    void Left() { }
 
     /// <summary>An entry was applied. <paramref name="result"/> is null if it has none.</summary>
-    void Applied(LogEntry entry, object? result);
+    void Applied(LogEntry entry, object? result) { }
 
     /// <summary>The state machine has restored a snapshot.</summary>
-    void Restored(EntryId last);
+    void Restored(EntryId last) { }
 
     /// <summary>Not called for a retry that its session deduplicates.</summary>
     void HandlerRuns(CommandEntry entry) { }

@@ -11,7 +11,7 @@ internal sealed record Discovered(IReadOnlyList<string> Addresses) : INoSerializ
     IDeadLetterSuppression;
 
 /// <summary>Finds the addresses of nodes through Akka.Discovery, for one actor.</summary>
-internal sealed class ContactDiscovery
+internal sealed class ContactDiscovery(ActorSystem system, ServiceDiscovery method, string service)
 {
     /// <summary>Selects the port, for discovery methods that know several ports of a service.</summary>
     const string PortName = "raft";
@@ -25,15 +25,8 @@ internal sealed class ContactDiscovery
     static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    readonly ActorSystem _system;
-    readonly ServiceDiscovery _method;
-    readonly string _service;
-
     Task _last = Task.CompletedTask;
     TimeSpan _nextAt;
-
-    ContactDiscovery(ActorSystem system, ServiceDiscovery method, string service) =>
-        (_system, _method, _service) = (system, method, service);
 
     /// <summary>
     /// Null if <paramref name="service"/> is empty. Errors name the setting by <paramref name="key"/>.
@@ -73,7 +66,7 @@ internal sealed class ContactDiscovery
     {
         try
         {
-            var found = await _method.Lookup(new Lookup(_service, PortName, ProtocolName), Timeout)
+            var found = await method.Lookup(new Lookup(service, PortName, ProtocolName), Timeout)
                 .ConfigureAwait(false);
             // A node is reachable only under its canonical address, which may be the host name or the IP address.
             List<string> addresses = [.. found.Addresses
@@ -88,7 +81,7 @@ internal sealed class ContactDiscovery
         }
     }
 
-    void Warn(string why) => Notices.WarnOnce(_system,
-        $"Akka.Discovery gives no node of service \"{_service}\": {why}. The lookup is retried while no leader is "
+    void Warn(string why) => Notices.WarnOnce(system,
+        $"Akka.Discovery gives no node of service \"{service}\": {why}. The lookup is retried while no leader is "
         + "known. Check the service's name and akka.discovery.");
 }

@@ -3,12 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Diagnostics;
 
 /// <summary>Calls several observers in order.</summary>
-internal sealed class NodeObservers : INodeObserver
+internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
 {
-    readonly INodeObserver[] _all;
-
-    NodeObservers(INodeObserver[] all) => _all = all;
-
     /// <summary>Null if all are null.</summary>
     public static INodeObserver? Of(params IEnumerable<INodeObserver?> observers)
     {
@@ -18,41 +14,41 @@ internal sealed class NodeObservers : INodeObserver
 
     public void Joined(RaftCore core)
     {
-        foreach (var each in _all) each.Joined(core);
+        foreach (var each in all) each.Joined(core);
     }
 
     public void Stored(AppendToLog stored)
     {
-        foreach (var each in _all) each.Stored(stored);
+        foreach (var each in all) each.Stored(stored);
     }
 
     public void Stepped(RaftCore core, Input input, IReadOnlyList<Effect> effects)
     {
-        foreach (var each in _all) each.Stepped(core, input, effects);
+        foreach (var each in all) each.Stepped(core, input, effects);
     }
 
     public void Left()
     {
-        foreach (var each in _all) each.Left();
+        foreach (var each in all) each.Left();
     }
 
     public void Applied(LogEntry entry, object? result)
     {
-        foreach (var each in _all) each.Applied(entry, result);
+        foreach (var each in all) each.Applied(entry, result);
     }
 
     public void Restored(EntryId last)
     {
-        foreach (var each in _all) each.Restored(last);
+        foreach (var each in all) each.Restored(last);
     }
 
     public void HandlerRuns(CommandEntry entry)
     {
-        foreach (var each in _all) each.HandlerRuns(entry);
+        foreach (var each in all) each.HandlerRuns(entry);
     }
 
     public void HandlerReturns(CommandEntry entry)
     {
-        foreach (var each in _all) each.HandlerReturns(entry);
+        foreach (var each in all) each.HandlerReturns(entry);
     }
 }

@@ -59,18 +59,6 @@ internal sealed class ProtocolTrace(ITraceSink sink) : INodeObserver
         Tell(new CommitRose(core.State.Term, _commit));
     }
 
-    public void Left()
-    {
-    }
-
-    public void Applied(LogEntry entry, object? result)
-    {
-    }
-
-    public void Restored(EntryId last)
-    {
-    }
-
     void OnInstalled(StoredSnapshot installed, IReadOnlyList<Effect> effects)
     {
         _snapshot = installed.Last;

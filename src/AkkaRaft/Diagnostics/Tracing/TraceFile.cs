@@ -8,27 +8,15 @@ namespace AkkaRaft.Diagnostics;
 /// A real node's trace. Each line is one unbuffered write(2): the kernel has it before the node continues. A failed
 /// write ends the trace, not the node.
 /// </summary>
-internal sealed class TraceFile : ITraceSink, IDisposable
+internal sealed class TraceFile(SafeFileHandle file, string path, TraceLines lines, Action<string> report)
+    : ITraceSink, IDisposable
 {
     const int FromEnd = 2;
 
-    readonly SafeFileHandle _file;
-    readonly TraceLines _lines;
-    readonly Action<string> _report;
-
-    long _length;
+    long _length = RandomAccess.GetLength(file);
     bool _ended;
 
-    TraceFile(SafeFileHandle file, string path, TraceLines lines, Action<string> report)
-    {
-        _file = file;
-        _lines = lines;
-        _report = report;
-        Path = path;
-        _length = RandomAccess.GetLength(file);
-    }
-
-    public string Path { get; }
+    public string Path => path;
 
     /// <summary>
     /// Opens the file to append. Truncates an incomplete last line, as the killed node never acted on that event.
@@ -78,7 +66,7 @@ internal sealed class TraceFile : ITraceSink, IDisposable
     public void Write(NodeId node, TraceEvent @event)
     {
         if (_ended) return;
-        var line = _lines.Next(node, @event);
+        var line = lines.Next(node, @event);
         var problem = TryWrite(line);
         if (problem is null) _length += line.Length;
         else End(node, line, problem);
@@ -88,14 +76,14 @@ internal sealed class TraceFile : ITraceSink, IDisposable
     public void Dispose()
     {
         _ended = true;
-        _file.Dispose();
+        file.Dispose();
     }
 
     // No second call for the rest of a line: the process could be killed in between.
     string? TryWrite(ReadOnlySpan<byte> line)
     {
         if (OperatingSystem.IsWindows()) return TryWriteOnWindows(line);
-        var written = WriteTo(_file, in MemoryMarshal.GetReference(line), line.Length);
+        var written = WriteTo(file, in MemoryMarshal.GetReference(line), line.Length);
         return written == line.Length ? null : written < 0 ? LastError()
             : $"only {written} of {line.Length} bytes were written";
     }
@@ -104,7 +92,7 @@ internal sealed class TraceFile : ITraceSink, IDisposable
     {
         try
         {
-            RandomAccess.Write(_file, line, _length);
+            RandomAccess.Write(file, line, _length);
             return null;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
@@ -119,15 +107,15 @@ internal sealed class TraceFile : ITraceSink, IDisposable
         var lost = System.Text.Encoding.UTF8.GetString(line).TrimEnd();
         try
         {
-            RandomAccess.SetLength(_file, _length);
+            RandomAccess.SetLength(file, _length);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
             // The next start truncates the partial line.
         }
 
-        _file.Dispose();
-        _report($"The trace {Path} of node {node} ends too early: a line could not be written ({problem}). Missing are "
+        file.Dispose();
+        report($"The trace {Path} of node {node} ends too early: a line could not be written ({problem}). Missing are "
             + $"{Start(lost)} and all later events of this process; the node itself goes on. Correct the cause, and "
             + "move the file elsewhere before you restart the node: a trace with a gap cannot be checked.");
     }

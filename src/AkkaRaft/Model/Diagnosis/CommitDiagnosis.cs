@@ -69,9 +69,7 @@ internal static class CommitDiagnosis
         let why = WhyNot(all, leader, log.Voter)
         group new RaftEvidence(log.Voter, why.Fact) by why.Cause into found
         let words = WordsOf(found.Key)
-        select words.ToDo is null
-            ? new RaftFinding(found.Key, words.What, [.. found])
-            : new RaftFinding(found.Key, words.What, words.ToDo, [.. found]);
+        select new RaftFinding(found.Key, words.What, words.ToDo, [.. found]);
 
     static (RaftCause Cause, string Fact) WhyNot(GroupEvidence all, RaftExplanation leader, NodeId voter)
     {

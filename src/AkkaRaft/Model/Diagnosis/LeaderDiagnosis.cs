@@ -193,9 +193,7 @@ internal static class LeaderDiagnosis
             var evidence = refused.Select(x => new RaftEvidence(x.Candidate.Status.Node,
                 $"asked node {x.Answer.Voter} for its vote {Asked(x.Candidate)} and was refused: "
                 + Why(group, x.Candidate, x.Answer))).ToList();
-            yield return toDo is null
-                ? new RaftFinding(cause, what, evidence)
-                : new RaftFinding(cause, what, toDo, evidence);
+            yield return new RaftFinding(cause, what, toDo, evidence);
         }
     }
 
@@ -281,9 +279,6 @@ internal static class LeaderDiagnosis
     }
 
     static RaftFinding Finding(RaftCause cause, string verdict, IEnumerable<RaftExplanation> about,
-        Func<RaftExplanation, string> fact, string? toDo = null)
-    {
-        var evidence = about.Select(a => new RaftEvidence(a.Status.Node, fact(a))).ToList();
-        return toDo is null ? new(cause, verdict, evidence) : new(cause, verdict, toDo, evidence);
-    }
+        Func<RaftExplanation, string> fact, string? toDo = null) =>
+        new(cause, verdict, toDo, [.. about.Select(a => new RaftEvidence(a.Status.Node, fact(a)))]);
 }

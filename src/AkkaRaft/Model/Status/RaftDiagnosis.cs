@@ -39,8 +39,8 @@ public sealed record RaftAnswer(string Verdict, IReadOnlyList<RaftFinding> Findi
 /// <param name="Evidence">At least one fact.</param>
 public sealed record RaftFinding(RaftCause Cause, string Verdict, IReadOnlyList<RaftEvidence> Evidence)
 {
-    internal RaftFinding(RaftCause cause, string what, string toDo, IReadOnlyList<RaftEvidence> evidence)
-        : this(cause, $"{what} {toDo}", evidence) => (What, ToDo) = (what, toDo);
+    internal RaftFinding(RaftCause cause, string what, string? toDo, IReadOnlyList<RaftEvidence> evidence)
+        : this(cause, toDo is null ? what : $"{what} {toDo}", evidence) => (What, ToDo) = (what, toDo);
 
     /// <summary>The verdict without <see cref="ToDo"/>.</summary>
     public string What { get; init; } = Verdict;

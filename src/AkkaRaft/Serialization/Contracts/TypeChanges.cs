@@ -5,18 +5,14 @@ namespace AkkaRaft.Serialization;
 /// <summary>
 /// The renames and removals that attributes and <see cref="PayloadTypes.Changed"/> declare for types.
 /// </summary>
-internal sealed class TypeChanges
+internal sealed class TypeChanges(ImmutableDictionary<(Type, string?), ImmutableArray<Attribute>> registered)
 {
     public static readonly TypeChanges InSourceOnly = new([]);
 
-    readonly ImmutableDictionary<(Type Type, string? Member), ImmutableArray<Attribute>> _registered;
-
-    TypeChanges(ImmutableDictionary<(Type, string?), ImmutableArray<Attribute>> registered) => _registered = registered;
-
     public TypeChanges With(Type type, string? member, IEnumerable<Attribute> changes)
     {
-        var key = (DefinitionOf(type), member);
-        return new(_registered.SetItem(key, _registered.GetValueOrDefault(key, []).AddRange(changes)));
+        var key = (type.Definition(), member);
+        return new(registered.SetItem(key, registered.GetValueOrDefault(key, []).AddRange(changes)));
     }
 
     public IEnumerable<string> FormerNames(Type type) =>
@@ -41,17 +37,10 @@ internal sealed class TypeChanges
         ];
     }
 
-    public IEnumerable<RemovedAttribute> Removed(Type type)
-    {
-        for (var declaring = type; declaring is not null; declaring = declaring.BaseType)
-        {
-            foreach (var removed in Of<RemovedAttribute>(declaring, declaring, null)) yield return removed;
-        }
-    }
+    public IEnumerable<RemovedAttribute> Removed(Type type) =>
+        type.AndBaseTypes().SelectMany(declaring => Of<RemovedAttribute>(declaring, declaring, null));
 
     IEnumerable<T> Of<T>(MemberInfo source, Type type, string? member) where T : Attribute =>
         source.GetCustomAttributes<T>(inherit: false)
-            .Concat(_registered.GetValueOrDefault((DefinitionOf(type), member), []).OfType<T>());
-
-    static Type DefinitionOf(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
+            .Concat(registered.GetValueOrDefault((type.Definition(), member), []).OfType<T>());
 }

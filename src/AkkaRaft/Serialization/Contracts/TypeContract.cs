@@ -80,11 +80,8 @@ internal sealed class TypeContract
     /// <summary>Copies all fields, also those that are not stored, and returns the target.</summary>
     public object Copy(object source, object target)
     {
-        for (var owner = Type; owner is not null; owner = owner.BaseType)
-        {
-            foreach (var field in owner.GetFields(ContractMember.Own)) field.SetValue(target, field.GetValue(source));
-        }
-
+        foreach (var field in Type.AndBaseTypes().SelectMany(owner => owner.GetFields(ContractMember.Own)))
+            field.SetValue(target, field.GetValue(source));
         return target;
     }
 

@@ -4,7 +4,7 @@ using System.Reflection;
 namespace AkkaRaft.Serialization;
 
 /// <summary>Caches the contract of each type. Registries without changes and converters share one instance.</summary>
-internal sealed class TypeContracts
+internal sealed class TypeContracts(TypeChanges changes, PayloadConverters converters)
 {
     public static readonly TypeContracts Shared = new(TypeChanges.InSourceOnly, PayloadConverters.BuiltIn);
 
@@ -12,11 +12,9 @@ internal sealed class TypeContracts
     readonly ConcurrentDictionary<Type, string> _names = new();
     readonly ConcurrentDictionary<Type, ImmutableSortedSet<string>> _shapes = new();
 
-    TypeContracts(TypeChanges changes, PayloadConverters converters) => (Changes, Converters) = (changes, converters);
+    public TypeChanges Changes { get; } = changes;
 
-    public TypeChanges Changes { get; }
-
-    public PayloadConverters Converters { get; }
+    public PayloadConverters Converters { get; } = converters;
 
     public TypeContract Of(Type type) =>
         _contracts.GetOrAdd(type, static (type, changes) => new TypeContract(type, changes), Changes);

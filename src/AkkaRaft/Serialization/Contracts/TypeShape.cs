@@ -5,23 +5,16 @@ namespace AkkaRaft.Serialization;
 /// <summary>Describes a type to other nodes, so that they do not send data that this node would misread.</summary>
 /// <remarks>"Fee!" requires that member, and "Total|Amount!" one of the two. "Fee:Int32" requires a value that fits the
 /// type.</remarks>
-internal sealed class TypeShape
+internal sealed class TypeShape(ImmutableSortedSet<string> entries)
 {
     const char Needed = '!';
     const char Or = '|';
     const char Typed = ':';
     const string NotScalar = "*";
 
-    readonly ImmutableSortedSet<string> _entries;
-
-    public TypeShape(ImmutableSortedSet<string> entries)
-    {
-        _entries = entries;
-        Needs = [.. entries.Where(demand => demand.EndsWith(Needed)).Select(demand => demand[..^1].Split(Or))];
-    }
-
     /// <summary>Data must have one member of each list.</summary>
-    public IReadOnlyList<string[]> Needs { get; }
+    public IReadOnlyList<string[]> Needs { get; } =
+        [.. entries.Where(demand => demand.EndsWith(Needed)).Select(demand => demand[..^1].Split(Or))];
 
     public static ImmutableSortedSet<string> Of(Type type, TypeContracts contracts)
     {
@@ -50,15 +43,15 @@ internal sealed class TypeShape
         return entries.ToImmutableSortedSet(StringComparer.Ordinal);
     }
 
-    public bool Knows(string member) => _entries.Contains(member);
+    public bool Knows(string member) => entries.Contains(member);
 
     public bool Takes(string member, Type type, object? value)
     {
         var prefix = $"{member}{Typed}";
-        for (var i = ~_entries.IndexOf(prefix); i < _entries.Count
-            && _entries[i].StartsWith(prefix, StringComparison.Ordinal); i++)
+        for (var i = ~entries.IndexOf(prefix); i < entries.Count
+            && entries[i].StartsWith(prefix, StringComparison.Ordinal); i++)
         {
-            var code = _entries[i][prefix.Length..];
+            var code = entries[i][prefix.Length..];
             if (code == Code(type)) continue;
             if (ScalarType(code) is not { } wanted || !ValueConversion.TryConvert(value, wanted, out _)) return false;
         }

@@ -4,25 +4,22 @@ using Google.Protobuf;
 namespace AkkaRaft.Serialization;
 
 /// <summary>The application's converters, and the built-in ones.</summary>
-internal sealed class PayloadConverters
+internal sealed class PayloadConverters(ImmutableDictionary<Type, Converter> registered)
 {
     public static readonly PayloadConverters BuiltIn = new([]);
 
-    readonly ImmutableDictionary<Type, Converter> _registered;
     readonly ConcurrentDictionary<Type, Converter?> _found = new();
-
-    PayloadConverters(ImmutableDictionary<Type, Converter> registered) => _registered = registered;
 
     public Converter? Find(Type type) => _found.GetOrAdd(type, static (type, self) => self.Search(type), this);
 
     /// <summary>Whether the type has a converter of the application.</summary>
-    public bool IsRegistered(Type type) => _registered.ContainsKey(type)
-        || (type.IsGenericType && _registered.ContainsKey(type.GetGenericTypeDefinition()));
+    public bool IsRegistered(Type type) => registered.ContainsKey(type)
+        || (type.IsGenericType && registered.ContainsKey(type.GetGenericTypeDefinition()));
 
     /// <exception cref="ArgumentException">The converter cannot be used.</exception>
     public PayloadConverters With(Converter converter) => WhyNot(converter) is { } reason
         ? throw new ArgumentException($"{converter.Class} cannot be a converter: {reason}. Nothing was registered.")
-        : new PayloadConverters(_registered.SetItem(converter.Key, converter));
+        : new PayloadConverters(registered.SetItem(converter.Key, converter));
 
     string? WhyNot(Converter converter)
     {
@@ -34,15 +31,15 @@ internal sealed class PayloadConverters
             return $"its type parameters must be those of {converted}, in the same order";
         if (PlainTypes.IsPlain(converted) || converted.IsEnum || converted == typeof(object))
             return $"the stored form of {converted} is fixed. Wrap it in a type of your own";
-        return _registered.TryGetValue(converter.Key, out var other) && other != converter
+        return registered.TryGetValue(converter.Key, out var other) && other != converter
             ? $"{other.Class} converts {converted} already" : null;
     }
 
     Converter? Search(Type type)
     {
         if (type.ContainsGenericParameters) return null;
-        if (_registered.TryGetValue(type, out var own)
-            || (type.IsGenericType && _registered.TryGetValue(type.GetGenericTypeDefinition(), out own)))
+        if (registered.TryGetValue(type, out var own)
+            || (type.IsGenericType && registered.TryGetValue(type.GetGenericTypeDefinition(), out own)))
             return own.ClosedFor(type) with { MayUseFields = true };
         if (type == typeof(ByteString)) return Converter.In(typeof(ByteStringConverter)).Single();
         if (type.IsAssignableTo(typeof(IMessage)) && !type.IsAbstract && type.GetConstructor([]) is not null)

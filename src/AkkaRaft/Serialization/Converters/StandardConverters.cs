@@ -15,9 +15,9 @@ internal static class StandardConverters
     static readonly FrozenDictionary<string, Type> ByName = ByType.Keys.ToFrozenDictionary(TypeNames.Comparable);
 
     /// <summary>Ignores the type's arguments.</summary>
-    public static bool Has(Type type) => !type.IsGenericTypeDefinition && ByType.ContainsKey(DefinitionOf(type));
+    public static bool Has(Type type) => !type.IsGenericTypeDefinition && ByType.ContainsKey(type.Definition());
 
-    public static Converter? Find(Type type) => ByType.GetValueOrDefault(DefinitionOf(type))?.ClosedFor(type);
+    public static Converter? Find(Type type) => ByType.GetValueOrDefault(type.Definition())?.ClosedFor(type);
 
     public static Type? Named(string comparableName) => ByName.GetValueOrDefault(comparableName);
 
@@ -25,8 +25,6 @@ internal static class StandardConverters
     public static Func<TView, TInner> Inner<TView, TInner>(string property) => typeof(TView)
         .GetProperty(property, BindingFlags.Instance | BindingFlags.NonPublic)!.GetMethod!
         .CreateDelegate<Func<TView, TInner>>();
-
-    static Type DefinitionOf(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
 
     // The text alone is ambiguous: on Unix "/a" is also an absolute file name.
     sealed class OfUri : IPayloadConverter<Uri, (string Text, bool IsAbsolute)>

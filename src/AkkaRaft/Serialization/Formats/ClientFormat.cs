@@ -234,7 +234,8 @@ internal static class ClientFormat
     static ClientReply Read(Proto.ClientReply reply) => new(
         reply.RequestId, reply.NotAgreed
             ? ClientOutcome.NotAgreed
-            : Read(reply.Outcome), WireChecks.Index(reply.Index, "index"),
+            : WireEnum<ClientOutcome, Proto.ClientOutcome>.Read(reply.Outcome, "client outcome"),
+        WireChecks.Index(reply.Index, "index"),
         reply.Value is null ? null : EntryFormat.Read(reply.Value, "result"), reply.HasError ? reply.Error : null)
     {
         Session = reply.Session is { } grant ? SessionFormat.Read(grant) : null,
@@ -257,7 +258,4 @@ internal static class ClientFormat
         ClientOutcome.TooStale => Proto.ClientOutcome.TooStale,
         _ => throw WireChecks.Bad($"there is no client outcome {outcome}"),
     };
-
-    static ClientOutcome Read(Proto.ClientOutcome outcome) =>
-        WireEnum<ClientOutcome, Proto.ClientOutcome>.Read(outcome, "client outcome");
 }

@@ -369,7 +369,7 @@ internal static class EntryFormat
     }
 
     // Consecutive commands usually have the same type, and stay in memory. This lets them share one manifest string.
-    sealed class LastManifest(byte[] bytes, string text)
+    sealed record LastManifest(byte[] Bytes, string Text)
     {
         public static string Read(ReadOnlySpan<byte> manifest)
         {
@@ -377,9 +377,5 @@ internal static class EntryFormat
                 s_lastManifest = last = new LastManifest(manifest.ToArray(), Encoding.UTF8.GetString(manifest));
             return last.Text;
         }
-
-        byte[] Bytes => bytes;
-
-        string Text => text;
     }
 }

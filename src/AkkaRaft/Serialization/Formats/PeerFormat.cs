@@ -73,7 +73,8 @@ internal static class PeerFormat
     };
 
     public static VoteReply Read(Proto.VoteReply m, NodeId from) =>
-        new(from, WireChecks.Term(m.Term), Read(m.Kind), WireChecks.Round(m.Round), Read(m.Refusal))
+        new(from, WireChecks.Term(m.Term), Read(m.Kind), WireChecks.Round(m.Round),
+            WireEnum<VoteRefusal, Proto.VoteRefusal>.Read(m.Refusal, "vote refusal"))
             { CandidateIsRemoved = m.CandidateIsRemoved };
 
     public static PeerMessage ReadAppendEntries(byte[] bytes)
@@ -96,7 +97,8 @@ internal static class PeerFormat
     }
 
     public static AppendEntriesReply Read(Proto.AppendEntriesReply m, NodeId from) => new(
-        from, WireChecks.Term(m.Term), Read(m.Outcome), WireChecks.Round(m.Round),
+        from, WireChecks.Term(m.Term),
+        WireEnum<AppendOutcome, Proto.AppendOutcome>.Read(m.Outcome, "append outcome"), WireChecks.Round(m.Round),
         WireChecks.Index(m.Match, "match index"), WireChecks.Index(m.Verified, "verified index"),
         EntryFormat.Read(m.Rejected, "rejected entry"), EntryFormat.Read(m.Hint, "hint"))
     {
@@ -184,10 +186,4 @@ internal static class PeerFormat
 
     static ElectionKind Read(Proto.ElectionKind kind) =>
         WireEnum<ElectionKind, Proto.ElectionKind>.Read(kind, "election kind");
-
-    static VoteRefusal Read(Proto.VoteRefusal refusal) =>
-        WireEnum<VoteRefusal, Proto.VoteRefusal>.Read(refusal, "vote refusal");
-
-    static AppendOutcome Read(Proto.AppendOutcome outcome) =>
-        WireEnum<AppendOutcome, Proto.AppendOutcome>.Read(outcome, "append outcome");
 }

@@ -45,8 +45,8 @@ internal static class SnapshotFormat
 
     public static InstallSnapshotReply Read(Proto.InstallSnapshotReply m, NodeId from) => new(
         from, WireChecks.Term(m.Term),
-        new TransferId(WireChecks.Term(m.TransferTerm, "transfer's term"), Transfer(m.Transfer)), Read(m.Outcome),
-        Offset(m.Next),
+        new TransferId(WireChecks.Term(m.TransferTerm, "transfer's term"), Transfer(m.Transfer)),
+        WireEnum<InstallOutcome, Proto.InstallOutcome>.Read(m.Outcome, "install outcome"), Offset(m.Next),
         WireChecks.Index(m.Match, "match index"));
 
     /// <summary>The lowest version that can read the snapshot.</summary>
@@ -166,7 +166,4 @@ internal static class SnapshotFormat
         value >= 0 ? value : throw WireChecks.Bad($"its offset {value} in a snapshot is negative");
 
     static long Length(long value) => value > 0 ? value : throw WireChecks.Bad($"its snapshot has {value} bytes");
-
-    static InstallOutcome Read(Proto.InstallOutcome outcome) =>
-        WireEnum<InstallOutcome, Proto.InstallOutcome>.Read(outcome, "install outcome");
 }

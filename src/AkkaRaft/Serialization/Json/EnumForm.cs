@@ -83,16 +83,14 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
             return (T)Enum.ToObject(typeof(T), _number.ReadObject(ref reader, input)!);
         if (reader.TokenType != JsonTokenType.String) throw new TypeMismatchException(ref reader, typeof(T));
         var text = reader.GetString()!;
-        if (_values.TryGetValue(text, out var value))
+        if (!_values.TryGetValue(text, out var value))
         {
-            if (TextOf(value) != text) input.IsOfOtherVersion = true;
-            return value;
+            if (_isFlags && text.Length == 0 && input.IsState) return default;
+            ulong bits = 0;
+            foreach (var name in _isFlags ? text.Split(Separator) : [text]) bits |= Bits(MemberNamed(name));
+            value = (T)Enum.ToObject(typeof(T), bits);
         }
 
-        if (_isFlags && text.Length == 0 && input.IsState) return default;
-        ulong bits = 0;
-        foreach (var name in _isFlags ? text.Split(Separator) : [text]) bits |= Bits(MemberNamed(name));
-        value = (T)Enum.ToObject(typeof(T), bits);
         if (TextOf(value) != text) input.IsOfOtherVersion = true;
         return value;
     }

@@ -3,7 +3,6 @@ using System.Collections.Frozen;
 using System.Numerics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Runtime.ExceptionServices;
 
 namespace AkkaRaft.Serialization;
 
@@ -11,7 +10,7 @@ namespace AkkaRaft.Serialization;
 /// Creates and caches the <see cref="JsonForm"/> of each type. Registries with the same contracts share one instance,
 /// and thus its compiled code.
 /// </summary>
-internal sealed class JsonForms
+internal sealed class JsonForms(TypeContracts contracts)
 {
     static readonly ConditionalWeakTable<TypeContracts, JsonForms> ByContracts = [];
 
@@ -36,9 +35,7 @@ internal sealed class JsonForms
     readonly ConcurrentDictionary<Type, JsonForm> _exact = new();
     readonly ConcurrentDictionary<Type, JsonForm> _declared = new();
 
-    JsonForms(TypeContracts contracts) => Contracts = contracts;
-
-    public TypeContracts Contracts { get; }
+    public TypeContracts Contracts { get; } = contracts;
 
     public static JsonForms Of(TypeContracts contracts) =>
         ByContracts.GetValue(contracts, static contracts => new JsonForms(contracts));
@@ -80,18 +77,9 @@ internal sealed class JsonForms
     JsonForm Declared(Type type) =>
         _declared.TryGetValue(type, out var form) ? form : _declared.GetOrAdd(type, NewDeclared(type));
 
-    static JsonForm New(Type definition, Type[] arguments, params object[] parameters)
-    {
-        try
-        {
-            return (JsonForm)Activator.CreateInstance(definition.MakeGenericType(arguments), parameters)!;
-        }
-        catch (TargetInvocationException e)
-        {
-            ExceptionDispatchInfo.Throw(e.InnerException!);
-            throw;
-        }
-    }
+    static JsonForm New(Type definition, Type[] arguments, params object[] parameters) =>
+        (JsonForm)Activator.CreateInstance(definition.MakeGenericType(arguments),
+            BindingFlags.Public | BindingFlags.Instance | BindingFlags.DoNotWrapExceptions, null, parameters, null)!;
 
     static JsonForm? Call(string method, Type[] arguments, params object[] parameters) =>
         (JsonForm?)typeof(CollectionForms)

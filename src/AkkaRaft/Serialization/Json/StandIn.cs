@@ -41,7 +41,7 @@ internal readonly record struct StandIn(object Value, Type Type)
         const BindingFlags Own = BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly;
         var type = value.GetType();
         if (type == written || !written.IsGenericType || written.GetGenericTypeDefinition() != typeof(List<>)) return;
-        if (BaseTypesOf(type).Prepend(type).Where(IsOfApplication).Any(one => one.GetFields(Own).Length > 0
+        if (type.AndBaseTypes().Where(IsOfApplication).Any(one => one.GetFields(Own).Length > 0
             || one.GetProperties(Own).Any(property => property.Name is not ("Item" or "Count" or "IsReadOnly"))))
             throw new UnregisteredTypeException(type);
     }
@@ -63,7 +63,7 @@ internal readonly record struct StandIn(object Value, Type Type)
 
     // A standard converter knows nothing of what an application's class adds.
     static Type? ConvertedBaseOf(Type type, Type declared, PayloadTypes types) =>
-        BaseTypesOf(type).Concat(type.GetInterfaces()).FirstOrDefault(parent =>
+        type.AndBaseTypes().Skip(1).Concat(type.GetInterfaces()).FirstOrDefault(parent =>
             parent.IsAssignableTo(declared) && types.Data.Admits(parent)
             && types.Contracts.Converters.Find(parent) is not null
             && (!PlainTypes.IsPlain(parent) || parent.Assembly == type.Assembly));
@@ -77,10 +77,5 @@ internal readonly record struct StandIn(object Value, Type Type)
         return interfaces[typeof(IEnumerable<>)]
             .Select(sequence => typeof(List<>).MakeGenericType(sequence.GenericTypeArguments))
             .FirstOrDefault(list => list.IsAssignableTo(declared) && types.Data.Admits(list));
-    }
-
-    static IEnumerable<Type> BaseTypesOf(Type type)
-    {
-        for (var parent = type.BaseType; parent is not null; parent = parent.BaseType) yield return parent;
     }
 }

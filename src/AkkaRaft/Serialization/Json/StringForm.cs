@@ -16,7 +16,8 @@ internal sealed class StringForm : JsonForm<string?>
         if (value is null) output.Writer.WriteNullValue();
         else if (!value.AsSpan().ContainsAnyInRange(FirstSurrogate, LastSurrogate))
             output.Writer.WriteStringValue(value);
-        else WriteWithSurrogates(output.Writer, value);
+        else if (IsWellFormed(value)) WriteWithSurrogates(output.Writer, value);
+        else WriteNumbers(output.Writer, value);
     }
 
     public override string? Read(ref Utf8JsonReader reader, JsonInput input) => reader.TokenType switch
@@ -43,20 +44,9 @@ internal sealed class StringForm : JsonForm<string?>
     static void WriteWithSurrogates(Utf8JsonWriter writer, string value)
     {
         var text = new StringBuilder(value.Length + 2).Append('"');
-        for (var i = 0; i < value.Length; i++)
+        foreach (var c in value)
         {
-            var c = value[i];
-            if (char.IsSurrogate(c))
-            {
-                if (!char.IsSurrogatePair(value, i))
-                {
-                    WriteNumbers(writer, value);
-                    return;
-                }
-
-                text.Append(c).Append(value[++i]);
-            }
-            else if (c is '"' or '\\') text.Append('\\').Append(c);
+            if (c is '"' or '\\') text.Append('\\').Append(c);
             else if (c < ' ') text.Append($"\\u{(int)c:x4}");
             else text.Append(c);
         }

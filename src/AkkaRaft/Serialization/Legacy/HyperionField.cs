@@ -59,17 +59,9 @@ internal readonly record struct HyperionField(
     }
 
     // Hyperion lists a non-private inherited field twice: with the class, and again with its base class.
-    static IEnumerable<FieldInfo> Listed(Type type)
-    {
-        const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-        for (var declaring = type; declaring is not null; declaring = declaring.BaseType)
-        {
-            foreach (var field in declaring.GetFields(All))
-            {
-                if (!field.IsDefined(typeof(Hyperion.IgnoreAttribute))) yield return field;
-            }
-        }
-    }
+    static IEnumerable<FieldInfo> Listed(Type type) => type.AndBaseTypes()
+        .SelectMany(owner => owner.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic))
+        .Where(field => !field.IsDefined(typeof(Hyperion.IgnoreAttribute)));
 
     static bool IsSame(FieldInfo field, FieldInfo other) =>
         field.Name == other.Name && field.DeclaringType == other.DeclaringType;

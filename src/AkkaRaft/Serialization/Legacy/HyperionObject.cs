@@ -6,36 +6,23 @@ namespace AkkaRaft.Serialization;
 /// <summary>
 /// Reads an object with fields. Stored values are assigned to members by their current or former names.
 /// </summary>
-internal sealed class HyperionObject : HyperionTarget
+internal sealed class HyperionObject(HyperionField[] fields, TypeContract contract, bool isApplicationType)
+    : HyperionTarget
 {
-    readonly TypeContract _contract;
-    readonly bool _isApplicationType;
-    readonly HyperionField[] _fields;
-    readonly bool[] _given;
-
-    public HyperionObject(HyperionManifest manifest, TypeContract contract, bool isApplicationType)
-    {
-        _contract = contract;
-        _isApplicationType = isApplicationType;
-        _fields = HyperionField.Of(manifest.Fields, contract);
-        _given = new bool[contract.Members.Count];
-        foreach (var field in _fields)
-        {
-            if (field.Member is { } member) _given[member] = true;
-        }
-    }
+    readonly bool[] _given =
+        [.. Enumerable.Range(0, contract.Members.Count).Select(index => fields.Any(field => field.Member == index))];
 
     public override object Read(ref HyperionReader reader, HyperionManifest manifest)
     {
-        if (_isApplicationType) reader.Enter();
+        if (isApplicationType) reader.Enter();
         var outer = reader.CurrentField;
         var values = new object?[_given.Length];
         List<(FieldInfo, object?)>? unlisted = null;
-        foreach (var field in _fields)
+        foreach (var field in fields)
         {
             if (field.Member is { } index)
             {
-                var member = _contract.Members[index];
+                var member = contract.Members[index];
                 reader.CurrentField = member.Field;
                 var value = reader.Read(member.Type, field.FormerEnum);
                 if (field.IsRepeated && !Equals(value, values[index])) throw Ambiguous(member);
@@ -53,13 +40,13 @@ internal sealed class HyperionObject : HyperionTarget
         }
 
         reader.CurrentField = outer;
-        if (_isApplicationType) reader.Leave();
-        var made = _contract.Make(values, _given);
+        if (isApplicationType) reader.Leave();
+        var made = contract.Make(values, _given);
         foreach (var (info, value) in unlisted ?? []) info.SetValue(made, value);
         return made;
     }
 
     SerializationException Ambiguous(ContractMember member) => new(
-        $"the data of \"{_contract.Type}\" has the field \"{member.Field.Name}\" of two classes that derive from "
+        $"the data of \"{contract.Type}\" has the field \"{member.Field.Name}\" of two classes that derive from "
         + "each other, and only one has it now. Give both the fields that they had");
 }

@@ -89,7 +89,7 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
         long count = 1;
         for (var i = 0; i < rank; i++)
         {
-            var length = BinaryPrimitives.ReadInt32LittleEndian(Take(sizeof(int)));
+            var length = Int32();
             count *= length;
             if (length < 0 || count * HyperionTag.MinBytes(tag) > _bytes.Length - _at)
                 throw HyperionManifest.Truncated();
@@ -116,12 +116,12 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
         HyperionTag.DateTime => new DateTime(Ticks(), (DateTimeKind)Byte()),
         HyperionTag.Bool => Byte() != 0,
         HyperionTag.String => Text(),
-        HyperionTag.Int32 => BinaryPrimitives.ReadInt32LittleEndian(Take(4)),
+        HyperionTag.Int32 => Int32(),
         HyperionTag.DateTimeOffset => new DateTimeOffset(Ticks(), new TimeSpan(Ticks())),
         HyperionTag.Guid => new Guid(Take(16)),
         HyperionTag.Single => BinaryPrimitives.ReadSingleLittleEndian(Take(4)),
         HyperionTag.Double => BinaryPrimitives.ReadDoubleLittleEndian(Take(8)),
-        HyperionTag.Decimal => Decimal(),
+        HyperionTag.Decimal => new decimal([Int32(), Int32(), Int32(), Int32()]),
         HyperionTag.Char => (char)BinaryPrimitives.ReadUInt16LittleEndian(Take(2)),
         HyperionTag.UInt16 => BinaryPrimitives.ReadUInt16LittleEndian(Take(2)),
         HyperionTag.UInt32 => BinaryPrimitives.ReadUInt32LittleEndian(Take(4)),
@@ -183,15 +183,7 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
 
     long Ticks() => BinaryPrimitives.ReadInt64LittleEndian(Take(8));
 
-    decimal Decimal()
-    {
-        var bits = Take(4 * sizeof(int));
-        return new decimal(
-        [
-            BinaryPrimitives.ReadInt32LittleEndian(bits), BinaryPrimitives.ReadInt32LittleEndian(bits[4..]),
-            BinaryPrimitives.ReadInt32LittleEndian(bits[8..]), BinaryPrimitives.ReadInt32LittleEndian(bits[12..]),
-        ]);
-    }
+    int Int32() => BinaryPrimitives.ReadInt32LittleEndian(Take(sizeof(int)));
 
     readonly string Where => CurrentField is null
         ? "the payload"

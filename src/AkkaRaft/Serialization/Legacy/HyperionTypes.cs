@@ -55,9 +55,10 @@ internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet co
 
         // The fields of a type that only its converter can create were never validated.
         if (contracts.Converters.Find(type) is not null && !compatible.Admits(type)) return null;
-        return manifest.Rank > 0
-            ? HyperionContainers.For(type)
-            : new HyperionObject(manifest, contracts.Of(type), isApplicationType: registered.Types.Contains(type));
+        if (manifest.Rank > 0) return HyperionContainers.For(type);
+        var contract = contracts.Of(type);
+        var fields = HyperionField.Of(manifest.Fields, contract);
+        return new HyperionObject(fields, contract, isApplicationType: registered.Types.Contains(type));
     }
 
     // The stored type if it fits; else the same container with other elements, or the wanted one.

@@ -18,22 +18,16 @@ internal sealed class NestedObjectSerializer(ObjectSerializer fields) : ValueSer
     public override void WriteValue(Stream stream, object value, SerializerSession session)
     {
         if (_inlineArray?.HasOnlyFirst(value) == false) throw ExtendedJson.TooEarly(fields.Type);
-        Enter(stream);
+        var nesting = (NestingStream)stream;
+        if (++nesting.Depth > PayloadDepth.Max) throw PayloadDepth.Exceeded();
         fields.WriteValue(stream, value, session);
-        Leave(stream);
+        nesting.Depth--;
     }
 
     public override object ReadValue(Stream stream, DeserializerSession session) => throw NeverRead();
 
     public static NotSupportedException NeverRead() =>
         new("What Hyperion wrote is read by the names of its fields, which Hyperion does not do.");
-
-    static void Enter(Stream stream)
-    {
-        if (++((NestingStream)stream).Depth > PayloadDepth.Max) throw PayloadDepth.Exceeded();
-    }
-
-    static void Leave(Stream stream) => ((NestingStream)stream).Depth--;
 }
 
 /// <summary>The output stream of one payload. It tracks the current nesting depth.</summary>

@@ -48,25 +48,11 @@ internal static class DerivedTypes
     }
 
     // Ignores type arguments.
-    static bool DerivesFrom(Type? candidate, Type type)
-    {
-        if (candidate is null) return false;
-        return type.IsInterface ? candidate.GetInterfaces().Any(type.HasSameMetadataDefinitionAs)
-            : candidate.HasSameMetadataDefinitionAs(type) || DerivesFrom(candidate.BaseType, type);
-    }
+    static bool DerivesFrom(Type candidate, Type type) =>
+        (type.IsInterface ? candidate.GetInterfaces() : candidate.AndBaseTypes()).Any(type.HasSameMetadataDefinitionAs);
 
-    static Type? Closed(Type candidate, Type type)
-    {
-        try
-        {
-            return candidate.IsGenericTypeDefinition ? candidate.MakeGenericType(type.GenericTypeArguments) : candidate;
-        }
-        catch (ArgumentException)
-        {
-            // Another number of type parameters, or a constraint.
-            return null;
-        }
-    }
+    static Type? Closed(Type candidate, Type type) =>
+        candidate.IsGenericTypeDefinition ? candidate.ClosedOrNull(type.GenericTypeArguments) : candidate;
 
     static IEnumerable<Type> TypesIn(Assembly assembly)
     {

@@ -67,8 +67,8 @@ internal sealed class Mutability(IReadOnlySet<Type> registered)
     // The object itself never changes; its elements may.
     static bool IsFixed(Type type)
     {
-        var definition = type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
-        if (PlainTypes.Values.Contains(type) || ImmutableElsewhere.Contains(definition.FullName ?? "")) return true;
+        if (PlainTypes.Values.Contains(type) || ImmutableElsewhere.Contains(type.Definition().FullName ?? ""))
+            return true;
         return (PlainTypes.IsContainer(type) || PlainTypes.IsContainerInterface(type))
             && (type.IsValueType || type.IsAssignableTo(typeof(ITuple))
                 || type.Namespace == typeof(ImmutableList).Namespace);

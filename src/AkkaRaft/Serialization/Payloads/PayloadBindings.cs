@@ -33,14 +33,8 @@ internal sealed class PayloadBindings(ExtendedActorSystem system)
         }
     }
 
-    bool IsNamedInABinding(Type type)
-    {
-        foreach (var (name, _) in system.Settings.Config.GetConfig("akka.actor.serialization-bindings").AsEnumerable())
-        {
-            if (Type.GetType(name.Trim('"'), throwOnError: false) is { } bound && bound != typeof(object)
-                && bound.IsAssignableFrom(type)) return true;
-        }
-
-        return false;
-    }
+    bool IsNamedInABinding(Type type) =>
+        system.Settings.Config.GetConfig("akka.actor.serialization-bindings").AsEnumerable()
+            .Select(binding => Type.GetType(binding.Key.Trim('"'), throwOnError: false))
+            .Any(bound => bound is not null && bound != typeof(object) && bound.IsAssignableFrom(type));
 }

@@ -113,13 +113,11 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
             return "it belongs to one actor system. Put a name into the payload instead";
         if (typeof(ISerializable).IsAssignableFrom(type))
             return "it runs code of its own when it is read (ISerializable). Register an IPayloadConverter for it";
-        for (var ancestor = type; ancestor is not null; ancestor = ancestor.BaseType)
+        if (!type.IsEnum && type.AndBaseTypes().FirstOrDefault(
+            one => IsOfFramework(one) && one != typeof(object) && one != typeof(ValueType)) is { } ancestor)
         {
-            if (IsOfFramework(ancestor) && !type.IsEnum && ancestor != typeof(object) && ancestor != typeof(ValueType))
-            {
-                return $"{TypeNames.Readable(ancestor)} is a type of .NET that is not known to be plain data. "
-                    + "Declare a type of your own, or register an IPayloadConverter for it";
-            }
+            return $"{TypeNames.Readable(ancestor)} is a type of .NET that is not known to be plain data. "
+                + "Declare a type of your own, or register an IPayloadConverter for it";
         }
 
         // Hyperion would write its elements without its fields.

@@ -31,14 +31,14 @@ internal sealed class PayloadTypeSet
         foreach (var type in Types)
         {
             named.TryAdd(TypeNames.Comparable(type), type);
-            named.TryAdd(TypeNames.Comparable(DefinitionOf(type)), DefinitionOf(type));
+            named.TryAdd(TypeNames.Comparable(type.Definition()), type.Definition());
         }
 
         foreach (var type in Types)
         {
             foreach (var former in changes.FormerNames(type))
             {
-                if (named.TryAdd(former, DefinitionOf(type)) || named[former] == DefinitionOf(type)) continue;
+                if (named.TryAdd(former, type.Definition()) || named[former] == type.Definition()) continue;
                 Contradiction = $"{type} was formerly \"{former}\", and so is or was another registered type";
             }
         }
@@ -119,24 +119,9 @@ internal sealed class PayloadTypeSet
         var arguments = name.GetGenericArguments().Select(Resolve).ToArray();
         return definition is not { IsGenericTypeDefinition: true } || arguments.Contains(null)
             ? null
-            : Closed(definition, arguments!);
+            : definition.ClosedOrNull(arguments!);
     }
 
     Type? Named(string comparable) =>
         _named.GetValueOrDefault(comparable) ?? PlainTypes.Named(comparable) ?? StandardConverters.Named(comparable);
-
-    static Type DefinitionOf(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
-
-    static Type? Closed(Type definition, Type[] arguments)
-    {
-        try
-        {
-            return definition.MakeGenericType(arguments);
-        }
-        catch (ArgumentException)
-        {
-            // Wrong number of arguments, or a constraint.
-            return null;
-        }
-    }
 }

@@ -40,12 +40,8 @@ internal static class TypeNames
         return TypeName.TryParse(plain, out var parsed, Options) ? parsed : null;
     }
 
-    public static string Comparable(TypeName type)
-    {
-        var name = new StringBuilder();
-        AppendWithoutAssembly(name, type);
-        return name.Append(", ").Append(ComparableAssembly(type.AssemblyName?.Name)).ToString();
-    }
+    public static string Comparable(TypeName type) =>
+        $"{WithoutAssembly(type)}, {ComparableAssembly(type.AssemblyName?.Name)}";
 
     /// <summary>A name without an assembly means the given one.</summary>
     public static string Comparable(string written, Assembly assembly)
@@ -55,56 +51,28 @@ internal static class TypeNames
         return Comparable(complete ?? parsed);
     }
 
-    static string Format(Type type, Func<Type, string> assemblyOf)
+    static string Format(Type type, Func<Type, string> assemblyOf) =>
+        $"{WithoutAssembly(type, assemblyOf)}, {assemblyOf(type)}";
+
+    static string? WithoutAssembly(Type type, Func<Type, string> assemblyOf)
     {
-        var name = new StringBuilder();
-        AppendWithoutAssembly(name, type, assemblyOf);
-        return name.Append(", ").Append(assemblyOf(type)).ToString();
+        if (type.IsArray) return ArrayOf(WithoutAssembly(type.GetElementType()!, assemblyOf), type.GetArrayRank());
+        if (!type.IsConstructedGenericType) return type.FullName;
+        var arguments = type.GetGenericArguments().Select(argument => Format(argument, assemblyOf));
+        return GenericOf(type.GetGenericTypeDefinition().FullName, arguments);
     }
 
-    static void AppendWithoutAssembly(StringBuilder name, Type type, Func<Type, string> assemblyOf)
+    static string WithoutAssembly(TypeName type)
     {
-        if (type.IsArray)
-        {
-            AppendWithoutAssembly(name, type.GetElementType()!, assemblyOf);
-            name.Append('[').Append(',', type.GetArrayRank() - 1).Append(']');
-            return;
-        }
-
-        if (!type.IsConstructedGenericType)
-        {
-            name.Append(type.FullName);
-            return;
-        }
-
-        name.Append(type.GetGenericTypeDefinition().FullName).Append('[');
-        var arguments = type.GetGenericArguments();
-        for (var i = 0; i < arguments.Length; i++)
-            name.Append(i == 0 ? "[" : ",[").Append(Format(arguments[i], assemblyOf)).Append(']');
-        name.Append(']');
+        if (type.IsArray) return ArrayOf(WithoutAssembly(type.GetElementType()), type.GetArrayRank());
+        if (!type.IsConstructedGenericType) return type.FullName;
+        return GenericOf(type.GetGenericTypeDefinition().FullName, type.GetGenericArguments().Select(Comparable));
     }
 
-    static void AppendWithoutAssembly(StringBuilder name, TypeName type)
-    {
-        if (type.IsArray)
-        {
-            AppendWithoutAssembly(name, type.GetElementType());
-            name.Append('[').Append(',', type.GetArrayRank() - 1).Append(']');
-            return;
-        }
+    static string ArrayOf(string? element, int rank) => $"{element}[{new string(',', rank - 1)}]";
 
-        if (!type.IsConstructedGenericType)
-        {
-            name.Append(type.FullName);
-            return;
-        }
-
-        name.Append(type.GetGenericTypeDefinition().FullName).Append('[');
-        var arguments = type.GetGenericArguments();
-        for (var i = 0; i < arguments.Length; i++)
-            name.Append(i == 0 ? "[" : ",[").Append(Comparable(arguments[i])).Append(']');
-        name.Append(']');
-    }
+    static string GenericOf(string? definition, IEnumerable<string> arguments) =>
+        $"{definition}[[{string.Join("],[", arguments)}]]";
 
     // Type.GetType looks for a name without an assembly in the core assembly.
     static string ComparableAssembly(string? name) =>

@@ -3,51 +3,38 @@ using Akka.Configuration.Hocon;
 namespace AkkaRaft.Settings.Files;
 
 /// <summary>Parses a configuration file into the same tree as Akka's parser, with line numbers in errors.</summary>
-/// <remarks>After a missing brace, bracket or value, Akka's parser continues silently or loops forever.</remarks>
-internal sealed class HoconReader
+/// <remarks>After a missing brace, bracket or value, Akka's parser continues silently or loops forever. Probable
+/// mistakes that can still be parsed go to <paramref name="warn"/>.</remarks>
+internal sealed class HoconReader(string path, string text, IReadOnlyList<string> includedAt,
+    Action<string, HoconObject, IReadOnlyList<string>> include, Action<string> warn)
 {
     const int LongestShown = 200;
 
     // Deeper blocks could overflow our stack or Akka's.
     public const int MaxDepth = 100;
 
-    readonly HoconCursor _in;
-    readonly Action<string> _warn;
-    readonly Action<string, HoconObject, IReadOnlyList<string>> _include;
-    readonly IReadOnlyList<string> _includedAt;
-    readonly BraceCheck _braces;
+    readonly HoconCursor _in = new(path, text, warn);
+    readonly BraceCheck _braces = new(warn);
 
     int _listsAbove;
 
     // The lines of this file's keys; another file may set them again.
     readonly Dictionary<HoconValue, int> _lines = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Probable mistakes that can still be parsed go to <paramref name="warn"/>.</summary>
-    public HoconReader(
-        string path,
-        string text,
-        IReadOnlyList<string> includedAt,
-        Action<string, HoconObject, IReadOnlyList<string>> include,
-        Action<string> warn)
-    {
-        _in = new HoconCursor(path, text, warn);
-        (_warn, _include, _includedAt, _braces) = (warn, include, includedAt, new BraceCheck(warn));
-    }
-
     public void Read(HoconObject into)
     {
         _in.SkipBlank();
         if (_in.Next == '{')
         {
-            ReadBlock(into, _includedAt);
+            ReadBlock(into, includedAt);
             _in.SkipBlank();
             if (!_in.AtEnd && _in.Next != '}')
-                _warn($"line {_in.Line}: the brace that encloses the file's settings is closed before it");
+                warn($"line {_in.Line}: the brace that encloses the file's settings is closed before it");
         }
 
         while (true)
         {
-            ReadSettings(into, _includedAt);
+            ReadSettings(into, includedAt);
             if (_in.AtEnd) return;
             _braces.Extra(_in.Line);
             _in.Take();
@@ -76,7 +63,7 @@ internal sealed class HoconReader
         {
             _in.SkipBlank();
             if (_in.AtEnd || _in.Next == '}') return;
-            if (_in.TakeInclude() is { } file) _include(file, into, path);
+            if (_in.TakeInclude() is { } file) include(file, into, path);
             else ReadSetting(into, path);
             _in.SkipBlank();
             if (_in.Next == ',') _in.Take();
@@ -165,7 +152,7 @@ internal sealed class HoconReader
                 case '$':
                     var begins = _in.Line;
                     var (path, isOptional) = _in.TakeReference();
-                    pieces.Add(new Reference(path, isOptional, _includedAt, why => _in.Error(begins, why)));
+                    pieces.Add(new Reference(path, isOptional, includedAt, why => _in.Error(begins, why)));
                     break;
                 case '=' or ':' or '{':
                     throw _in.Error(_in.Line == line
@@ -235,7 +222,7 @@ internal sealed class HoconReader
     void WarnOfSecond(HoconValue target, int line, IReadOnlyList<string> names)
     {
         if (_lines.TryGetValue(target, out var first))
-            _warn($"line {line}: {Joined(names)} is set there again, and line {first} has no effect");
+            warn($"line {line}: {Joined(names)} is set there again, and line {first} has no effect");
     }
 
     static string Joined(IEnumerable<string> names)

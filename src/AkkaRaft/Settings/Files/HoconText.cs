@@ -60,21 +60,11 @@ internal static class HoconText
 
     static void Check(string path, string text)
     {
-        var at = text.AsSpan().IndexOfAnyInRange('\0', '\u001f', except: "\t\r\n\f");
+        var at = Array.FindIndex(text.ToCharArray(), c => c is < ' ' and not ('\t' or '\r' or '\n' or '\f'));
         if (at < 0) return;
         var why = text[at] == '\0'
             ? "it has NUL characters, as UTF-16 without a byte order mark has; save it as UTF-8"
             : "it is no text: it has control characters";
         throw new HoconFileException(path, $"line {text.AsSpan(0, at).Count('\n') + 1}: {why}");
-    }
-
-    static int IndexOfAnyInRange(this ReadOnlySpan<char> text, char first, char last, string except)
-    {
-        for (var i = 0; i < text.Length; i++)
-        {
-            if (text[i] >= first && text[i] <= last && !except.Contains(text[i], StringComparison.Ordinal)) return i;
-        }
-
-        return -1;
     }
 }

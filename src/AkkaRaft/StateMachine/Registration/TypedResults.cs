@@ -21,8 +21,6 @@ internal static class TypedResults
                 + "registration or the interface.");
     }
 
-    public static bool MayBeNull(Type type) => !type.IsValueType || Nullable.GetUnderlyingType(type) is not null;
-
     public static bool IsNumber(Type type) => (Nullable.GetUnderlyingType(type) ?? type) is { IsEnum: false } plain
         && Type.GetTypeCode(plain) is >= TypeCode.SByte and <= TypeCode.Decimal;
 

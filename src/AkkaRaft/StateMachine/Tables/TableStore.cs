@@ -289,7 +289,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         value = Decode(stored, Codec);
         if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) value = new ReadOnlyMemory<byte>(bytes);
-        if (type.IsInstanceOfType(value) || (value is null && TypedResults.MayBeNull(type))) return true;
+        if (type.IsInstanceOfType(value) || (value is null && ContractMember.CanBeNull(type))) return true;
         value = value is not null && FlattenedValues.Includes(stored!, value, type)
             ? FlattenedValues.Recover(stored!, type, Codec)
             : TypedResults.Widened(value, type)

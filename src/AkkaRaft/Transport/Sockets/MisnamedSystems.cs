@@ -9,11 +9,13 @@ namespace AkkaRaft.Transport;
 /// Tracks outbound connections whose peer has a different ActorSystem name than the one dialed. Such a peer drops all
 /// messages without Akka.Remote notifying the sender, so the real name is read from the handshake.
 /// </summary>
-internal sealed class MisnamedSystems : IExtension
+internal sealed class MisnamedSystems : ExtensionIdProvider<MisnamedSystems>, IExtension
 {
     readonly ConcurrentDictionary<Listener, (Address Dialed, string Name)> _open = [];
 
-    public static MisnamedSystems Of(ActorSystem system) => system.WithExtension<MisnamedSystems, Provider>();
+    public static MisnamedSystems Of(ActorSystem system) => system.WithExtension<MisnamedSystems, MisnamedSystems>();
+
+    public override MisnamedSystems CreateExtension(ExtendedActorSystem system) => new();
 
     /// <summary>The real name; null if it is the dialed one, or is not known.</summary>
     public string? NameAt(Func<Address, bool> isDialed) =>
@@ -68,10 +70,5 @@ internal sealed class MisnamedSystems : IExtension
                 _isFirst = false;
             }
         }
-    }
-
-    sealed class Provider : ExtensionIdProvider<MisnamedSystems>
-    {
-        public override MisnamedSystems CreateExtension(ExtendedActorSystem system) => new();
     }
 }

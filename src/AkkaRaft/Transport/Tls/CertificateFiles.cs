@@ -5,29 +5,15 @@ using AkkaRaft.Settings;
 namespace AkkaRaft.Transport;
 
 /// <summary>Reloads the certificate files when they change, so that a renewal needs no restart.</summary>
-internal sealed class CertificateFiles
+internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggingAdapter log, TimeProvider time)
 {
-    readonly string _host;
-    readonly ILoggingAdapter _log;
-    readonly TimeProvider _time;
     readonly Lock _lock = new();
 
-    TlsCertificates _current;
-    string _hash;
+    string _hash = HashOf(settings);
+    TlsCertificates _current = TlsCertificates.Load(settings);
     bool _hasPeers;
 
-    CertificateFiles(TlsSettings settings, TlsCertificates current, string hash, string host, ILoggingAdapter log,
-        TimeProvider time)
-    {
-        Settings = settings;
-        _current = current;
-        _hash = hash;
-        _host = host;
-        _log = log;
-        _time = time;
-    }
-
-    public TlsSettings Settings { get; }
+    public TlsSettings Settings => settings;
 
     public TlsCertificates Current
     {
@@ -45,8 +31,7 @@ internal sealed class CertificateFiles
     /// <exception cref="RaftSettingsException">Peers would refuse the certificate.</exception>
     public static CertificateFiles Open(TlsSettings settings, string host, ILoggingAdapter log, TimeProvider time)
     {
-        var hash = HashOf(settings);
-        var files = new CertificateFiles(settings, TlsCertificates.Load(settings), hash, host, log, time);
+        var files = new CertificateFiles(settings, host, log, time);
         var problems = files._current.Problems(settings, host, time.GetUtcNow()).ToList();
         if (problems.Count > 0) throw new RaftSettingsException(TlsSettings.Refusal, problems);
         files.WarnOfExpiry();
@@ -69,12 +54,12 @@ internal sealed class CertificateFiles
     }
 
     string? MissingForPeers(TlsCertificates certificates) =>
-        certificates.MissingUsage(Settings, _time.GetUtcNow(), CertificateUsage.Client, CertificateUsage.Server);
+        certificates.MissingUsage(Settings, time.GetUtcNow(), CertificateUsage.Client, CertificateUsage.Server);
 
     void WarnOfUsage()
     {
-        if (_current.MissingUsage(Settings, _time.GetUtcNow(), CertificateUsage.Client) is { } problem)
-            _log.Warning("This system cannot connect to any other. {0}", problem);
+        if (_current.MissingUsage(Settings, time.GetUtcNow(), CertificateUsage.Client) is { } problem)
+            log.Warning("This system cannot connect to any other. {0}", problem);
     }
 
     void ReloadIfChanged()
@@ -87,31 +72,31 @@ internal sealed class CertificateFiles
         try
         {
             var renewed = TlsCertificates.Load(Settings);
-            var problem = renewed.Problems(Settings, _host, _time.GetUtcNow()).FirstOrDefault()
+            var problem = renewed.Problems(Settings, host, time.GetUtcNow()).FirstOrDefault()
                 ?? (_hasPeers ? MissingForPeers(renewed) : null);
             if (problem is not null)
             {
-                _log.Warning("The changed certificate is not used; the previous one stays in use. {0}", problem);
+                log.Warning("The changed certificate is not used; the previous one stays in use. {0}", problem);
                 return;
             }
 
             _current = renewed;
-            _log.Info("The certificates were read again: that of this system is now valid until {0:yyyy-MM-dd HH:mm}Z.",
+            log.Info("The certificates were read again: that of this system is now valid until {0:yyyy-MM-dd HH:mm}Z.",
                 renewed.Own.NotAfter.ToUniversalTime());
             WarnOfExpiry();
             WarnOfUsage();
         }
         catch (RaftSettingsException unusable)
         {
-            _log.Warning("The changed certificate is not used; the previous one stays in use. {0}", unusable.Errors[0]);
+            log.Warning("The changed certificate is not used; the previous one stays in use. {0}", unusable.Errors[0]);
         }
     }
 
     void WarnOfExpiry()
     {
-        var left = _current.Own.NotAfter.ToUniversalTime() - _time.GetUtcNow().UtcDateTime;
+        var left = _current.Own.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime;
         if (left > Settings.WarnBeforeExpiry) return;
-        _log.Warning("{0} = {1} expires in {2:0.#} days, at {3:yyyy-MM-dd HH:mm}Z; from then on every peer refuses "
+        log.Warning("{0} = {1} expires in {2:0.#} days, at {3:yyyy-MM-dd HH:mm}Z; from then on every peer refuses "
             + "new connections of this system. Replace it, key first: it is read without a restart.",
             TlsSettings.CertificateKey, SettingText.Of(Settings.Certificate), left.TotalDays,
             _current.Own.NotAfter.ToUniversalTime());

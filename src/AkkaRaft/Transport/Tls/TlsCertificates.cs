@@ -7,25 +7,14 @@ using AkkaRaft.Settings;
 namespace AkkaRaft.Transport;
 
 /// <summary>This system's certificate, and the trusted authority.</summary>
-internal sealed class TlsCertificates
+internal sealed class TlsCertificates(
+    X509Certificate2 own, X509Certificate2Collection intermediates, X509Certificate2Collection authorities)
 {
-    readonly X509Certificate2Collection _authorities;
-
-    TlsCertificates(X509Certificate2 own, X509Certificate2Collection intermediates,
-        X509Certificate2Collection authorities)
-    {
-        Own = own;
-        Context = SslStreamCertificateContext.Create(own, intermediates, offline: true);
-        Intermediates = intermediates;
-        _authorities = authorities;
-    }
-
     /// <summary>This system's certificate, with its private key.</summary>
-    public X509Certificate2 Own { get; }
+    public X509Certificate2 Own => own;
 
-    public SslStreamCertificateContext Context { get; }
-
-    X509Certificate2Collection Intermediates { get; }
+    public SslStreamCertificateContext Context { get; } =
+        SslStreamCertificateContext.Create(own, intermediates, offline: true);
 
     /// <exception cref="RaftSettingsException">A file is unusable; names file and key.</exception>
     public static TlsCertificates Load(TlsSettings settings)
@@ -49,7 +38,7 @@ internal sealed class TlsCertificates
             DisableCertificateDownloads = true,
             VerificationTime = now.UtcDateTime,
         };
-        policy.CustomTrustStore.AddRange(_authorities);
+        policy.CustomTrustStore.AddRange(authorities);
         return policy;
     }
 
@@ -58,7 +47,7 @@ internal sealed class TlsCertificates
     {
         var where = $"{TlsSettings.CertificateKey} = {SettingText.Of(settings.Certificate)}: ";
         using var chain = new X509Chain { ChainPolicy = Policy(now) };
-        chain.ChainPolicy.ExtraStore.AddRange(Intermediates);
+        chain.ChainPolicy.ExtraStore.AddRange(intermediates);
         if (!chain.Build(Own))
             yield return where + (CertificateProblem.OfMissingRoot(Own, chain, settings.Authority)
                 ?? CertificateProblem.OfChain(Own, chain, now, settings.Authority)
@@ -86,7 +75,7 @@ internal sealed class TlsCertificates
         foreach (var usage in usages)
         {
             using var chain = new X509Chain { ChainPolicy = Policy(now) };
-            chain.ChainPolicy.ExtraStore.AddRange(Intermediates);
+            chain.ChainPolicy.ExtraStore.AddRange(intermediates);
             chain.ChainPolicy.ApplicationPolicy.Add(usage);
             if (!chain.Build(Own) && chain.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.NotValidForUsage))
                 return $"{TlsSettings.CertificateKey} = {SettingText.Of(settings.Certificate)}: the certificate "

@@ -8,34 +8,18 @@ using Google.Protobuf;
 namespace AkkaRaft.Transport;
 
 /// <summary>An authenticated TLS association. Each payload is prefixed with its length.</summary>
-internal sealed class TlsHandle : AbstractTransportAdapterHandle
+internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, SslStream tls, long largestPayload,
+    ILoggingAdapter log, ShutdownNotice shutdownNotice) : AbstractTransportAdapterHandle(below, TlsTransport.Scheme)
 {
     const int LengthBytes = sizeof(int);
 
-    readonly SslStream _tls;
-    readonly FrameStream _frames;
-    readonly long _largestPayload;
-    readonly ILoggingAdapter _log;
-    readonly ShutdownNotice _shutdownNotice;
     readonly Lock _writing = new();
     bool _broken;
-
-    public TlsHandle(AssociationHandle below, FrameStream frames, SslStream tls, long largestPayload,
-        ILoggingAdapter log, ShutdownNotice shutdownNotice, MisnamedSystems? ofOutbound)
-        : base(below, TlsTransport.Scheme)
-    {
-        _frames = frames;
-        _tls = tls;
-        _largestPayload = largestPayload;
-        _log = log;
-        _shutdownNotice = shutdownNotice;
-        _ = Pump(ofOutbound);
-    }
 
     public override bool Write(ByteString payload)
     {
         if (WrappedHandle is SocketHandle { IsFull: true }) return false;
-        _shutdownNotice.Observe(payload);
+        shutdownNotice.Observe(payload);
         var length = payload.Length + LengthBytes;
         var buffer = ArrayPool<byte>.Shared.Rent(length);
         try
@@ -45,7 +29,7 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
             lock (_writing)
             {
                 if (_broken) return false;
-                _tls.Write(buffer, 0, length);
+                tls.Write(buffer, 0, length);
             }
 
             return true;
@@ -55,7 +39,7 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
             // Part of the payload may have been sent, so the rest of the stream would be unreadable.
             lock (_writing) _broken = true;
             // Akka.Remote treats false as backpressure, and would retry forever.
-            WrappedHandle.Disassociate("a TLS record could not be sent", _log);
+            WrappedHandle.Disassociate("a TLS record could not be sent", log);
             return false;
         }
         finally
@@ -67,24 +51,25 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
     [Obsolete("Use the method that states reasons to make sure disassociation reasons are logged.")]
     public override void Disassociate()
     {
-        _shutdownNotice.SendIfDue(this);
-        WrappedHandle.Disassociate("the association over it was ended", _log);
+        shutdownNotice.SendIfDue(this);
+        WrappedHandle.Disassociate("the association over it was ended", log);
     }
 
-    async Task Pump(MisnamedSystems? ofOutbound)
+    /// <summary>Delivers inbound payloads to the listener until the stream ends. Call it once.</summary>
+    public async Task Pump(MisnamedSystems? ofOutbound)
     {
         var listener = await ReadHandlerSource.Task.ConfigureAwait(false);
         if (ofOutbound is not null) listener = new MisnamedSystems.Listener(ofOutbound, RemoteAddress, listener);
         var head = new byte[LengthBytes];
         try
         {
-            while (await _tls.ReadAtLeastAsync(head, LengthBytes, throwOnEndOfStream: false)
+            while (await tls.ReadAtLeastAsync(head, LengthBytes, throwOnEndOfStream: false)
                 .ConfigureAwait(false) == LengthBytes)
             {
                 var length = BinaryPrimitives.ReadInt32BigEndian(head);
-                if (length < 0 || length > _largestPayload) break;
+                if (length < 0 || length > largestPayload) break;
                 var payload = new byte[length];
-                await _tls.ReadExactlyAsync(payload).ConfigureAwait(false);
+                await tls.ReadExactlyAsync(payload).ConfigureAwait(false);
                 listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(payload)));
             }
         }
@@ -94,9 +79,9 @@ internal sealed class TlsHandle : AbstractTransportAdapterHandle
         finally
         {
             lock (_writing) _broken = true;
-            WrappedHandle.Disassociate("its TLS stream has ended", _log);
-            listener.Notify(_frames.End ?? new Disassociated(DisassociateInfo.Unknown));
-            await _tls.DisposeAsync().ConfigureAwait(false);
+            WrappedHandle.Disassociate("its TLS stream has ended", log);
+            listener.Notify(frames.End ?? new Disassociated(DisassociateInfo.Unknown));
+            await tls.DisposeAsync().ConfigureAwait(false);
         }
     }
 }

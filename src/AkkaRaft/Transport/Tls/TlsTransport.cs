@@ -146,8 +146,9 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
                     + $"{SettingText.Of(settings.Certificate)} here with its {TlsSettings.AuthorityKey}.");
 
             frames.Trust();
-            return new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new ShutdownNotice(_system),
-                calledHost is null ? null : MisnamedSystems.Of(_system));
+            var handle = new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new ShutdownNotice(_system));
+            _ = handle.Pump(calledHost is null ? null : MisnamedSystems.Of(_system));
+            return handle;
         }
         catch (Exception failed)
         {

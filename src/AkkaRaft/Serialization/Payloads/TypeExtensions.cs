@@ -1,0 +1,28 @@
+namespace AkkaRaft.Serialization;
+
+/// <summary>Reflection over generic types and base types.</summary>
+internal static class TypeExtensions
+{
+    /// <summary>The generic type definition, or the type itself if it has no type arguments.</summary>
+    public static Type Definition(this Type type) =>
+        type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
+
+    /// <summary>The type, then its base types, nearest first.</summary>
+    public static IEnumerable<Type> AndBaseTypes(this Type type)
+    {
+        for (var next = type; next is not null; next = next.BaseType) yield return next;
+    }
+
+    /// <summary>Null if the number of arguments is wrong, or one violates a constraint.</summary>
+    public static Type? ClosedOrNull(this Type definition, Type[] arguments)
+    {
+        try
+        {
+            return definition.MakeGenericType(arguments);
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+}
