@@ -6,7 +6,7 @@ namespace AkkaRaft.Client;
 /// <summary>Records the metrics and spans of a client's commands and queries, if a listener is enabled.</summary>
 internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperations clock)
 {
-    /// <summary>For <see cref="Ended"/>.</summary>
+    /// <summary>The error to pass to <see cref="Ended"/> for a canceled operation.</summary>
     public static readonly Exception Canceled = new OperationCanceledException();
 
     // The start times of operations without a timeout. For others, the deadline implies it.
@@ -28,7 +28,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
         if (operation.Deadline == TimeSpan.MaxValue && RaftMeter.Operations.Enabled) _endless[operation] = clock.Now;
     }
 
-    /// <summary><paramref name="error"/> is null for an answer.</summary>
+    /// <summary>Records an operation's duration and outcome. The error is null for an answer.</summary>
     public void Ended(Operation operation, Exception? error)
     {
         EndTrace(operation, error);

@@ -306,13 +306,14 @@ public sealed class RaftClient : IAsyncDisposable
     /// makes it a voter when it has caught up. Completes when it is a learner; see <see cref="WaitUntilVoter"/>. May be
     /// called again.
     /// </summary>
-    /// <param name="member">Its name and canonical address.</param>
+    /// <param name="member">Its id and canonical address.</param>
     /// <param name="learner">Whether it stays a learner.</param>
     /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
     /// <param name="cancellationToken">Ends the wait, not the change.</param>
     /// <returns>The configuration with the node. Fails as <see cref="ChangeMembers"/> does.</returns>
-    /// <exception cref="ArgumentException">A member has this name and another address (see <see cref="MoveMember"/>),
-    /// or this address and another name.</exception>
+    /// <exception cref="ArgumentException">
+    /// A member has this id and another address (see <see cref="MoveMember"/>), or this address and another id.
+    /// </exception>
     public Task<RaftConfiguration> AddMember(RaftMember member, bool learner = false, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         _membership.AddMember(member, learner, timeout, cancellationToken);
@@ -339,7 +340,7 @@ public sealed class RaftClient : IAsyncDisposable
 
     /// <summary>
     /// Removes a node, which can be stopped then. A removed leader transfers its leadership when its removal is
-    /// committed. Another node may reuse the name. Succeeds if the node is not a member.
+    /// committed. Another node may reuse the id. Succeeds if the node is not a member.
     /// </summary>
     /// <inheritdoc cref="PromoteMember" path="/param|/returns"/>
     /// <exception cref="ArgumentException">It is the only voter.</exception>
@@ -358,14 +359,13 @@ public sealed class RaftClient : IAsyncDisposable
     /// failure, call it again: it resumes where it stopped.
     /// </summary>
     /// <param name="old">The node to remove. It may have been removed already.</param>
-    /// <param name="by">The new node, with another name, started empty.</param>
+    /// <param name="by">The new node, with another id, started empty.</param>
     /// <param name="progress">Receives the new node's progress at each poll.</param>
     /// <param name="timeout">For the entire replacement: a large state takes minutes. Default
     /// <see cref="RaftClientSettings.RequestTimeout"/>.</param>
     /// <param name="cancellationToken">Ends the wait, not the change.</param>
     /// <returns>The configuration without the old node. Fails as <see cref="ChangeMembers"/> does.</returns>
-    /// <exception cref="ArgumentException">Both have the same name: remove that node first, and then add it
-    /// again.</exception>
+    /// <exception cref="ArgumentException">Both have the same id: remove that node, then add it again.</exception>
     public Task<RaftConfiguration> ReplaceMember(NodeId old, RaftMember by,
         IProgress<RaftMemberProgress>? progress = null, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
@@ -449,7 +449,7 @@ public sealed class RaftClient : IAsyncDisposable
     public IAsyncEnumerable<RaftOutboxMessage> ListOutbox(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => _actions.ListOutbox(timeout, cancellationToken);
 
-    /// <summary>Resumes held timers. Those that are overdue fire at once.</summary>
+    /// <summary>Resumes timers that a restore or recovery has paused (held). Overdue ones fire at once.</summary>
     /// <param name="selection">Which ones.</param>
     /// <param name="timeout">Default: the request timeout.</param>
     /// <param name="cancellationToken">Ends the wait; the change may still be made.</param>

@@ -21,11 +21,12 @@ public sealed record RaftClientSettings
     }
 
     /// <summary>
-    /// Required. In HOCON, empty for <c>akka.raft.cluster-id</c>. Nodes of other clusters do not answer.
+    /// The cluster's id; required. In HOCON, empty means <c>akka.raft.cluster-id</c>. Nodes of other clusters do not
+    /// answer.
     /// </summary>
     public ClusterId ClusterId { get; private init; }
 
-    /// <summary>In HOCON, empty for <c>akka.raft.group</c>. Default "default".</summary>
+    /// <summary>The group to talk to. In HOCON, empty means <c>akka.raft.group</c>. Default "default".</summary>
     public GroupId GroupId { get; private init; } = new("default");
 
     /// <summary>
@@ -52,17 +53,16 @@ public sealed record RaftClientSettings
     /// <summary>While no leader is known, one contact point is asked in each interval. Default 100 ms.</summary>
     public TimeSpan LeaderPollInterval { get; private init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long a leader may leave requests unanswered before other nodes are asked who leads. Default 300
-    /// ms.</summary>
+    /// <summary>How long a leader may be silent before other nodes are asked who leads. Default 300 ms.</summary>
     public TimeSpan SilenceBeforeProbe { get; private init; } = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Operations in flight; more end with <see cref="OverloadedException"/>. Default 20,000.</summary>
+    /// <summary>The most operations in flight, or else <see cref="OverloadedException"/>. Default 20,000.</summary>
     public int MaxPendingRequests { get; private init; } = 20_000;
 
-    /// <summary>Bytes of commands and queries in flight. Default 32 MiB.</summary>
+    /// <summary>The limit on the bytes of commands and queries in flight. Default 32 MiB.</summary>
     public long MaxPendingBytes { get; private init; } = 32L * 1024 * 1024;
 
-    /// <summary>Commands or queries in one message. Default 1000.</summary>
+    /// <summary>The most commands or queries in one message. Default 1000.</summary>
     public int MaxBatchRequests { get; private init; } = 1000;
 
     /// <summary>

@@ -3,9 +3,7 @@ using System.Diagnostics.Metrics;
 
 namespace AkkaRaft.Metrics;
 
-/// <summary>
-/// The measurements of a node's scheduled backups for the <see cref="RaftMeter"/>, until it is disposed of.
-/// </summary>
+/// <summary>Feeds the <see cref="RaftMeter"/>'s gauges of a node's scheduled backups, until disposed.</summary>
 internal sealed class BackupMetrics : IDisposable
 {
     static readonly ConcurrentDictionary<BackupMetrics, bool> Nodes = [];

@@ -6,7 +6,7 @@ namespace AkkaRaft.Metrics;
 /// <summary>Describes a node's event in one sentence, for its activity log.</summary>
 internal static class EventText
 {
-    /// <summary>Null for an event that a later one describes better.</summary>
+    /// <summary>The event's kind and sentence; null for an event that a later one describes better.</summary>
     public static (RaftHappeningKind Kind, string Text)? Of(RaftEvent @event)
     {
         var me = $"Node {@event.Node}";

@@ -9,7 +9,7 @@ internal sealed class LatencyHistogram
 
     readonly long[] _counts = new long[20 * StepsPerDoubling + 1];
 
-    /// <summary>Longer times count in the last bucket.</summary>
+    /// <summary>Counts a latency. Times above 100 s count in the last bucket.</summary>
     public void Add(TimeSpan time, int times)
     {
         var step = time <= Shortest ? 0 : (int)Math.Ceiling(Math.Log2(time / Shortest) * StepsPerDoubling);

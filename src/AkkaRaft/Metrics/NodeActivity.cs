@@ -91,7 +91,7 @@ internal sealed class NodeActivity
         };
     }
 
-    /// <summary>Gives it the next number.</summary>
+    /// <summary>Adds an event under the next number, and evicts others if the log is full.</summary>
     void Add(RaftHappening entry)
     {
         _events.Add(entry with { Number = ++_lastNumber, At = InMilliseconds(entry.At) });

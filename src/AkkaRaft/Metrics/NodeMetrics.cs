@@ -29,7 +29,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
     volatile RaftRole _role = RaftRole.Recovering;
     volatile Seen? _seen;
 
-    /// <summary>Counts too, with or without a listener.</summary>
+    /// <summary>The node's activity log, which counts commands with or without a listener.</summary>
     public NodeActivity Activity { get; init; } = new();
 
     public Func<long> CorruptionsFound { get; init; } = () => 0;
@@ -96,14 +96,14 @@ internal sealed class NodeMetrics(RaftSettings settings)
         if (role is RaftRole.Recovering or RaftRole.Stopping) _seen = null;
     }
 
-    /// <summary>At each tick. The gauges must not read the state itself: it changes meanwhile.</summary>
+    /// <summary>Copies values for the gauges at each tick. They must not read the state, which changes.</summary>
     public void Sample(NodeState state)
     {
         Stall.Sample(state);
         _seen = RaftMeter.NeedsSamples ? Seen.Of(state) : null;
     }
 
-    /// <summary>Entries that are appended together count once.</summary>
+    /// <summary>Starts timing a leader's append until its commit. One append is one measurement.</summary>
     public void Appended(AppendToLog append, NodeState state)
     {
         if (state.Role != RaftRole.Leader) return;
@@ -112,7 +112,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
         _uncommitted.Enqueue((append.Entries[^1].Index, state.Now.Monotonic, commands));
     }
 
-    /// <summary>After each step of the core.</summary>
+    /// <summary>Records the latency of appends that are now committed. Called after each step of the core.</summary>
     public void Stepped(NodeState state)
     {
         if (_uncommitted.Count == 0) return;

@@ -12,7 +12,7 @@ internal static class RaftSpans
 
     public static bool HasListeners => Source.HasListeners();
 
-    /// <summary>Null if no listener samples it. Without a parent it belongs to the caller's span.</summary>
+    /// <summary>Starts a span; null if no listener samples it. The default parent is the caller's span.</summary>
     /// <param name="name">The span's name.</param>
     /// <param name="kind">Its kind.</param>
     /// <param name="parent">The span that it is a part of.</param>
@@ -27,7 +27,7 @@ internal static class RaftSpans
         return span;
     }
 
-    /// <summary>Does nothing if it has ended. The default is now.</summary>
+    /// <summary>Ends a span, by default now, unless it has ended already.</summary>
     public static void End(Activity span, DateTimeOffset? at = null)
     {
         if (span.IsStopped) return;

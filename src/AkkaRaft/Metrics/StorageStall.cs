@@ -12,7 +12,7 @@ internal sealed class StorageStall
     long _hungFor;
     (TimeSpan Since, LogIndex Durable)? _waiting;
 
-    /// <summary>A failure counts by the clock: the node has no ticks while it reopens its journals.</summary>
+    /// <summary>The stall's length. A failure counts by the clock: a node has no ticks while it recovers.</summary>
     public TimeSpan At(TimeSpan now) => TimeSpan.FromTicks(Math.Max(Volatile.Read(ref _hungFor),
         Volatile.Read(ref _failingSince) is not Never and var since ? now.Ticks - since : 0));
 
@@ -24,7 +24,7 @@ internal sealed class StorageStall
 
     public void Recovered() => Volatile.Write(ref _failingSince, Never);
 
-    /// <summary>At each tick. A busy node always has a write in flight, so only progress counts.</summary>
+    /// <summary>Measures a hang at each tick. A busy node is always writing, so only progress counts.</summary>
     public void Sample(NodeState state)
     {
         var (now, durable) = (state.Now.Monotonic, state.Log.Durable);

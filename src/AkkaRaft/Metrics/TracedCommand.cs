@@ -5,18 +5,18 @@ namespace AkkaRaft.Metrics;
 /// <summary>A command at its leader, with the spans that show where its time goes.</summary>
 internal sealed class TracedCommand(Activity leader)
 {
-    /// <summary>From its arrival to the answer.</summary>
+    /// <summary>The span from the command's arrival to the answer.</summary>
     public Activity Leader { get; } = leader;
 
     public LogIndex Index { get; set; }
 
-    /// <summary>Until the leader's own disk has it.</summary>
+    /// <summary>The span from the append until the leader's own disk has the command.</summary>
     public Activity? Journal { get; set; }
 
-    /// <summary>Until a majority has it.</summary>
+    /// <summary>The span from the append until a majority has the command.</summary>
     public Activity? Commit { get; set; }
 
-    /// <summary>Until the state machine has answered.</summary>
+    /// <summary>The span from the commit until the state machine has answered.</summary>
     public Activity? Apply { get; set; }
 }
 
@@ -29,7 +29,7 @@ internal sealed class TracedCommands(RaftSettings settings, Func<Instant> now)
     readonly Queue<TracedCommand> _unstored = [];
     readonly Queue<TracedCommand> _uncommitted = [];
 
-    /// <summary>Null if the client or this process records no traces.</summary>
+    /// <summary>Starts a command's leader span; null if the client or this process records no traces.</summary>
     public TracedCommand? Arrived(ActivityContext client)
     {
         if (client == default || !RaftSpans.HasListeners) return null;
@@ -68,7 +68,7 @@ internal sealed class TracedCommands(RaftSettings settings, Func<Instant> now)
         }
     }
 
-    /// <summary>The next leader may truncate what was appended here.</summary>
+    /// <summary>Stops following the appended commands, which the next leader may truncate.</summary>
     public void LeadershipLost()
     {
         foreach (var command in _unstored) End(command.Journal, now().Utc);

@@ -1,7 +1,7 @@
 namespace AkkaRaft;
 
 /// <summary>A node of the first configuration.</summary>
-/// <param name="Id">Its stable name.</param>
+/// <param name="Id">The node's id, which never changes.</param>
 /// <param name="Address">Its <c>host:port</c>, exactly as its Akka.Remote has it (public-hostname,
 /// public-port).</param>
 public sealed record RaftMember(NodeId Id, string Address)

@@ -17,7 +17,7 @@ public enum RaftJointUse
 }
 
 /// <summary>A member of the desired configuration.</summary>
-/// <param name="Member">Its name and canonical address.</param>
+/// <param name="Member">Its id and canonical address.</param>
 /// <param name="Role">A voter or a learner.</param>
 public sealed record RaftWantedMember(RaftMember Member, RaftMemberRole Role)
 {
@@ -26,7 +26,7 @@ public sealed record RaftWantedMember(RaftMember Member, RaftMemberRole Role)
 }
 
 /// <summary>The desired membership of a group.</summary>
-/// <param name="Members">1 to 64, each name and address once, and at least one voter.</param>
+/// <param name="Members">1 to 64, each id and address once, and at least one voter.</param>
 /// <param name="ExpectedIndex">
 /// The <see cref="RaftConfiguration.Index"/> of the configuration to change. If another one is in force, nothing
 /// changes, so two operators cannot undo each other's changes.
@@ -85,7 +85,7 @@ public sealed record RaftMembershipChange(IReadOnlyList<RaftWantedMember> Member
 /// <summary>Why the members were not changed.</summary>
 public enum MembershipChangeFailure
 {
-    /// <summary>Another change, or a leadership transfer, was in progress until the time-out.</summary>
+    /// <summary>Another change, or a leadership transfer, was in progress until the timeout.</summary>
     Busy,
 
     /// <summary>Another configuration is in force than was expected.</summary>
@@ -108,7 +108,7 @@ public sealed class MembershipChangeException : RaftException
 
 /// <summary>How far a node is on its way to be a voter.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Role">Null if it is no member.</param>
+/// <param name="Role">The node's role; null if it is not a member.</param>
 /// <param name="Lag">How many of the leader's entries it is not known to store.</param>
 /// <param name="Transfer">The snapshot that the leader sends it, if any.</param>
 public sealed record RaftMemberProgress(NodeId Node, RaftMemberRole? Role, long Lag, RaftSnapshotTransfer? Transfer)

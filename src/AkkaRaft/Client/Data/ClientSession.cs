@@ -167,7 +167,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     /// <summary>When <see cref="OnTime"/> next has work.</summary>
     public TimeSpan? NextDue(TimeSpan now) => _retryScanAt.OrEarlier(OpenRetryAt(now)).OrEarlier(KeepAliveAt);
 
-    /// <summary>If the request is lost, the session expires by itself.</summary>
+    /// <summary>Asks the leader to close the session. If the request is lost, it expires by itself.</summary>
     public void Close()
     {
         if (_id is null) return;

@@ -51,7 +51,7 @@ internal sealed class OperationTable
         Count(operation, 1);
     }
 
-    /// <summary>Keeps the operation's request id.</summary>
+    /// <summary>Records that the operation was sent again in another message, under the same request id.</summary>
     public void MarkRetried(CommandOrQuery operation, object message, TimeSpan now)
     {
         Count(operation, -1);
@@ -59,10 +59,10 @@ internal sealed class OperationTable
         Count(operation, 1);
     }
 
-    /// <summary>Null if the reply is to an old copy.</summary>
+    /// <summary>The operation in flight with this request id; null if the id is of an earlier attempt.</summary>
     public CommandOrQuery? InFlight(long requestId) => _inFlight.GetValueOrDefault(requestId);
 
-    /// <summary>In the order of sending.</summary>
+    /// <summary>The operations in flight whose attempt matches, in the order of sending.</summary>
     public IReadOnlyList<CommandOrQuery> InFlight(Func<Attempt, bool> which) =>
         [.. InOrder.Where(operation => which(operation.Attempt!))];
 

@@ -31,7 +31,6 @@ internal sealed class WaitingOperations
         Bytes += operation.Size;
     }
 
-    /// <summary>Does nothing if the operation does not wait.</summary>
     public void Remove(CommandOrQuery operation)
     {
         if (operation.WaitingNode is not { } node) return;

@@ -50,7 +50,7 @@ internal sealed class FeedReader(RequestChannel channel, IPayloadCodec codec, st
 
     static ChangePosition PositionOf(ulong history, byte[] row) => new(history, ActionOrdinal.Of(new Row(row).Key));
 
-    /// <summary>A batch with at least one change.</summary>
+    /// <summary>Polls the nodes in turn until one returns at least one change.</summary>
     async Task<ChangeBatch> Next(ChangePosition after, CancellationToken cancellationToken)
     {
         HashSet<NodeId> withoutFeed = [];

@@ -46,8 +46,8 @@ internal sealed class TransferOperation(NodeId? to) : RequestOperation<LeaderInf
     }
 
     /// <summary>
-    /// Without a target, a retry would make the next leader transfer again. With one it is safe: a target that already
-    /// leads replies so.
+    /// Retries only with a target: one that already leads replies so. Without a target, a retry would make the next
+    /// leader transfer again.
     /// </summary>
     public override void OnAttemptLost()
     {

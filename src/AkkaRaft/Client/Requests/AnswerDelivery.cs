@@ -21,7 +21,7 @@ internal sealed class AnswerDelivery
     public static bool SuitsCaller =>
         SynchronizationContext.Current is null && TaskScheduler.Current == TaskScheduler.Default;
 
-    /// <summary>Only the client's actor calls this and <see cref="Send"/>.</summary>
+    /// <summary>Queues an answer for the next <see cref="Send"/>. Only the client's actor calls either.</summary>
     public void Add(IThreadPoolWorkItem answered) => _pending.Add(answered);
 
     public void Send()

@@ -39,7 +39,7 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     /// <summary>Completes when all operations have ended.</summary>
     public Task WhenClosed => _closed.Task;
 
-    /// <summary>True if the actor needs an <see cref="OperationsArrived"/>; otherwise one is pending.</summary>
+    /// <summary>Adds an operation, or throws. True if the actor needs an <see cref="OperationsArrived"/>.</summary>
     public bool Admit(Operation operation)
     {
         lock (_gate)

@@ -11,7 +11,7 @@ internal abstract class Operation : INoSerializationVerificationNeeded
 {
     public TimeSpan Timeout { get; set; }
 
-    /// <summary>On the client's clock.</summary>
+    /// <summary>When the operation times out, on the client's clock.</summary>
     public TimeSpan Deadline { get; set; }
 
     public long Sequence { get; set; }
@@ -80,7 +80,7 @@ internal abstract class Operation<TAnswer>(bool endsOnPool = false) : Operation,
 /// <summary>The serialized result of a command or query.</summary>
 internal readonly record struct StateAnswer(Payload? Value, LogIndex Index, NodeId Answerer)
 {
-    /// <summary>Set if the value is a <see cref="PayloadReference"/>.</summary>
+    /// <summary>Fetches the result, if the value is only a <see cref="PayloadReference"/> to it.</summary>
     public LargeAnswer? Large { get; init; }
 }
 
@@ -111,7 +111,7 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public override int LargeBytes => Body.Large?.Size ?? 0;
 
-    /// <summary>Null unless tracing is enabled.</summary>
+    /// <summary>The client's span; null unless tracing is enabled.</summary>
     public Activity? Span { get; init; }
 
     public override NodeId? Node => From.Id;
@@ -130,7 +130,7 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     /// <summary>An earlier copy may be applied, so a refusal of a later one does not mean "not applied".</summary>
     public bool MayBeApplied { get; set; }
 
-    /// <summary>Used in sessions only, like the next two.</summary>
+    /// <summary>When the current attempt was first sent. Used in sessions only, like the next two.</summary>
     public TimeSpan SentAt { get; set; }
 
     public TimeSpan RetryAt { get; set; }

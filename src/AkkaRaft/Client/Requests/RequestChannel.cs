@@ -18,7 +18,7 @@ internal sealed class RequestChannel
     long _lastId;
     long _warnedAt;
 
-    /// <summary>A shared client is a system actor. Tests pass their own <paramref name="resolve"/>.</summary>
+    /// <summary>Starts the actor, as a system actor if shared. Tests pass <paramref name="resolve"/>.</summary>
     public RequestChannel(ActorSystem system, RaftClientSettings settings, bool isShared,
         Func<NodeAddress, ICanTell>? resolve = null)
     {

@@ -6,7 +6,7 @@ namespace AkkaRaft.Client;
 /// </summary>
 internal abstract class RequestOperation : Operation<object>
 {
-    /// <summary>New for each message to a leader.</summary>
+    /// <summary>The id that the reply repeats. Each message to a leader gets a new one.</summary>
     public long RequestId { get; set; }
 
     /// <summary>The attempt that a leader has not answered; null while the operation waits for a leader.</summary>
@@ -15,7 +15,7 @@ internal abstract class RequestOperation : Operation<object>
     /// <summary>When the message may be sent next.</summary>
     public TimeSpan SendAt { get; set; }
 
-    /// <summary>For a request to one node; null for the poll interval.</summary>
+    /// <summary>How often a request to one node is sent again; null for the poll interval.</summary>
     public virtual TimeSpan? RetryInterval => null;
 
     /// <summary>If true, nothing more is sent, and the operation ends when a node confirms that it leads.</summary>
@@ -33,14 +33,14 @@ internal abstract class RequestOperation : Operation<object>
     /// <summary>Called for every reply, including those to other operations.</summary>
     public abstract void OnReply(INodeReply message, RaftClientActor client);
 
-    /// <summary>The leader is gone or deposed, and may have executed the request.</summary>
+    /// <summary>Called when the leader is gone or deposed. It may have executed the request.</summary>
     public virtual void OnAttemptLost() => Attempt = null;
 
     public virtual void OnUndelivered() => Attempt = null;
 
     protected bool IsAwaiting(long requestId) => Attempt is not null && requestId == RequestId;
 
-    /// <summary>No answer means that the node does not lead. The request then goes to the next leader.</summary>
+    /// <summary>Completes with the answer. Null means "not the leader": the request goes to the next one.</summary>
     protected void AnswerOrRetry(object? answer, RaftClientActor client)
     {
         if (answer is not null)
@@ -54,7 +54,7 @@ internal abstract class RequestOperation : Operation<object>
     }
 }
 
-/// <summary><see cref="RequestChannel"/> casts the answer to <typeparamref name="TAnswer"/>.</summary>
+/// <summary>A request with the type to which <see cref="RequestChannel"/> casts its answer.</summary>
 internal abstract class RequestOperation<TAnswer> : RequestOperation;
 
 /// <summary>A request to one node, leader or not, which is retried until the node answers.</summary>
@@ -73,7 +73,7 @@ internal abstract class NodeOperation<TAnswer>(NodeId node, NodeAddress? address
         if (message.From == node && AnswerIn(message) is { } answer) client.Answer(this, answer);
     }
 
-    /// <summary>Null if the reply is to another operation, or is not final.</summary>
+    /// <summary>The answer in a reply; null if the reply is to another operation, or is not final.</summary>
     protected abstract TAnswer? AnswerIn(INodeReply reply);
 
     protected NodeUnreachableException Unreachable(string problem) => new($"Node \"{node}\" {problem}", node);

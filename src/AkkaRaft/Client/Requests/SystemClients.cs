@@ -18,7 +18,7 @@ internal sealed class SystemClients : ExtensionIdProvider<SystemClients>, IExten
 
     public override SystemClients CreateExtension(ExtendedActorSystem system) => new();
 
-    /// <summary>Numbered, so that the actors have the same names in every run.</summary>
+    /// <summary>The next client actor's name. It is numbered, so that names are the same in every run.</summary>
     public string NextName() =>
         string.Create(CultureInfo.InvariantCulture, $"raft-client-{Interlocked.Increment(ref _created)}");
 

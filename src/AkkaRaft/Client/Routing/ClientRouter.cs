@@ -13,7 +13,7 @@ internal sealed class ClientRouter(RaftClientSettings settings, OpenOperations o
 
     public NodeAddress? AddressOf(NodeId node) => node == View.Leader ? View.Address : Search.AddressOf(node);
 
-    /// <summary>Null unless the operation is for one node, whose address is known.</summary>
+    /// <summary>The address of the one node that the operation is for; null if none, or if unknown.</summary>
     public NodeAddress? AddressOf(Operation operation) =>
         operation.Address ?? (operation.Node is { } node ? AddressOf(node) : null);
 

@@ -10,7 +10,7 @@ internal sealed class ForeignNodes
     public void OnReply(LeaderReply reply, TimeSpan now) =>
         (_seenAt[reply.From], _detail) = (now, ClientErrors.Quoted(reply.From, reply.WhyNone ?? ""));
 
-    /// <summary>The tool names a node's ActorSystem after its cluster, so a restore changes that name too.</summary>
+    /// <summary>Records a foreign ActorSystem name, which the akkaraft tool derives from the cluster id.</summary>
     public void OnOtherSystem(NodeAddress address, string system, TimeSpan now) =>
         (_seenAt[address], _detail) = (now, $"The ActorSystem at {address} is named \"{QuotedError.Short(system)}\".");
 

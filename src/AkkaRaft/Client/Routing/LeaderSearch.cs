@@ -17,7 +17,7 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
     public IReadOnlyList<NodeAddress> ContactPoints { get; private set; } =
         [.. settings.ContactPoints.Select(contact => NodeAddress.Parse(contact.Address))];
 
-    /// <summary>Also slows down loops between nodes that disagree.</summary>
+    /// <summary>When to ask next. The pause also slows down redirect loops between nodes that disagree.</summary>
     public TimeSpan NextAskAt { get; private set; }
 
     /// <summary>When the leader begins to count as silent; null while it owes no answer.</summary>

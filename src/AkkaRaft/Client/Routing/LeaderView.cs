@@ -12,17 +12,17 @@ internal sealed class LeaderView
     /// <summary>The latest term that had a leader. A later term without one does not say who leads.</summary>
     public Term Term { get; private set; }
 
-    /// <summary>Null if none is known, or it was lost.</summary>
+    /// <summary>The current leader; null if none is known, or it was lost.</summary>
     public NodeId? Leader { get; private set; }
 
     public NodeAddress? Address { get; private set; }
 
     public LeaderInfo? LastKnown { get; private set; }
 
-    /// <summary>The text of the last refusal; null since a leader was found.</summary>
+    /// <summary>The text of the last refusal; reset to null when a leader is found.</summary>
     public string? LastRefusal { get; private set; }
 
-    /// <summary>An address to ask next: another node names it as the lost leader's.</summary>
+    /// <summary>The address to ask next: another node still names a leader there that this client has lost.</summary>
     public NodeAddress? Suspect { get; private set; }
 
     /// <summary>Applies a hint; true if there is a new leader.</summary>

@@ -5,7 +5,7 @@ namespace AkkaRaft.Client;
 /// <summary>A node's address as the node writes it: Akka.Remote drops messages to any other spelling.</summary>
 internal sealed record NodeAddress(string Host, int Port)
 {
-    /// <summary>Null unless the text is <c>host:port</c>.</summary>
+    /// <summary>Parses <c>host:port</c>; null for any other text.</summary>
     public static NodeAddress? OrNull(string? text)
     {
         if (!RaftMember.IsAddress(text)) return null;

@@ -18,13 +18,13 @@ internal sealed class JournalLatency
 
     public long Count { get; private set; }
 
-    /// <summary>With too many writes in flight the newest are not measured: the oldest reveal a stall.</summary>
+    /// <summary>Starts timing a write, unless too many are in flight: the oldest reveal a stall.</summary>
     public void Began(long writeId, TimeSpan now)
     {
         if (_underWay.Count < MaxInFlight) _underWay.Enqueue((writeId, now));
     }
 
-    /// <summary>Confirms all earlier writes too.</summary>
+    /// <summary>Records the latency of this write, and of all earlier ones in flight.</summary>
     public void Confirmed(long writeId, TimeSpan now)
     {
         while (_underWay.TryPeek(out var write) && write.WriteId <= writeId)

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>Takes events in order, and adds the time.</summary>
+/// <summary>Receives the events of the protocol trace (docs/trace.md) in order, and timestamps them.</summary>
 internal interface ITraceSink
 {
     /// <summary>Returns when the event is written, or the sink has given up. A real node's sink never throws.</summary>

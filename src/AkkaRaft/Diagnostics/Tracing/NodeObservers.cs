@@ -5,7 +5,7 @@ namespace AkkaRaft.Diagnostics;
 /// <summary>Calls several observers in order.</summary>
 internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
 {
-    /// <summary>Null if all are null.</summary>
+    /// <summary>Combines the observers that are not null; null if there are none.</summary>
     public static INodeObserver? Of(params IEnumerable<INodeObserver?> observers)
     {
         INodeObserver[] all = [.. observers.OfType<INodeObserver>()];

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>The length of a trace's complete lines, and the last stamp.</summary>
+/// <summary>Where a trace file continues: the length of its complete lines, and the last timestamp.</summary>
 internal readonly record struct TraceEnd(long Length, long Stamp)
 {
     const byte LineFeed = (byte)'\n';
@@ -14,12 +14,12 @@ internal readonly record struct TraceEnd(long Length, long Stamp)
 
     public static readonly TraceEnd OfNothing = new(0, 0);
 
-    /// <exception cref="IOException">The file is unreadable, or no trace.</exception>
+    /// <exception cref="IOException">The file is unreadable, or is not a trace.</exception>
     public static TraceEnd Of(SafeFileHandle file, string path)
     {
         var length = RandomAccess.GetLength(file);
         var whole = AfterLineFeedBefore(file, length);
-        // Else a wrong file would lose its last line.
+        // An incomplete last line must look like a trace's, or a file of another kind would be truncated.
         if (!BeginsLikeALine(Read(file, whole, Math.Min(length, whole + LineStart.Length)))) throw NoTrace(path);
         if (whole == 0) return OfNothing;
         var last = AfterLineFeedBefore(file, whole - 1);

@@ -12,7 +12,7 @@ internal sealed record VoteGranted(Term Term, NodeId For) : TraceEvent;
 /// <summary><c>term</c>: the durable term rose without a candidacy.</summary>
 internal sealed record TermRose(Term Term) : TraceEvent;
 
-/// <summary><c>lead</c>: its no-op is not with the journal yet.</summary>
+/// <summary><c>lead</c>: the node became leader. Its no-op is not stored yet.</summary>
 internal sealed record BeganToLead(Term Term) : TraceEvent;
 
 /// <summary><c>app</c>: these entries replace all after <paramref name="Previous"/>.</summary>

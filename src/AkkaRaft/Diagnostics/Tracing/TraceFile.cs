@@ -23,7 +23,7 @@ internal sealed class TraceFile(SafeFileHandle file, string path, TraceLines lin
     /// Renames a file from an earlier boot, as the clock has restarted. <paramref name="report"/> gets a message for
     /// each.
     /// </summary>
-    /// <exception cref="IOException">The file is unusable, in use, or no trace.</exception>
+    /// <exception cref="IOException">The file is unusable, in use, or not a trace.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static TraceFile Open(string path, TimeProvider time, Action<string> report)
     {

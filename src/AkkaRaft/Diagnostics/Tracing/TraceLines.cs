@@ -3,9 +3,7 @@ using System.Text.Json;
 
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>
-/// Lines of JSON (docs/trace.md) whose timestamps never decrease. All nodes of the trace share the clock.
-/// </summary>
+/// <summary>Formats trace events as JSON lines (docs/trace.md). Timestamps share a clock and never fall.</summary>
 internal sealed class TraceLines(TimeProvider time, long after = 0)
 {
     const long NanosecondsPerSecond = 1_000_000_000;
@@ -15,11 +13,11 @@ internal sealed class TraceLines(TimeProvider time, long after = 0)
 
     public long Newest { get; private set; } = after;
 
-    /// <summary>In nanoseconds.</summary>
+    /// <summary>The monotonic clock, in nanoseconds.</summary>
     public static long Now(TimeProvider time) =>
         (long)((Int128)time.GetTimestamp() * NanosecondsPerSecond / time.TimestampFrequency);
 
-    /// <summary>Valid until the next call.</summary>
+    /// <summary>The event's line in UTF-8. The bytes are valid until the next call.</summary>
     public ReadOnlySpan<byte> Next(NodeId node, TraceEvent @event)
     {
         Newest = Math.Max(Newest, Now(time));

@@ -14,7 +14,7 @@ internal static class ClustersDiagnosis
         + "need. Then empty their folders, start them with akka.raft.join = on, and add them as members. "
         + "akka.raft.members must stay the list that the cluster was bootstrapped with.";
 
-    /// <summary>Null if nothing shows a second cluster.</summary>
+    /// <summary>The finding that there are two clusters; null if nothing shows a second one.</summary>
     public static RaftAnswer? Of(GroupEvidence group)
     {
         var nodes = group.Answers.Select(answer => answer.Status).ToList();
@@ -40,7 +40,7 @@ internal static class ClustersDiagnosis
         nodes.Select(node => node.Bootstrap.Checksum).OfType<uint>().Distinct().Count();
 
     // Nodes answer at different moments, so two leaders of one cluster may answer around an election. But those differ
-    // in their terms, and share a history and a member's storage.
+    // in their terms, and share a recovery epoch and a member's storage id.
     static bool AreUnrelated(RaftStatus one, RaftStatus other) =>
         one.Term == other.Term || (one.Configuration is { } here && other.Configuration is { } there
             && (here.RecoveryMark != there.RecoveryMark || (Storages(here).Any() && Storages(there).Any()

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Model;
 
-/// <summary>Applies the rules of commitment to the evidence (Raft 5.3, 5.4.2).</summary>
+/// <summary>Explains why nothing is committed, from the nodes' evidence (Raft 5.3, 5.4.2).</summary>
 internal static class CommitDiagnosis
 {
     public static RaftAnswer Of(GroupEvidence group, RaftAnswer noLeader)

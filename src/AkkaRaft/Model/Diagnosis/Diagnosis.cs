@@ -25,6 +25,7 @@ internal static class Diagnosis
         .MinBy(peer => peer.HeardAgo)?.WhyStopped;
 }
 
+/// <summary>The input of each diagnosis: the nodes' explanations, and the nodes that did not answer.</summary>
 internal sealed class GroupEvidence
 {
     public GroupEvidence(IReadOnlyList<RaftExplanation> answers, IReadOnlyList<RaftSilentNode> silent)
@@ -44,7 +45,7 @@ internal sealed class GroupEvidence
 
     public IReadOnlyList<RaftSilentNode> Silent { get; }
 
-    /// <summary>In a joint configuration the old and the new ones.</summary>
+    /// <summary>The voters; in a joint configuration, both the old and the new ones.</summary>
     public IReadOnlyList<NodeId> Voters => Quorum.Voters;
 
     public Quorum Quorum { get; }
@@ -63,7 +64,7 @@ internal sealed class GroupEvidence
     public static bool TakesPart(RaftExplanation answer) =>
         answer.WhyStopped is null && answer.Status.Role is not (RaftRole.Recovering or RaftRole.Stopping);
 
-    /// <summary>The node that heard this one last is evidence of its silence.</summary>
+    /// <summary>Evidence about a silent node: which peer last heard from it, and any failure it reported.</summary>
     public IEnumerable<RaftEvidence> SilenceOf(NodeId node)
     {
         var asked = Silent.FirstOrDefault(silent => silent.Node == node);

@@ -3,7 +3,7 @@ namespace AkkaRaft.Model;
 /// <summary>Why nodes with auto-join have no leader, where the rules of elections would mislead.</summary>
 internal static class JoinDiagnosis
 {
-    /// <summary>Null unless the group waits for its bootstrap, or for a recovery.</summary>
+    /// <summary>The finding that the group waits for its bootstrap or for a recovery; else null.</summary>
     public static RaftAnswer? Of(GroupEvidence group)
     {
         if (group.Leader is not null) return null;
@@ -22,7 +22,7 @@ internal static class JoinDiagnosis
         ]);
     }
 
-    /// <summary>Survivors may have different configurations; one with a majority left can still elect.</summary>
+    /// <summary>Whether a majority has lost its data, by the configuration of the latest surviving log.</summary>
     static RaftAnswer? LostMajority(GroupEvidence group, List<RaftStatus> nodes)
     {
         var survivors = group.Answers.Where(answer => answer.Status.Configuration is { Members.Count: > 0 })

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Model;
 
-/// <summary>Applies the rules of elections to the evidence (Raft 5.2, 5.4.1; thesis 4.2.3, 6.2, 9.6).</summary>
+/// <summary>Explains why there is no leader (Raft 5.2, 5.4.1; thesis 4.2.3, 6.2, 9.6).</summary>
 internal static class LeaderDiagnosis
 {
     public static RaftAnswer Of(GroupEvidence group)

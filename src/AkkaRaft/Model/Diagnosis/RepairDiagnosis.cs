@@ -1,9 +1,12 @@
 namespace AkkaRaft.Model;
 
-/// <summary>Finds out whether vote floors prevent every election (<see cref="Repairing"/>).</summary>
+/// <summary>
+/// Finds out whether vote floors prevent every election. A node that has lost data votes only for logs that reach its
+/// floor: the last entry that it may have acknowledged (<see cref="Repairing"/>).
+/// </summary>
 internal static class RepairDiagnosis
 {
-    /// <summary>Null if no voter is below its floor, or some voter can win all the same.</summary>
+    /// <summary>The finding; null if no voter is below its floor, or some voter can win anyway.</summary>
     public static RaftFinding? NoCompleteLog(GroupEvidence group)
     {
         var voters = group.Active.Select(answer => answer.Status).ToList();

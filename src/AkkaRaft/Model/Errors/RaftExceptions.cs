@@ -164,7 +164,7 @@ public sealed class SessionExpiredException : RaftException
     public SessionExpiredException(string message, LogIndex session)
         : base(RaftOutcome.Unknown, message) => Session = session;
 
-    /// <summary>The name of the session.</summary>
+    /// <summary>The session's id.</summary>
     public LogIndex Session { get; }
 }
 
@@ -251,25 +251,23 @@ public sealed class TooStaleException : RaftException
     public LogIndex Applied { get; }
 }
 
-/// <summary>Why leadership was not handed over.</summary>
+/// <summary>Why leadership was not transferred.</summary>
 public enum LeadershipTransferFailure
 {
-    /// <summary>The named node is no voter of the group.</summary>
+    /// <summary>The named node is not a voter of the group.</summary>
     NotAVoter,
 
     /// <summary>No other voter has answered the leader lately, or all that have are being sent a snapshot.</summary>
     NoTarget,
 
-    /// <summary>Leadership is being handed over to another node.</summary>
+    /// <summary>Leadership is being transferred to another node.</summary>
     Busy,
 
     /// <summary>The target did not lead within an election timeout. The old leader takes writes again.</summary>
     TimedOut,
 }
 
-/// <summary>
-/// Leadership was not handed over (thesis 3.10). The old leader remains in office, and nothing is lost.
-/// </summary>
+/// <summary>Leadership was not transferred (thesis 3.10). The old leader stays, and nothing is lost.</summary>
 public sealed class LeadershipTransferException : RaftException
 {
     /// <summary>Makes the exception.</summary>

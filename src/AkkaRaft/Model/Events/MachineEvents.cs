@@ -9,6 +9,6 @@ namespace AkkaRaft.Events;
 /// <param name="Unreported">Failures since the last such event that had none of their own.</param>
 public sealed record CommandFailed(EntryId Entry, string CommandType, Exception Cause, long Unreported) : RaftEvent;
 
-/// <summary>A check has found that replicas differ, or that they no longer do.</summary>
-/// <param name="Divergence">Null if they are equal again.</param>
+/// <summary>A comparison of the replicas' states has found that they differ, or that they no longer do.</summary>
+/// <param name="Divergence">How the replicas differ; null if they are equal again.</param>
 public sealed record DivergenceChanged(RaftDivergence? Divergence) : RaftEvent;

@@ -10,7 +10,7 @@ namespace AkkaRaft.Events;
 /// <param name="Silence">How long the peer has been unreachable.</param>
 public sealed record PeerUnreachable(NodeId Peer, string Address, TimeSpan Silence) : RaftEvent;
 
-/// <summary>A peer was heard first since this node joined, or again after <see cref="PeerUnreachable"/>.</summary>
+/// <summary>A peer's first message since this node joined, or since <see cref="PeerUnreachable"/>.</summary>
 /// <param name="Peer">The peer.</param>
 /// <param name="Address">Where it is, <c>host:port</c>.</param>
 public sealed record PeerReachable(NodeId Peer, string Address) : RaftEvent;

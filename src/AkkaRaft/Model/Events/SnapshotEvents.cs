@@ -12,9 +12,7 @@ public sealed record SnapshotTaken(EntryId Last, long Bytes, TimeSpan Took) : Ra
 /// <param name="From">The leader that sent it; null if no longer known.</param>
 public sealed record SnapshotInstalled(EntryId Last, long Bytes, NodeId? From) : RaftEvent;
 
-/// <summary>
-/// A snapshot could not be taken, stored or received. The log still has everything, and the node retries.
-/// </summary>
+/// <summary>A snapshot could not be taken, stored or received. The log is intact, and the node retries.</summary>
 /// <param name="Last">The last entry that it would have covered.</param>
 /// <param name="What">What failed, as text.</param>
 /// <param name="Cause">The error, if there is one.</param>

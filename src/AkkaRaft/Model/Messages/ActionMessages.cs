@@ -2,7 +2,7 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;
 
-/// <summary>To the leader: a page of timers or outbox messages from a key on, or an operator's order.</summary>
+/// <summary>Client to leader: list timers or outbox messages from a key on, or resume or drop some.</summary>
 internal sealed record ActionsRequest(ClusterId Cluster, GroupId Group, long RequestId, bool OfOutbox) : IRefusable
 {
     public ReadOnlyMemory<byte> From { get; init; }
@@ -13,27 +13,28 @@ internal sealed record ActionsRequest(ClusterId Cluster, GroupId Group, long Req
         new ActionsReply(from, leader, RequestId) { IsRefused = true };
 }
 
+/// <summary>Node to client: the page of timers or outbox messages, or the result of the order.</summary>
 internal sealed record ActionsReply(NodeId From, LeaderHint Leader, long RequestId) : INodeReply
 {
-    /// <summary>The node does not lead, or no longer.</summary>
+    /// <summary>Whether the node refused the request because it is not the leader.</summary>
     public bool IsRefused { get; init; }
 
-    /// <summary>None after the last page.</summary>
+    /// <summary>The serialized timers or messages of this page; empty after the last page.</summary>
     public IReadOnlyList<byte[]> Rows { get; init; } = [];
 
-    /// <summary>The group clock.</summary>
+    /// <summary>The group clock: the replicated time that the log carries, by which delays expire.</summary>
     public TimeSpan Clock { get; init; }
 
     /// <summary>The leader's wall clock.</summary>
     public long UtcTicks { get; init; }
 
-    /// <summary>How many an order has affected.</summary>
+    /// <summary>How many timers or messages the order resumed or dropped.</summary>
     public long Changed { get; init; }
 }
 
 /// <summary>
-/// To any node. It answers as soon as it has changes after this position, and otherwise after
-/// <see cref="FeedProtocol.LongestWait"/>.
+/// Client to any node: a long poll of a change feed. The node replies as soon as it has changes after the position, and
+/// otherwise after <see cref="FeedProtocol.LongestWait"/>.
 /// </summary>
 internal sealed record ChangesRequest(
     ClusterId Cluster, GroupId Group, long Reader, string Feed, ulong History, ActionOrdinal After) : IRefusable
@@ -42,11 +43,12 @@ internal sealed record ChangesRequest(
         new ChangesReply(from, Reader, After, ChangesOutcome.Unavailable);
 }
 
+/// <summary>Whether a node could read the requested changes of a feed, and if not, why.</summary>
 internal enum ChangesOutcome
 {
     Read,
 
-    /// <summary>Another node may know more.</summary>
+    /// <summary>The node lags, has no leader or has too many readers. Ask another one.</summary>
     Unavailable,
     Trimmed,
     OtherHistory,
@@ -54,7 +56,7 @@ internal enum ChangesOutcome
     TooLarge,
 }
 
-/// <summary>The changes that directly follow a position. A request can have several replies in a row.</summary>
+/// <summary>Node to client: the changes that directly follow a position. Several replies may follow.</summary>
 internal sealed record ChangesReply(NodeId From, long Reader, ActionOrdinal After, ChangesOutcome Outcome) : INodeReply
 {
     public ulong History { get; init; }
@@ -68,12 +70,13 @@ internal sealed record ChangesReply(NodeId From, long Reader, ActionOrdinal Afte
 /// <summary>Follower to leader, each second while it has readers of a feed: announce commits at once.</summary>
 internal sealed record ReadersWaiting(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
-/// <summary>From format 6, former leader to leader: my attempt at this message has not crashed my process.</summary>
+/// <summary>Former leader to leader, from format 6: delivering this outbox message did not crash me.</summary>
 internal sealed record AttemptSurvived(ClusterId Cluster, GroupId Group, ActionOrdinal Message) : IGroupRequest;
 
-/// <summary>Leader to voter, while a timer waits for a time of day.</summary>
+/// <summary>Leader to voter: asks for its wall clock, while a timer waits for a time of day.</summary>
 internal sealed record ClockRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
+/// <summary>Voter to leader: the voter's wall clock, in reply to a <see cref="ClockRequest"/>.</summary>
 internal sealed record ClockReply(NodeId From, long UtcTicks) : INodeReply;
 
 /// <summary>Timing that the readers of a change feed and the nodes must agree on.</summary>

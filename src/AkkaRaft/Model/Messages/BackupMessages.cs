@@ -8,7 +8,7 @@ namespace AkkaRaft.Model;
 /// </summary>
 internal sealed record BackupRequest(ClusterId Cluster, GroupId Group, long RequestId) : IRefusable
 {
-    /// <summary>False if the caller has named this replica; null from releases before 0.4.</summary>
+    /// <summary>Whether any node may serve it; false if the caller chose this one, null before release 0.4.</summary>
     public bool? IsForAnyNode { get; init; }
 
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
@@ -30,7 +30,7 @@ internal enum BackupOutcome
     NoSnapshots,
 }
 
-/// <summary>The properties below are set only when the snapshot is ready.</summary>
+/// <summary>Node to client: whether a snapshot is ready for a backup. Only then are the properties set.</summary>
 internal sealed record BackupReply(NodeId From, long RequestId, BackupOutcome Outcome, string Why) : INodeReply
 {
     public StoredSnapshot? Snapshot { get; init; }
@@ -42,7 +42,7 @@ internal sealed record BackupReply(NodeId From, long RequestId, BackupOutcome Ou
     public int PieceBytes { get; init; }
 }
 
-/// <summary>Client to node: at least one byte of a snapshot. The node remembers only that a client reads it.</summary>
+/// <summary>Client to node: send this non-empty range of a snapshot's bytes, for a backup.</summary>
 internal sealed record BackupChunkRequest(ClusterId Cluster, GroupId Group, long RequestId, SnapshotName Snapshot,
     long Offset, int Bytes) : IRefusable
 {
@@ -50,17 +50,15 @@ internal sealed record BackupChunkRequest(ClusterId Cluster, GroupId Group, long
 }
 
 /// <summary>
-/// Includes the xxHash 64 of all bytes: a node's own snapshot and a leader's may cover the same entries, and have other
-/// bytes.
+/// Identifies a snapshot in a download. It includes the xxHash 64 of all bytes, because a node's own snapshot and a
+/// leader's may cover the same entries with different bytes.
 /// </summary>
 internal readonly record struct SnapshotName(EntryId Last, long Length, ulong Checksum)
 {
     public static SnapshotName Of(StoredSnapshot snapshot) => new(snapshot.Last, snapshot.Length, snapshot.Checksum);
 }
 
-/// <summary>
-/// A chunk of a backup. It is empty if the snapshot <paramref name="IsGone"/>, or if the node has stopped.
-/// </summary>
+/// <summary>Node to client: a chunk of a backup. Empty if the snapshot is gone or the node has stopped.</summary>
 internal sealed record BackupChunk(NodeId From, long RequestId, bool IsGone, long Offset, ReadOnlyMemory<byte> Bytes)
     : INodeReply
 {

@@ -19,7 +19,7 @@ internal sealed record ProposeBatch(ClusterId Cluster, GroupId Group, IReadOnlyL
     public IEnumerable<long> RequestIds =>
         Requests.Select(request => request.RequestId).Concat(Call is { } call ? [call.RequestId] : []);
 
-    /// <summary>Null outside of a session, and while one is being opened.</summary>
+    /// <summary>The commands' session; null without one, and while one is being opened.</summary>
     public BatchSession? Session { get; init; }
 
     public SessionCall? Call { get; init; }
@@ -29,12 +29,12 @@ internal sealed record ProposeBatch(ClusterId Cluster, GroupId Group, IReadOnlyL
 }
 
 /// <summary>
-/// The id is the session's name (<see cref="OpenSessionEntry.Session"/>). The client wants no results below
-/// <paramref name="LowestUnanswered"/>.
+/// The session of a batch (<see cref="OpenSessionEntry.Session"/>). The client no longer needs the cached results of
+/// sequence numbers below <paramref name="LowestUnanswered"/>.
 /// </summary>
 internal readonly record struct BatchSession(LogIndex Id, long LowestUnanswered);
 
-/// <summary>The id is 0 if the client wants no answer.</summary>
+/// <summary>Opens, keeps alive or closes a session. The request id is 0 if the client wants no reply.</summary>
 internal readonly record struct SessionCall(long RequestId, SessionAct Act);
 
 internal enum SessionAct
@@ -47,7 +47,7 @@ internal enum SessionAct
     Close,
 }
 
-/// <summary>Client to node: answer these queries, all on the same terms.</summary>
+/// <summary>Client to node: answer these queries, all with the same consistency options.</summary>
 internal sealed record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<ClientRequest> Requests)
     : IClientBatch
 {
@@ -74,20 +74,23 @@ internal sealed record QueryOptions(ReadConsistency Consistency)
     public bool AcceptsAnyState =>
         Consistency == ReadConsistency.Local && MinIndex == LogIndex.Zero && MaxStaleness is null;
 
-    /// <summary>Local: the state machine must have applied this.</summary>
+    /// <summary>For local reads: the index that the state machine must have applied.</summary>
     public LogIndex MinIndex { get; init; }
 
-    /// <summary>Local: how old the state may be; null for any age. Whole microseconds, at least one.</summary>
+    /// <summary>For local reads: the state's greatest age; null for any. Whole microseconds, at least one.</summary>
     public TimeSpan? MaxStaleness { get; init; }
 
-    /// <summary>Local: how long the node may wait for both. Whole microseconds.</summary>
+    /// <summary>
+    /// For local reads: how long the node may wait to satisfy <see cref="MinIndex"/> and <see cref="MaxStaleness"/>.
+    /// Whole microseconds.
+    /// </summary>
     public TimeSpan MaxWait { get; init; }
 }
 
-/// <summary>The reply repeats the id, which is unique for the client actor.</summary>
+/// <summary>One command or query. The reply repeats its id, which is unique per client actor.</summary>
 internal readonly record struct ClientRequest(long RequestId, Payload Body)
 {
-    /// <summary>Its number in the session, from 1; 0 outside of one.</summary>
+    /// <summary>The command's sequence number in its session, from 1; 0 without a session.</summary>
     public long Sequence { get; init; }
 
     /// <summary>The client's span, if it records one. It is never in the log.</summary>
@@ -98,7 +101,7 @@ internal readonly record struct ClientRequest(long RequestId, Payload Body)
 internal sealed record ClientReplyBatch(NodeId From, LeaderHint Leader, IReadOnlyList<ClientReply> Replies)
     : IRaftWireMessage
 {
-    /// <summary>Only the first reply has the text: in all of them it would not fit into a frame.</summary>
+    /// <summary>Refuses a whole batch. Only the first reply has the error text, so that all fit into a frame.</summary>
     public static ClientReplyBatch Refusal(NodeId from, LeaderHint leader, IClientBatch batch, ClientOutcome outcome,
         string why) => new(
         from, leader, [.. batch.RequestIds.Select((id, place) =>
@@ -115,15 +118,15 @@ internal sealed record LeaderHint(Term Term, NodeId? Leader, string? Address)
 }
 
 /// <summary>
-/// The index is that of a command, or the last one that a query's answer reflects. The error says what happened, what
-/// is known and what to do; after a refused batch only the first reply has it.
+/// The reply to one command or query. The index is the command's, or the last one that the answer reflects. The error
+/// says what happened, what is known and what to do; in a refused batch only the first reply has it.
 /// </summary>
 internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogIndex Index, Payload? Value, string? Error)
 {
-    /// <summary>Set if a session was opened, whose name is <see cref="Index"/>.</summary>
+    /// <summary>Set if a session was opened; <see cref="Index"/> is then the session's id.</summary>
     public SessionGrant? Session { get; init; }
 
-    /// <summary>Overloaded: when a retry may succeed, at least 1 ms; null if unknown.</summary>
+    /// <summary>If overloaded: how long to wait before a retry, at least 1 ms; null if unknown.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>
@@ -131,16 +134,17 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
     /// </summary>
     public CommandFailure? Failure { get; init; }
 
-    /// <summary>Rejected: because of its size.</summary>
+    /// <summary>Whether the request was rejected because of its size.</summary>
     public bool IsTooLarge { get; init; }
 }
 
 /// <summary>
-/// The session ends when the log's time has moved by <paramref name="Timeout"/> since its last entry. Sequences must be
-/// less than <paramref name="MaxResults"/> above the lowest unanswered one.
+/// The session expires <paramref name="Timeout"/> after its last entry, by the time that log entries carry. A sequence
+/// number must be less than <paramref name="MaxResults"/> above the lowest unanswered one.
 /// </summary>
 internal readonly record struct SessionGrant(TimeSpan Timeout, int MaxResults);
 
+/// <summary>What became of a client's command or query, as a node reports it.</summary>
 internal enum ClientOutcome
 {
     /// <summary>The command was committed and applied, or the query answered.</summary>
@@ -155,9 +159,7 @@ internal enum ClientOutcome
     /// <summary>Appended; this node cannot say whether it will be committed.</summary>
     Unknown,
 
-    /// <summary>
-    /// Definitely not appended, and a retry would fail too: too large, corrupt, of unknown type, or no handler.
-    /// </summary>
+    /// <summary>Definitely not appended, nor on a retry: too large, corrupt, unknown type, or no handler.</summary>
     Rejected,
 
     /// <summary>Applied or answered, but the result is too large for a frame, or not serializable.</summary>
@@ -178,40 +180,45 @@ internal enum ClientOutcome
     NotAgreed,
 }
 
+/// <summary>Client to any node, while it searches for the leader: which node leads?</summary>
 internal sealed record WhoLeadsRequest(ClusterId Cluster, GroupId Group) : IRefusable
 {
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
         new LeaderReply(from, leader, QuotedError.Short(why));
 }
 
-/// <summary><paramref name="WhyNone"/> is set by a stopped node, which will never know a leader.</summary>
+/// <summary>Node to client: the leader it knows. A stopped node sets <paramref name="WhyNone"/>.</summary>
 internal sealed record LeaderReply(NodeId From, LeaderHint Leader, string? WhyNone = null) : IRaftWireMessage
 {
-    /// <summary>A removed node knows no leader, but perhaps members that do.</summary>
+    /// <summary>Further nodes to ask: a removed node knows no leader, but perhaps members that do.</summary>
     public IReadOnlyList<RaftMember> Members { get; init; } = [];
 
     /// <summary>The node belongs to another cluster than the one that was asked for.</summary>
     public bool IsOtherCluster { get; init; }
 }
 
+/// <summary>Client to any node: asks for its role, log positions and health.</summary>
 internal sealed record StatusRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
+/// <summary>Node to client: the reply to a <see cref="StatusRequest"/>.</summary>
 internal sealed record StatusReply(RaftStatus Status) : INodeReply
 {
     NodeId INodeReply.From => Status.Node;
 }
 
-/// <summary>Asks why there is no leader, or no commit.</summary>
+/// <summary>Client to any node: asks why there is no leader, or why nothing is committed.</summary>
 internal sealed record ExplainRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
+/// <summary>Node to client: the reply to an <see cref="ExplainRequest"/>.</summary>
 internal sealed record ExplainReply(RaftExplanation Explanation) : INodeReply
 {
     NodeId INodeReply.From => Explanation.Status.Node;
 }
 
-/// <summary>Asks what the node has done since it started.</summary>
+/// <summary>Client to any node: asks for its recent events and its counts of commands.</summary>
 internal sealed record ActivityRequest(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
+/// <summary>Node to client: the reply to an <see cref="ActivityRequest"/>.</summary>
 internal sealed record ActivityReply(RaftActivity Activity) : INodeReply
 {
     NodeId INodeReply.From => Activity.Node;

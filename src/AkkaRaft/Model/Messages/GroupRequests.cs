@@ -2,6 +2,7 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;
 
+/// <summary>A request to a node, from a client or a peer, that names the cluster and group it is for.</summary>
 internal interface IGroupRequest : IRaftWireMessage
 {
     ClusterId Cluster { get; }
@@ -9,16 +10,14 @@ internal interface IGroupRequest : IRaftWireMessage
     GroupId Group { get; }
 }
 
-/// <summary>
-/// A request that a node refuses at once if it cannot serve it, so that the client can try another node.
-/// </summary>
+/// <summary>A request that a node refuses at once if it cannot serve it, so the client can try another.</summary>
 internal interface IRefusable : IGroupRequest
 {
     /// <summary>The refusal; <paramref name="why"/> is a sentence, such as "Node 2 is recovering."</summary>
     IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why);
 }
 
-/// <summary>A node's reply to a request that had a message of its own.</summary>
+/// <summary>A node's reply to a single request, as opposed to a batch of commands or queries.</summary>
 internal interface INodeReply : IRaftWireMessage
 {
     NodeId From { get; }
@@ -36,7 +35,7 @@ internal static class StrayRequest
     public static string What(IGroupRequest request) =>
         $"A request for group \"{request.Group}\" of cluster \"{request.Cluster}\"";
 
-    /// <summary>Has no leader hint: this cluster's terms could hide the client's true leader from it.</summary>
+    /// <summary>The refusal, if any. It names no leader: this cluster's terms could hide the true one.</summary>
     public static IRaftWireMessage? Answer(IGroupRequest request, NodeId me, ClusterId cluster, GroupId group)
     {
         var why = $"this is node {me} of group \"{group}\" in cluster \"{cluster}\". Check the client's addresses and "

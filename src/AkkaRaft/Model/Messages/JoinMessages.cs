@@ -3,12 +3,12 @@ using AkkaRaft.Protocol;
 namespace AkkaRaft.Model;
 
 /// <summary>
-/// Auto-join: a node without a leader reports its data to its peers, and asks to be added. The header's receiver means
-/// nothing, since discovery gives addresses without ids.
+/// Auto-join: a node without a leader tells its peers whether it has data, and asks to be added. The header's receiver
+/// is meaningless, since discovery gives addresses without node ids.
 /// </summary>
 internal sealed record JoinProbe(PeerHeader Header, bool IsReply, JoinReport Report) : IRaftWireMessage
 {
-    /// <summary>From the first initial member.</summary>
+    /// <summary>A bootstrap attempt to accept. Only the first of the initial members sends one.</summary>
     public BootstrapOffer? Offer { get; init; }
 
     /// <summary>In a reply: the leader's address.</summary>
@@ -18,7 +18,7 @@ internal sealed record JoinProbe(PeerHeader Header, bool IsReply, JoinReport Rep
     public string? Verdict { get; init; }
 }
 
-/// <summary>What a storage durably holds.</summary>
+/// <summary>What a node has durably stored.</summary>
 /// <param name="Data">Whether it has entries.</param>
 /// <param name="History">
 /// The recovery epoch of its entries; if it is empty, that of the attempt that it accepted last.
@@ -35,13 +35,13 @@ internal sealed record BootstrapOffer(Configuration Attempt, int After);
 
 internal enum JoinData
 {
-    /// <summary>It cannot accept a bootstrap now, and has no durable entry either.</summary>
+    /// <summary>The node has no durable entry, but cannot accept a bootstrap attempt now.</summary>
     Unavailable,
 
     Empty,
 
     Stored,
 
-    /// <summary>It knows that an entry is committed.</summary>
+    /// <summary>The node knows that an entry is committed.</summary>
     Committed,
 }

@@ -2,9 +2,7 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;
 
-/// <summary>
-/// Client to leader: change the configuration of index <paramref name="Expected"/> to these members (Raft 6).
-/// </summary>
+/// <summary>Client to leader: replace the configuration at <paramref name="Expected"/> (Raft 6).</summary>
 internal sealed record MembershipRequest(
     ClusterId Cluster, GroupId Group, long RequestId, IReadOnlyList<Member> Voters, IReadOnlyList<Member> Learners,
     LogIndex Expected) : IRefusable
@@ -19,6 +17,6 @@ internal sealed record MembershipRequest(
             QuotedError.Short(why));
 }
 
-/// <summary>The index is that of the configuration in force.</summary>
+/// <summary>Node to client: the outcome of a membership change, and the current configuration's index.</summary>
 internal sealed record MembershipReply(NodeId From, LeaderHint Leader, long RequestId, MembershipOutcome Outcome,
     LogIndex Index, string Why) : INodeReply;

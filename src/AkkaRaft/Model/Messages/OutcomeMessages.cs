@@ -7,17 +7,18 @@ namespace AkkaRaft.Model;
 internal sealed record OutcomeRequest(
     ClusterId Cluster, GroupId Group, NodeId From, Term Term, IReadOnlyList<LogIndex> Commands) : IGroupRequest;
 
-/// <summary>For those commands of a request that the node can answer by now, in log order.</summary>
+/// <summary>Replies to an <see cref="OutcomeRequest"/>: the outcomes known so far, in log order.</summary>
 internal sealed record OutcomeReply(
     NodeId From, Term Term, IReadOnlyList<(LogIndex Command, ReplicaOutcome Outcome)> Outcomes) : INodeReply;
 
+/// <summary>What a command did to one replica's state.</summary>
 internal enum ReplicaOutcome
 {
-    /// <summary>It threw there too, or wrote nothing.</summary>
+    /// <summary>The handler threw on this replica too, or wrote nothing.</summary>
     Unchanged,
     Changed,
 
-    /// <summary>The replica has passed it by a snapshot, or too long ago.</summary>
+    /// <summary>Unknown: the replica skipped the command by a snapshot, or applied it too long ago.</summary>
     Forgotten,
 
     /// <summary>The replica's own state is suspect, or its release cannot be asked.</summary>

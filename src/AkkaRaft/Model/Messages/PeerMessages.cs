@@ -9,7 +9,7 @@ namespace AkkaRaft.Model;
 /// <param name="From">The sender.</param>
 /// <param name="FromStorage">Distinguishes a wiped node from its predecessor with the same id.</param>
 /// <param name="FromAddress">Where replies go, <c>host:port</c>.</param>
-/// <param name="Incarnation">Drawn at each start of the sender.</param>
+/// <param name="Incarnation">A random number, new at each start of the sender.</param>
 /// <param name="InitialMembers">
 /// <see cref="Configuration.Fingerprint"/> of the configuration that the sender's cluster was bootstrapped with; 0 if
 /// unknown. Nodes that were started with different lists are different clusters, whatever their names: together they
@@ -20,13 +20,14 @@ internal sealed record PeerHeader(
     ulong Incarnation, uint InitialMembers)
 {
     /// <summary>
-    /// The receiver's storage, by the sender's configuration or by the message that this answers; null for any.
+    /// The receiver's expected storage id, from the sender's configuration or the message that this answers; null for
+    /// any.
     /// </summary>
     public StorageId? ToStorage { get; init; }
 
     /// <summary>
-    /// The index of the sender's configuration, if that names the sender with this storage; else 0. A receiver with a
-    /// newer one that does not may ignore the sender.
+    /// The index of the sender's configuration, if that lists the sender with this storage id; else 0. A receiver whose
+    /// newer configuration does not list it may ignore the sender.
     /// </summary>
     public LogIndex Configuration { get; init; }
 
@@ -36,7 +37,7 @@ internal sealed record PeerHeader(
     /// <summary>The newest format that the sender reads (docs/formats.md).</summary>
     public int HighestFormat { get; init; } = Formats.First;
 
-    /// <summary>The sender's log holds something, and so belongs to one history, whatever the members are.</summary>
+    /// <summary>Whether the sender's log has data, which ties it to one history (recovery epoch).</summary>
     public bool HasData { get; init; }
 
     /// <summary>
@@ -46,39 +47,40 @@ internal sealed record PeerHeader(
     public bool IsNewcomer => InitialMembers == 0 && Configuration == LogIndex.Zero && !HasData;
 }
 
+/// <summary>Node to node: one of Raft's own messages, such as an append or a vote request.</summary>
 internal sealed record PeerMessage(PeerHeader Header, RaftMessage Message) : IRaftWireMessage;
 
 /// <summary>
-/// Sent when a node starts: Akka.Remote keeps a restarted peer's side gated for seconds, unless that peer sends first.
-/// A reply is not answered again.
+/// Sent to peers when a node starts: Akka.Remote keeps a restarted peer's side gated for seconds, unless that peer
+/// sends first. A reply is not answered again.
 /// </summary>
 internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMessage
 {
     /// <summary>In a reply: what the receiver had confirmed to the sender before the receiver's last start.</summary>
     public Confirmed? Confirmed { get; init; }
 
-    /// <summary>Null if the sender does not say.</summary>
+    /// <summary>What the sender's state machine supports; null if not reported.</summary>
     public Capabilities? Capabilities { get; init; }
 
-    /// <summary>Of AkkaRaft; null if the sender does not say.</summary>
+    /// <summary>The sender's release of AkkaRaft; null if not reported.</summary>
     public string? Release { get; init; }
 
-    /// <summary>In the last message of a node that has failed. For status reports only.</summary>
+    /// <summary>Why the sender has failed, in its last message. For status reports only.</summary>
     public string? WhyStopped { get; init; }
 }
 
 /// <summary>What a node has acknowledged, and therefore must have stored.</summary>
 internal sealed record Confirmed(Term Term)
 {
-    /// <summary>It voted for the sender in that term.</summary>
+    /// <summary>Whether the node voted for the sender in that term.</summary>
     public bool IsVote { get; init; }
 
     /// <summary>How far its log went in that term.</summary>
     public LogIndex Stored { get; init; }
 
     /// <summary>
-    /// The incarnation before which it acknowledged this (<see cref="PeerHeader.Incarnation"/>): a late reply may reach
-    /// the next one.
+    /// The node's <see cref="PeerHeader.Incarnation"/> that the reply is for; it acknowledged this before that start. A
+    /// late reply may reach the next incarnation.
     /// </summary>
     public ulong Incarnation { get; init; }
 }
@@ -88,15 +90,15 @@ internal sealed record Confirmed(Term Term)
 /// replaces their individual heartbeats (<see cref="Quiescence"/>).
 /// </summary>
 /// <param name="From">The process, <c>host:port</c>.</param>
-/// <param name="Start">Drawn at each start of the process.</param>
+/// <param name="Start">A random number, new at each start of the process.</param>
 /// <param name="SentAt">By the sender's monotonic clock.</param>
 /// <param name="Quiescent">The nodes' incarnations (<see cref="PeerHeader.Incarnation"/>).</param>
 internal sealed record CoalescedHeartbeat(string From, ulong Start, TimeSpan SentAt, IReadOnlyList<ulong> Quiescent)
     : IRaftWireMessage;
 
 /// <summary>
-/// Sent to a node whose id belongs to other storage, by the committed configuration of this index: its disk was wiped,
-/// its name is used twice, or it was removed and its name given away (B71).
+/// Sent to a node whose id has another storage id in the committed configuration of this index: its disk was wiped, its
+/// id is used twice, or it was removed and its id reused (B71).
 /// </summary>
 internal sealed record IdentityRefused(PeerHeader Header, StorageId Storage, LogIndex Index) : IRaftWireMessage;
 

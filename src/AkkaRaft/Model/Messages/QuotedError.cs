@@ -8,15 +8,13 @@ namespace AkkaRaft.Model;
 /// </summary>
 internal static partial class QuotedError
 {
-    /// <summary>
-    /// A user's handler may throw any text; one that exceeds a frame would lose the entire batch of replies.
-    /// </summary>
+    /// <summary>A handler may throw any text, and one that exceeds a frame would lose a batch of replies.</summary>
     const int MaxLength = 2000;
 
     public static string Short(string error) =>
         error.Length <= MaxLength ? error : string.Concat(error.AsSpan(0, MaxLength), " ...");
 
-    /// <summary>Other texts, such as a user's exception, stay as they are.</summary>
+    /// <summary>Removes the library's sentences about the outcome. Other text stays as it is.</summary>
     public static string WithoutOutcome(string error)
     {
         var refused = error.Replace(" was not appended: ", " was refused: ", StringComparison.Ordinal)

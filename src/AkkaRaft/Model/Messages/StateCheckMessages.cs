@@ -2,19 +2,19 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;
 
-/// <summary>To the leader: compare the replicas. A node that only wants a check soon sends the id 0.</summary>
+/// <summary>Client to leader: compare the replicas' states. A follower asks too, with request id 0.</summary>
 internal sealed record VerifyRequest(ClusterId Cluster, GroupId Group, long RequestId) : IRefusable
 {
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
         new VerifyReply(from, leader, RequestId, null);
 }
 
-/// <summary>Without a check the node does not lead, or no longer.</summary>
+/// <summary>Node to client: the result of the comparison; null if the node is not the leader.</summary>
 internal sealed record VerifyReply(NodeId From, LeaderHint Leader, long RequestId, RaftStateCheck? Check) : INodeReply;
 
 /// <summary>
-/// Rows of the state that a replica captured at a check's entry, by position: before the first difference, all
-/// replicas have the same row at the same position.
+/// Rows to hash in a check (a comparison of the replicas' states at one entry), by position. Before the first
+/// difference, all replicas have the same row at the same position.
 /// </summary>
 internal readonly record struct DigestRange(EntryId Check, long First, long Step, int Parts)
 {
@@ -23,9 +23,10 @@ internal readonly record struct DigestRange(EntryId Check, long First, long Step
     public static DigestRange All(EntryId check) => new(check, 0, long.MaxValue, 1);
 }
 
-/// <summary>Leader to member, until it answers.</summary>
+/// <summary>Leader to member: hash these rows of your state. Retried until it is answered.</summary>
 internal sealed record DigestRequest(ClusterId Cluster, GroupId Group, DigestRange Range) : IGroupRequest;
 
+/// <summary>Member to leader: the hashes of the requested rows, to compare with other members'.</summary>
 internal sealed record DigestReply(NodeId From, DigestRange Range) : INodeReply
 {
     /// <summary>Why the node has no digest, as a phrase that continues "node 2"; then the rest is empty.</summary>
@@ -33,19 +34,19 @@ internal sealed record DigestReply(NodeId From, DigestRange Range) : INodeReply
 
     public ulong Contracts { get; init; }
 
-    /// <summary>Of the whole state.</summary>
+    /// <summary>The number of rows in the whole state.</summary>
     public long Rows { get; init; }
 
-    /// <summary>One for each part.</summary>
+    /// <summary>One hash for each part of the range.</summary>
     public IReadOnlyList<ulong> Hashes { get; init; } = [];
 
-    /// <summary>Of the range's first row; null if the state ends before it.</summary>
+    /// <summary>The table of the range's first row; null if the state ends before it.</summary>
     public string? Table { get; init; }
 
     public IReadOnlyList<byte> Key { get; init; } = [];
 }
 
-/// <summary>Client to a member, with one id until the end: replace your state by the source's.</summary>
+/// <summary>Client to member: replace your state by the source's. Each poll has the same request id.</summary>
 internal sealed record ResyncRequest(ClusterId Cluster, GroupId Group, long RequestId, NodeId Source) : IRefusable
 {
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
@@ -57,8 +58,9 @@ internal enum ResyncOutcome
     Working,
     Done,
 
-    /// <summary>The node's state is as it was.</summary>
+    /// <summary>The resync failed, and the node's state is unchanged.</summary>
     Failed,
 }
 
+/// <summary>Member to client: whether its state is replaced yet, and if not, why.</summary>
 internal sealed record ResyncReply(NodeId From, long RequestId, ResyncOutcome Outcome, string Why) : INodeReply;

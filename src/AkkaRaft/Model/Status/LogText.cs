@@ -123,7 +123,7 @@ internal static class LogText
 
     public static string List<T>(IEnumerable<T> items, Func<T, string> of) => string.Join(", ", items.Select(of));
 
-    /// <summary>As in "leader alive".</summary>
+    /// <summary>An enum value's name in lower-case words, as in "leader alive".</summary>
     public static string Words(Enum value)
     {
         var text = new StringBuilder();

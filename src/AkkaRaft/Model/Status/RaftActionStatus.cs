@@ -3,7 +3,7 @@ namespace AkkaRaft;
 /// <summary>How many timers, outbox messages and changes a group has.</summary>
 public sealed record RaftActionStatus
 {
-    /// <summary>Of a group that has none.</summary>
+    /// <summary>The status of a group without timers, outbox messages or changes.</summary>
     public static RaftActionStatus None { get; } = new();
 
     /// <summary>All timers, including the held ones.</summary>

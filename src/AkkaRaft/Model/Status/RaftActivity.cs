@@ -6,9 +6,7 @@ namespace AkkaRaft;
 /// <param name="Uptime">The time since then, by its monotonic clock.</param>
 public sealed record RaftActivity(NodeId Node, DateTimeOffset StartedAt, TimeSpan Uptime)
 {
-    /// <summary>
-    /// The last events, at most 100, the newest last. Those of the most frequent kind are evicted first.
-    /// </summary>
+    /// <summary>The last 100 events at most, the newest last. The most frequent kind is evicted first.</summary>
     public IReadOnlyList<RaftHappening> Happenings { get; init; } = [];
 
     /// <summary>Counts and latencies of its clients' commands.</summary>
@@ -33,8 +31,7 @@ public sealed record RaftHappening(long Number, DateTimeOffset At, RaftHappening
     /// <summary>The term of <see cref="Leader"/>.</summary>
     public Term? Term { get; init; }
 
-    /// <summary>The entry by which the members have changed: the same at each node. Null for all other
-    /// events.</summary>
+    /// <summary>For a membership change, its entry's index, which is the same at each node; else null.</summary>
     public LogIndex? MembersSince { get; init; }
 }
 
@@ -63,7 +60,7 @@ public enum RaftHappeningKind
     Node,
 }
 
-/// <summary>Commands since a node started. Only a leader has some.</summary>
+/// <summary>Counts and latencies of the commands that a node has handled as leader since it started.</summary>
 public sealed record RaftTraffic
 {
     /// <summary>Commands that the node committed as the leader.</summary>

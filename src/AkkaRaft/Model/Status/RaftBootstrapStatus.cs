@@ -24,7 +24,7 @@ public sealed record RaftBootstrapStatus
     /// </summary>
     public RaftMember? OtherCluster { get; init; }
 
-    /// <summary>With <see cref="RaftSettings.AutoJoin"/>: the node's storage. Else null.</summary>
+    /// <summary>With <see cref="RaftSettings.AutoJoin"/>: the node's storage id. Else null.</summary>
     public StorageId? Storage { get; init; }
 
     /// <summary>With <see cref="RaftSettings.AutoJoin"/>: why the node is not a member yet. Else null.</summary>
@@ -33,7 +33,7 @@ public sealed record RaftBootstrapStatus
     /// <summary>Whether the node waits for a bootstrap, and has heard of no node with data of its group.</summary>
     public bool IsNewGroup { get; init; }
 
-    /// <summary>With <see cref="RaftSettings.AutoJoin"/>: the other groups with it in the node's process.</summary>
+    /// <summary>With <see cref="RaftSettings.AutoJoin"/>: the process's other groups that use auto-join.</summary>
     public IReadOnlyList<GroupId> OtherGroups { get; init; } = [];
 
     /// <summary>Compares the groups too.</summary>

@@ -9,17 +9,17 @@ public enum RaftMemberRole
     /// <summary>Gets the log but does not vote (thesis 4.2.1).</summary>
     Learner,
 
-    /// <summary>Votes until the joint configuration ends, and is no member then (Raft 6).</summary>
+    /// <summary>Votes until the joint configuration ends, and then leaves the group (Raft 6).</summary>
     Leaving,
 }
 
 /// <summary>A member of a group.</summary>
-/// <param name="Id">Its stable name.</param>
+/// <param name="Id">The node's id, which never changes.</param>
 /// <param name="Address">Its <c>host:port</c>.</param>
-/// <param name="Role">In a joint configuration the role after it.</param>
+/// <param name="Role">Its role; in a joint configuration, the role after the change.</param>
 public sealed record RaftConfigurationMember(NodeId Id, string Address, RaftMemberRole Role)
 {
-    /// <summary>Null until a leader has met it. A node with another storage is refused.</summary>
+    /// <summary>The id of its disk; null until a leader has met it. A node with another one is refused.</summary>
     public StorageId? Storage { get; init; }
 
     /// <summary>Whether a learner becomes a voter when it has caught up.</summary>
@@ -32,25 +32,25 @@ public sealed record RaftConfigurationMember(NodeId Id, string Address, RaftMemb
 /// <summary>The members of a group (Raft 6, thesis 4), as in a node's log.</summary>
 /// <param name="Index">The index of its entry; 0 for the first one. A change names it, so that no other change is
 /// undone.</param>
-/// <param name="IsCommitted">It counts as soon as it is in the log, committed or not.</param>
+/// <param name="IsCommitted">Whether its entry is committed. It is in force as soon as it is in the log.</param>
 /// <param name="Members">Ordered by id.</param>
 public sealed record RaftConfiguration(LogIndex Index, bool IsCommitted, IReadOnlyList<RaftConfigurationMember> Members)
 {
-    /// <summary>0 until a recovery (<see cref="RaftOfflineNode.Recover"/>) or a restored backup.</summary>
+    /// <summary>The recovery epoch: 0 until <see cref="RaftOfflineNode.Recover"/> or a restored backup.</summary>
     /// <remarks>This is a fencing epoch: nodes with another one have another history, and are refused.</remarks>
     public ulong RecoveryMark { get; init; }
 
     /// <summary>Whether decisions need a majority of the old and one of the new voters.</summary>
     public bool IsJoint => Members.Any(member => member.VotedBefore);
 
-    /// <summary>In a joint configuration the new voters.</summary>
+    /// <summary>The voters; in a joint configuration, the new ones.</summary>
     public IEnumerable<RaftConfigurationMember> Voters => Members.Where(member => member.Role == RaftMemberRole.Voter);
 
     /// <summary>The members that only learn.</summary>
     public IEnumerable<RaftConfigurationMember> Learners =>
         Members.Where(member => member.Role == RaftMemberRole.Learner);
 
-    /// <summary>The member of this name, or null.</summary>
+    /// <summary>The member with this id, or null.</summary>
     public RaftConfigurationMember? Find(NodeId node) => Members.FirstOrDefault(member => member.Id == node);
 
     /// <summary>Compares the members too.</summary>

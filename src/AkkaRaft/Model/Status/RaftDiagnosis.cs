@@ -3,8 +3,8 @@ namespace AkkaRaft;
 /// <summary>
 /// Why there is no leader, why nothing is committed, and which node is unhealthy, from the evidence of all nodes.
 /// </summary>
-/// <param name="NoLeader">The first answer.</param>
-/// <param name="CommitStuck">The second answer.</param>
+/// <param name="NoLeader">Why there is no leader, or which node leads.</param>
+/// <param name="CommitStuck">Why nothing is committed, or that commits progress.</param>
 /// <param name="Explanations">The evidence, ordered by node.</param>
 /// <param name="Silent">The nodes that did not answer, ordered.</param>
 public sealed record RaftDiagnosis(
@@ -83,7 +83,7 @@ public enum RaftCause
     /// <summary>A candidate's log is behind its voters' (Raft 5.4.1).</summary>
     LogBehind,
 
-    /// <summary>A voter's log is empty and may be lost: the candidate's does not name its storage.</summary>
+    /// <summary>A voter's log is empty and may be lost: the candidate's log lacks its storage id.</summary>
     VoterHasLostItsLog,
 
     /// <summary>Several candidates split the votes of a term (Raft 5.2).</summary>
@@ -101,7 +101,7 @@ public enum RaftCause
     /// <summary>A node is receiving a snapshot, and cannot start an election meanwhile (Raft 7).</summary>
     NodeInstallsSnapshot,
 
-    /// <summary>A node is no voter (Raft 6).</summary>
+    /// <summary>A node is not a voter (Raft 6).</summary>
     NodeIsNoVoter,
 
     /// <summary>A disk does not confirm its writes.</summary>
@@ -173,6 +173,6 @@ public enum RaftCause
     /// <summary>The outbox is full, so commands are refused.</summary>
     OutboxFull,
 
-    /// <summary>A node's state machine is stalled, in doubt, or has another problem.</summary>
+    /// <summary>A node's state machine is stalled, may lack a write (is in doubt), or has another problem.</summary>
     MachineUnhealthy,
 }

@@ -80,8 +80,7 @@ public enum RaftVoteAnswer
     /// <summary>No: it hears a leader (thesis 4.2.3).</summary>
     LeaderAlive,
 
-    /// <summary>No: its log is empty and may be lost, as the candidate's does not name its storage; or the candidate
-    /// has another storage than before.</summary>
+    /// <summary>No: the voter may have lost its log, or the candidate's storage id has changed.</summary>
     NotAdmitted,
 }
 

@@ -17,7 +17,7 @@ public sealed class RaftNodeException : Exception
         : base(message, cause) =>
         Reason = reason;
 
-    /// <summary>Why the node does not run, for programs; the message tells operators.</summary>
+    /// <summary>Why the node does not run, for programs. The message is for operators.</summary>
     public RaftNodeFailure Reason { get; }
 }
 
@@ -39,7 +39,7 @@ public enum RaftNodeFailure
     /// <summary>The state machine's actor ended by itself.</summary>
     MachineEnded,
 
-    /// <summary>The group knows this node's id with another storage: a wiped disk, or an id used twice.</summary>
+    /// <summary>The group knows this node's id with another storage id: a wiped disk, or an id used twice.</summary>
     StorageReplaced,
 
     /// <summary>The group was recovered without this node, whose data predates the recovery.</summary>

@@ -9,5 +9,5 @@ public sealed record RaftNodeReady(NodeId Node, string Address, EntryId LastEntr
 
 /// <summary>A node has stopped.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Cause">Null if it stopped by request.</param>
+/// <param name="Cause">The failure that stopped it; null if it stopped by request.</param>
 public sealed record RaftNodeStopped(NodeId Node, Exception? Cause);

@@ -3,8 +3,8 @@ namespace AkkaRaft;
 /// <summary>The result of comparing the replicas' states at one index.</summary>
 /// <param name="Index">The entry at which each replica captured its state.</param>
 /// <param name="Compared">The nodes that were compared with each other, by id.</param>
-/// <param name="Skipped">The other members, each with the reason. That is no divergence.</param>
-/// <param name="Divergence">Null if the compared nodes are equal.</param>
+/// <param name="Skipped">The other members, each with the reason. That is not a divergence.</param>
+/// <param name="Divergence">How the compared nodes differ; null if they are equal.</param>
 public sealed record RaftStateCheck(LogIndex Index, IReadOnlyList<NodeId> Compared,
     IReadOnlyList<RaftSkippedReplica> Skipped, RaftDivergence? Divergence)
 {

@@ -37,7 +37,7 @@ public sealed record RaftStatus(
     /// <summary>The members, as in its log; null while it recovers.</summary>
     public RaftConfiguration? Configuration { get; init; }
 
-    /// <summary>Whether it knows that it is no member any more.</summary>
+    /// <summary>Whether the node knows that it was removed from the group.</summary>
     public bool IsRemoved { get; init; }
 
     /// <summary>The other members, ordered by id; empty while it recovers.</summary>

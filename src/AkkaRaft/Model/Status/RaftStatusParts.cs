@@ -34,7 +34,7 @@ public sealed record RaftPeerStatus(NodeId Node, string Address)
     /// <summary>The number of entries after <see cref="Match"/>.</summary>
     public long Lag { get; init; }
 
-    /// <summary>A new leader knows nothing of a peer's log until the peer accepts an append.</summary>
+    /// <summary>False while a new leader knows nothing of the peer's log: until the peer accepts an append.</summary>
     internal bool IsLagKnown => this is not { State: RaftPeerState.Probe, Match.Value: 0 };
 
     /// <summary>Appends without a reply.</summary>

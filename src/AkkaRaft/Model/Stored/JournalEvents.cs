@@ -3,25 +3,26 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Model;
 
-/// <summary>TermJournal's first event.</summary>
+/// <summary>TermJournal's first event: the node to which the journal belongs.</summary>
 internal sealed record IdentityRecorded(NodeIdentity Identity) : JournalEvent
 {
-    /// <summary><see cref="JournalClaim.Start"/></summary>
+    /// <summary>The random start id of the process that wrote this (<see cref="JournalClaim.Start"/>).</summary>
     public ulong Start { get; init; }
 }
 
+/// <summary>TermJournal's event: the node's term and vote, and other state that must outlive its log.</summary>
 internal sealed record TermChanged(Term Term, NodeId? VotedFor) : JournalEvent
 {
-    /// <summary><see cref="JournalClaim.Start"/></summary>
+    /// <summary>The random start id of the process that wrote this (<see cref="JournalClaim.Start"/>).</summary>
     public ulong Start { get; init; }
 
-    /// <summary>While this is set, no node runs on these journals: an operator must decide.</summary>
+    /// <summary>Set if the database has lost rows. No node then runs on it: an operator must decide.</summary>
     public LostRows? Lost { get; init; }
 
-    /// <summary>Null before the group uses format 5; from then on the <see cref="VoteFile"/> has a copy.</summary>
+    /// <summary>What a repair needs; null before format 5. If set, the <see cref="VoteFile"/> has a copy.</summary>
     public RepairBasis? Basis { get; init; }
 
-    /// <summary>Counts the changes that have a copy.</summary>
+    /// <summary>Counts the changes that are copied to the vote file, to tell which of the two is newer.</summary>
     public long Revision { get; init; }
 
     public VoteFloor? Floor { get; init; }
@@ -30,17 +31,15 @@ internal sealed record TermChanged(Term Term, NodeId? VotedFor) : JournalEvent
     public IReadOnlyList<Configuration>? Attempts { get; init; }
 }
 
-/// <summary>
-/// What a repair needs to know, kept here because it is otherwise only in the log, which may be lost.
-/// </summary>
+/// <summary>What a repair needs to know. Otherwise it is only in the log, which may be lost.</summary>
 /// <param name="History">The <see cref="Configuration.RecoveryEpoch"/> of the node's data.</param>
 /// <param name="IsOnlyVoter">Then no other node can lead, and give it what it has lost.</param>
 internal readonly record struct RepairBasis(ulong History, bool IsOnlyVoter);
 
-/// <summary>LogJournal's first event.</summary>
+/// <summary>LogJournal's first event: the storage id of the node to which the log belongs.</summary>
 internal sealed record LogStarted(StorageId Storage) : JournalEvent
 {
-    /// <summary><see cref="JournalClaim.Start"/></summary>
+    /// <summary>The random start id of the process that wrote this (<see cref="JournalClaim.Start"/>).</summary>
     public ulong Start { get; init; }
 }
 
@@ -53,7 +52,7 @@ internal sealed record LogCompacted(StorageId Storage, EntryId UpTo) : JournalEv
     /// <summary><see cref="Configuration.RecoveryEpoch"/>; null if the log's configurations tell it.</summary>
     public ulong? History { get; init; }
 
-    /// <summary><see cref="JournalClaim.Start"/></summary>
+    /// <summary>The random start id of the process that wrote this (<see cref="JournalClaim.Start"/>).</summary>
     public ulong Start { get; init; }
 }
 

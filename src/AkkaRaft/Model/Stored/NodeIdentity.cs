@@ -2,7 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Model;
 
-/// <summary>Never changes. Stored before the node's first handshake, with the configuration at index 0.</summary>
+/// <summary>Who a node is, and its configuration at index 0. Stored once, before its first handshake.</summary>
 internal sealed record NodeIdentity(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage,
     Configuration FirstConfiguration);
 

@@ -2,7 +2,7 @@ using AkkaRaft.Journals;
 
 namespace AkkaRaft.Model;
 
-/// <summary>The node's snapshots in one row: a snapshot appears atomically (B60). The highest version counts.</summary>
+/// <summary>A node's snapshots in one row, so each appears atomically (B60). The highest version wins.</summary>
 internal sealed record SnapshotDirectory(long Version, IReadOnlyList<SnapshotSlot> Slots) : JournalEvent
 {
     /// <summary>Slots that are being written. Their rows are discarded after a restart.</summary>
@@ -17,12 +17,10 @@ internal sealed record SnapshotDirectory(long Version, IReadOnlyList<SnapshotSlo
         slots.MaxBy(slot => (slot.Snapshot.Last.Index, slot.Number));
 }
 
-/// <summary>
-/// Where a snapshot is stored. Rows count from 1; all but the last have <paramref name="ChunkBytes"/>.
-/// </summary>
+/// <summary>A numbered place for one snapshot's rows. All but the last have <paramref name="ChunkBytes"/>.</summary>
 internal sealed record SnapshotSlot(int Number, StoredSnapshot Snapshot, int Chunks, int ChunkBytes)
 {
-    /// <summary>Set if it has no rows of its own, and is a version in a file of tables.</summary>
+    /// <summary>The file of tables of which the snapshot is a version; null if it has rows of its own.</summary>
     public (int File, ulong Identity)? Tables { get; init; }
 }
 

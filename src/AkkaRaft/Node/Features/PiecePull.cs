@@ -1,8 +1,8 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// A go-back-N window for downloading bytes in pieces. It accepts pieces only in order, and after a timeout requests
-/// them again from the first missing one.
+/// A go-back-N window with which a node downloads a client's large request, or a peer's snapshot in a resync. It
+/// accepts pieces only in order, and after a timeout requests them again from the first missing one.
 /// </summary>
 internal sealed class PiecePull(long length, int pieceBytes, int window, TimeSpan began)
 {
@@ -17,7 +17,7 @@ internal sealed class PiecePull(long length, int pieceBytes, int window, TimeSpa
 
     public TimeSpan LastProgress { get; private set; } = began;
 
-    /// <returns>False for a piece that is not the next one.</returns>
+    /// <summary>Counts a piece as received; false if it is not the next one.</summary>
     public bool Accept(long offset, int bytes, TimeSpan now)
     {
         if (offset != Received || IsComplete || bytes != LengthAt(offset)) return false;
@@ -26,8 +26,7 @@ internal sealed class PiecePull(long length, int pieceBytes, int window, TimeSpa
         return true;
     }
 
-    /// <param name="now">The time.</param>
-    /// <param name="limit">No piece is requested that begins at or after this offset.</param>
+    /// <summary>The pieces to request now. None begins at or after <paramref name="limit"/>.</summary>
     public List<(long Offset, int Length)> NextRequests(TimeSpan now, long limit = long.MaxValue)
     {
         if (now - _requestedAt >= RetryAfter) (_requested, _requestedAt) = (Received, now);
