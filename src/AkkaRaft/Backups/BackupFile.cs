@@ -45,7 +45,7 @@ internal sealed class BackupFile(FileStream file, BackupHeader header, long cont
         }
     }
 
-    /// <summary>Each piece is valid until the next one is read.</summary>
+    /// <summary>Reads the snapshot in pieces, each valid until the next one is read.</summary>
     /// <exception cref="RaftBackupException">The file is unreadable, or was changed since it was opened.</exception>
     public IEnumerable<ReadOnlyMemory<byte>> Content(int pieceBytes = PieceBytes)
     {

@@ -35,7 +35,7 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
         return written;
     }
 
-    /// <summary>The caller has checked the version.</summary>
+    /// <summary>Converts a parsed header, whose version the caller has checked.</summary>
     public static BackupHeader Read(Proto.BackupHeader header) =>
         new(WireChecks.Cluster(header.Cluster), WireChecks.Group(header.Group), WireChecks.Node(header.Node),
             SnapshotFormat.Read(header.Snapshot),

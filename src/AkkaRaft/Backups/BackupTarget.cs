@@ -5,7 +5,7 @@ namespace AkkaRaft.Backups;
 /// <summary>Where a backup is written: a file, or the caller's stream.</summary>
 internal abstract class BackupTarget : IDisposable
 {
-    /// <summary>For error messages.</summary>
+    /// <summary>Names the target in error messages.</summary>
     public abstract string Name { get; }
 
     /// <summary>Starts or restarts the backup. Null if the bytes of an earlier attempt cannot be discarded.</summary>

@@ -23,7 +23,7 @@ internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDispos
         Written += piece.Length;
     }
 
-    /// <summary>Null if the content does not match the header, which makes the backup invalid.</summary>
+    /// <summary>Completes the backup. Null if the content does not match the header: it is invalid.</summary>
     public async Task<RaftBackup?> End(CancellationToken cancellation)
     {
         if (Written != header.Snapshot.Length || _content.Value != header.Snapshot.Checksum)

@@ -3,7 +3,7 @@ namespace AkkaRaft;
 /// <summary>Options of a backup.</summary>
 public sealed record RaftBackupOptions
 {
-    /// <summary>Any node; no file is overwritten.</summary>
+    /// <summary>The defaults: any node may send the snapshot, and no file is overwritten.</summary>
     public static readonly RaftBackupOptions Default = new();
 
     /// <summary>

@@ -76,10 +76,10 @@ public sealed class EntryRandom : Random
         }
     }
 
-    /// <summary>Draws with replacement. The base method is not virtual, and may differ by version of .NET.</summary>
+    /// <summary>Picks with replacement. The base method is not virtual, and may differ by .NET version.</summary>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="choices">At least one item.</param>
-    /// <param name="length">How many to draw.</param>
+    /// <param name="length">How many to pick.</param>
     public new T[] GetItems<T>(ReadOnlySpan<T> choices, int length)
     {
         ArgumentOutOfRangeException.ThrowIfZero(choices.Length, nameof(choices));
@@ -101,7 +101,7 @@ public sealed class EntryRandom : Random
     /// <inheritdoc />
     protected override double Sample() => NextDouble();
 
-    // This is part of format 5: replay must draw the same numbers.
+    // This is part of format 5: replay must generate the same numbers.
     UInt128 Draw()
     {
         Span<byte> counter = stackalloc byte[32];

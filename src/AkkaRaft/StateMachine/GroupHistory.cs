@@ -25,7 +25,7 @@ public readonly struct GroupHistory
 
     /// <summary>
     /// The <see cref="EntryContext.GroupClock"/> at which this history began; null if the group was never restored or
-    /// recovered. What it had acknowledged before that may be lost.
+    /// recovered. What the group had acknowledged before that may be lost.
     /// </summary>
     public TimeSpan? RestoredAt => _start.RestoredAt;
 

@@ -21,9 +21,9 @@ internal interface INodeObserver
     /// <summary>The state machine has restored a snapshot.</summary>
     void Restored(EntryId last) { }
 
-    /// <summary>Not called for a retry that its session deduplicates.</summary>
+    /// <summary>A command handler is about to run. Not called for a deduplicated retry.</summary>
     void HandlerRuns(CommandEntry entry) { }
 
-    /// <summary>An exception from here counts as the handler's. The simulation uses that to inject failures.</summary>
+    /// <summary>The handler has returned. The simulation throws here to inject a failure of the handler.</summary>
     void HandlerReturns(CommandEntry entry) { }
 }

@@ -14,7 +14,7 @@ internal interface IStateSection
     /// <summary>Called before each entry is applied, after the state's clocks have advanced to it.</summary>
     void Advance(LogEntry entry, ReplicatedState state) { }
 
-    /// <summary>Must be cheap. No later entry changes the result, so any thread may enumerate it.</summary>
+    /// <summary>Captures the section, cheaply. The result is immutable, so any thread may enumerate it.</summary>
     SectionImage Capture();
 
     /// <summary>Empties the section before a restore. The state's clocks are already restored.</summary>

@@ -30,17 +30,17 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 {
     public bool TakesSnapshots { get; init; }
 
-    /// <summary>The version from which its state is in tables; null if it never is.</summary>
+    /// <summary>The version from which the machine's state is in tables; null if it never is.</summary>
     public int? TablesSince { get; init; }
 
     public bool HasChecksum { get; init; }
 
     public ActionDeclarations Actions { get; init; } = new();
 
-    /// <summary>Whether it registers snapshots in the simple form.</summary>
+    /// <summary>Whether the machine registers snapshots of its state as one object.</summary>
     public bool HasValueState { get; init; }
 
-    /// <summary>Of snapshots in the simple form, of the values in tables, of changes and of outbox messages.</summary>
+    /// <summary>The types of one-object snapshots, table values, feed changes and outbox messages.</summary>
     public IReadOnlyList<Type> StateTypes { get; init; } = [];
 
     /// <summary>Why no snapshot could ever be written, judged by the initial state; null if one can.</summary>
@@ -58,21 +58,23 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     public int Version { get; init; } = 1;
 }
 
-/// <summary>Node to machine, in log order; answered by <see cref="EntriesApplied"/>.</summary>
+/// <summary>Node to machine: apply these, in log order. Answered by <see cref="EntriesApplied"/>.</summary>
 internal sealed record ApplyEntries(IReadOnlyList<CommittedEntry> Entries) : INoSerializationVerificationNeeded;
 
+/// <summary>An entry to apply, and whether a client waits for its result at this node.</summary>
 internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult)
 {
     /// <summary>The command, if the node has decoded it already. From now on it belongs to the machine.</summary>
     public object? Decoded { get; init; }
 
-    /// <summary>Set if a later committed entry says that the command failed.</summary>
+    /// <summary>The command's failure, if a later committed entry records one.</summary>
     public CommandFailure? Recorded { get; init; }
 
     /// <summary>For the entry that begins a state check: the check has ended, so no capture is needed.</summary>
     public bool IsCheckOver { get; init; }
 }
 
+/// <summary>Machine to node: the results of a batch of entries, and the machine's status after it.</summary>
 internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> Results)
     : INoSerializationVerificationNeeded
 {
@@ -106,7 +108,7 @@ internal readonly record struct EntryResult(EntryId Entry, Payload? Value, strin
 
     public OpenSessionEntry? Opened { get; init; }
 
-    /// <summary>Set if the handler threw.</summary>
+    /// <summary>The failure, if the handler threw.</summary>
     public CommandFailure? Failure { get; init; }
 }
 
@@ -135,25 +137,25 @@ internal enum EntryVerdict
 /// <summary>Node to machine: answer from the current state. Answered by <see cref="QueriesAnswered"/>.</summary>
 internal sealed record RunQueries(IReadOnlyList<RunQuery> Queries) : INoSerializationVerificationNeeded;
 
-/// <summary>The node has decoded the query to check it. From now on the object belongs to the machine.</summary>
+/// <summary>One query, which the node has decoded to validate it. The object now belongs to the machine.</summary>
 internal readonly record struct RunQuery(long ReadId, object Query);
 
-/// <summary>Machine to node, in the order of the queries.</summary>
+/// <summary>Machine to node: the answers, in the order of the queries.</summary>
 internal sealed record QueriesAnswered(IReadOnlyList<QueryAnswered> Answers) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// The answer reflects the log up to the index, which may be later than the query needs. With an error there is none:
-/// no handler, one that threw, or an answer that cannot be serialized.
+/// A query's answer. It reflects the log up to the index, which may be later than the query needs. An error replaces it
+/// if there is no handler, the handler threw, or the answer cannot be serialized.
 /// </summary>
 internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Payload? Value, string? Error);
 
 /// <summary>
-/// Node to machine, after the last applied entry. Answered by <see cref="WriteSnapshot"/>, which goes to the snapshot
-/// store, or by <see cref="SnapshotNotCaptured"/>.
+/// Node to machine: take a snapshot at the last applied entry. Answered by <see cref="WriteSnapshot"/>, which goes to
+/// the snapshot store, or by <see cref="SnapshotNotCaptured"/>.
 /// </summary>
 internal sealed record CaptureSnapshot(SnapshotMeta At) : INoSerializationVerificationNeeded;
 
-/// <summary>Machine to node: the user's code threw.</summary>
+/// <summary>Machine to node: no snapshot was taken, because the user's code threw.</summary>
 internal sealed record SnapshotNotCaptured(SnapshotMeta At, Exception Cause) : INoSerializationVerificationNeeded;
 
 /// <summary>Node to machine: replace the state with this. Answered by <see cref="SnapshotRestored"/>.</summary>

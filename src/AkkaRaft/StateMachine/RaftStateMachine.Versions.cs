@@ -54,11 +54,11 @@ public abstract partial class RaftStateMachine
             command => handler((TCommand)command), since);
 
     /// <summary>
-    /// Leaders refuse this command from now on; it is definitely not applied. Its handler must stay for stored entries,
-    /// and can be removed in the release after that.
+    /// Retires a command: leaders refuse it from now on, and it is definitely not applied. Its handler must stay for
+    /// stored entries, and can be removed in the release after that.
     /// </summary>
     /// <typeparam name="TCommand">The type of the command.</typeparam>
-    /// <exception cref="ArgumentException">It has no handler.</exception>
+    /// <exception cref="ArgumentException">The command has no handler.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Retire<TCommand>() where TCommand : notnull => CommandsFor<TCommand>().Retire(typeof(TCommand));
 

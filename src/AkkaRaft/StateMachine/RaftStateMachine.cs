@@ -20,7 +20,7 @@ namespace AkkaRaft;
 /// after it returns.</para>
 /// <para>With state in fields, a handler that throws stops every node, unless <c>akka.raft.on-handler-error</c>
 /// says otherwise. To refuse a command, return a result.</para>
-/// <para>Otherwise it is an ordinary actor, with <c>Context</c>, <c>Self</c> and children, but must not call
+/// <para>The machine is an ordinary actor, with <c>Context</c>, <c>Self</c> and children, but must not call
 /// <c>Become</c>. Its node supervises it with Stop: a restart in place would lose the state, and so fails.</para>
 /// </remarks>
 public abstract partial class RaftStateMachine : UntypedActor

@@ -31,10 +31,10 @@ internal sealed class Replica
 
     public QueryRunner Queries { get; }
 
-    /// <summary>Null unless the machine has tables on disk.</summary>
+    /// <summary>The machine's tables on disk; null if it has none there.</summary>
     public DiskTables? Disk { get; }
 
-    /// <summary>The form that the user's state has now; null if the machine takes no snapshots.</summary>
+    /// <summary>The current snapshot form (value, stream or tables); null if there are no snapshots.</summary>
     public IUserState? Form => _machine.StateAt(_state.Version);
 
     public bool HasTables => Form is { Form: Proto.SnapshotForm.Tables };
@@ -43,7 +43,7 @@ internal sealed class Replica
     public IAsyncEnumerable<ReadOnlyMemory<byte>> Capture() =>
         SnapshotLayout.Write(_state, Form!.Capture(_start.Codec, _state));
 
-    /// <summary>A flush if the tables are on disk, and otherwise the entire state.</summary>
+    /// <summary>Captures a snapshot: the changed rows if the tables are on disk, else the entire state.</summary>
     public WriteSnapshot Capture(SnapshotMeta at) =>
         Form!.Flush(_state) is { } flush ? new WriteSnapshot(at, null, flush) : new WriteSnapshot(at, Capture());
 
@@ -57,7 +57,7 @@ internal sealed class Replica
         if (Disk?.Fault is { } fault) throw new TablesUnreadableException(fault);
     }
 
-    /// <summary>After an exception the state is unusable.</summary>
+    /// <summary>Replaces the state with a snapshot. After an exception the state is unusable.</summary>
     public async Task Restore(SnapshotReader reader, EntryId last)
     {
         var header = await SnapshotLayout.ReadHeader(reader);
@@ -75,9 +75,7 @@ internal sealed class Replica
         _start.Observer?.Restored(last);
     }
 
-    /// <summary>
-    /// The user's state at this moment, with timers, outbox and feeds; null if it cannot be compared.
-    /// </summary>
+    /// <summary>The current state, with timers, outbox and feeds; null if it cannot be compared.</summary>
     public ComparableState? Compare()
     {
         if (CompareOwn() is not { } own) return null;

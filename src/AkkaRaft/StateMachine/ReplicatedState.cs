@@ -23,24 +23,25 @@ internal sealed class ReplicatedState
 
     public FeedSection Feeds { get; } = new();
 
-    /// <summary>The same object for as long as nothing in it changes.</summary>
+    /// <summary>A view of timers, outbox and feeds; the same object as long as they do not change.</summary>
     public ActionView View => _view is { } known && known.History == History
         && ReferenceEquals(known.Timers, Timers.View)
         && ReferenceEquals(known.Outbox, Outbox.View) && ReferenceEquals(known.Feeds, Feeds.View)
         ? known
         : _view = new ActionView(History, Timers.View, Outbox.View, Feeds.View);
 
-    /// <summary>The latest <see cref="NoOpEntry.Origin"/>.</summary>
+    /// <summary>The latest <see cref="NoOpEntry.Origin"/>, which changes with a restore or a recovery.</summary>
     public ulong Origin { get; set; }
 
     /// <summary>
-    /// Random, and drawn again after each restore and recovery: two copies of a group never share it.
+    /// The id of the <see cref="GroupHistory"/>. It is random, and new after each restore and recovery, so two copies
+    /// of a group never share it.
     /// </summary>
     public ulong History { get; set; }
 
     public HistoryStart HistoryStart { get; set; }
 
-    /// <summary>In their order in snapshots; the sessions come first.</summary>
+    /// <summary>All sections, in their order in snapshots; the sessions come first.</summary>
     public IReadOnlyList<IStateSection> Sections => _sections;
 
     public LogIndex Applied { get; set; }
@@ -67,7 +68,7 @@ internal sealed class ReplicatedState
 
     public void Agree(Capabilities gained) => Agreed = Agreed?.With(gained) ?? gained;
 
-    /// <summary>Called before an entry is applied, so that what expires by its time is gone by then.</summary>
+    /// <summary>Advances the clocks and sections before an entry is applied, expiring what is due.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Advance(LogEntry entry)
     {
@@ -91,9 +92,9 @@ internal sealed class ReplicatedState
         foreach (var section in _sections) section.Advance(entry, this);
     }
 
-    // After a restore or a recovery, timers and outbox are held: the original group may have fired and delivered them
+    // After a restore or a recovery, timers and outbox are paused: the original group may have fired and delivered them
     // after the state was copied, or may still be running. A leader acts only once it has applied its own first entry,
-    // which is this one or a later one, so no leader acts before the hold.
+    // which is this one or a later one, so no leader acts before the pause.
     void BeginHistory(ulong origin, LogEntry entry)
     {
         // A group that was never restored has only switched its format.

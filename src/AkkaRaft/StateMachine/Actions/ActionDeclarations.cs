@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The feeds and outboxes that a state machine's constructor declares.</summary>
+/// <summary>The change feeds and outboxes that a state machine's constructor declares.</summary>
 internal sealed class ActionDeclarations
 {
     readonly Dictionary<string, Type> _feeds = [];
@@ -31,7 +31,7 @@ internal sealed class ActionDeclarations
         _outboxes.Add(type, onFailure is null ? null : (message, error) => onFailure((T)message, error));
     }
 
-    /// <summary>The type of the outbox that accepts this message; null if none does.</summary>
+    /// <summary>The declared type of the outbox that accepts this message; null if none does.</summary>
     public Type? OutboxOf(object message) => Outboxes.FirstOrDefault(type => type.IsInstanceOfType(message));
 
     public Action<object, string>? FailureHandlerOf(object message) =>

@@ -5,7 +5,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Stores timers, outbox messages and changes as rows whose values are messages of raft.proto.</summary>
+/// <summary>Converts timers, outbox messages and feed changes to and from rows with protobuf values.</summary>
 internal static class ActionRows
 {
     const int RowsPerMessage = 64;
@@ -33,7 +33,7 @@ internal static class ActionRows
     public static IEnumerable<Row> In(Proto.SavedRows saved) => saved.Rows.Select(bytes =>
         new Row(bytes.ToByteArray()) is { IsWellFormed: true } row ? row : throw WireChecks.Bad("a row is malformed"));
 
-    /// <summary>For state checks: the payload is decoded, so that it does not matter which build wrote it.</summary>
+    /// <summary>A row to compare across replicas; decoded, so that the build that wrote it is irrelevant.</summary>
     public static ComparedRow Compared(string table, object key, IPayloadCodec codec, Func<(IMessage, Payload?)> read)
     {
         var encoded = new System.Buffers.ArrayBufferWriter<byte>(32);

@@ -9,10 +9,10 @@ namespace AkkaRaft.StateMachine;
 /// </summary>
 internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, ReplicatedState state)
 {
-    /// <summary>A constant: a limit from the settings could fail a command on only some replicas.</summary>
+    /// <summary>An action's size limit. Not a setting, which could fail a command on only some replicas.</summary>
     public const int MaxBytes = 64 * 1024;
 
-    /// <summary>Keeps sums with the group clock far from an overflow.</summary>
+    /// <summary>A timer's longest delay, which keeps its due time far from an overflow.</summary>
     static readonly TimeSpan MaxDelay = TimeSpan.FromDays(365_000);
 
     readonly List<Action> _staged = [];
@@ -89,8 +89,8 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     public void Discard() => _staged.Clear();
 
     /// <summary>
-    /// Called after a restore. A stored action that this build cannot handle must fail the start now, not stop the
-    /// group hours later.
+    /// Throws if a restored timer or outbox message has no handler in this build. That must fail the start now, not
+    /// stop the group hours later.
     /// </summary>
     public void RequireHandlers()
     {

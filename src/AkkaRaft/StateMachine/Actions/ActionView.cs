@@ -9,7 +9,7 @@ internal sealed record ActionView(
 {
     public static readonly ActionView Empty = new ReplicatedState().View;
 
-    /// <summary>The number of rows in a state check, in which all timers together are one row.</summary>
+    /// <summary>The number of rows that replicas compare; all timers together count as one.</summary>
     public long Count => Math.Min(Timers.All.Count, 1) + Outbox.Rows.Count + Changes;
 
     public long Bytes => Timers.All.Bytes + Outbox.Rows.Bytes
@@ -30,7 +30,7 @@ internal sealed record ActionView(
         Changes = Changes,
     };
 
-    /// <summary>The rows for a state check.</summary>
+    /// <summary>The rows for a state check, which compares the replicas.</summary>
     public IEnumerable<ComparedRow> Compared(IPayloadCodec codec) => Timers.All.Scan().Take(1)
         .Select(_ => ActionRows.Compared("(timers)", "all", codec,
             () => (new Google.Protobuf.WellKnownTypes.UInt64Value { Value = Timers.Checksum }, null)))

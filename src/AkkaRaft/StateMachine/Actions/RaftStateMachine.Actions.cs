@@ -6,7 +6,8 @@ namespace AkkaRaft;
 public abstract partial class RaftStateMachine
 {
     /// <summary>
-    /// For a query's answer: a reader that has this state continues with exactly the changes after this position.
+    /// The feed position of the current state, for a query's answer: a reader that has this state continues with
+    /// exactly the changes after it.
     /// </summary>
     /// <exception cref="InvalidOperationException">A command handler is running.</exception>
     protected ChangePosition FeedPosition => Scope.Entry is null
@@ -43,14 +44,14 @@ public abstract partial class RaftStateMachine
     /// (docs/timers.md). Like all changes of timers, this is discarded if the running command fails.
     /// </summary>
     /// <param name="delay">Zero or less fires as soon as possible.</param>
-    /// <param name="name">It replaces a timer of the same name.</param>
+    /// <param name="name">The timer's name. An existing timer of that name is replaced.</param>
     /// <param name="command">A command with a handler in this machine. It is serialized at once.</param>
     /// <param name="holdAfterRestore">Whether it waits for an operator after a restore or a recovery.</param>
     /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
     /// <exception cref="ArgumentException">The command has no handler, or more than 64 KiB.</exception>
     protected void After(TimeSpan delay, string name, object command, bool holdAfterRestore = true)
     {
-        // It is -1 ms, and would fire at once.
+        // InfiniteTimeSpan is -1 ms, and would fire at once.
         if (delay == Timeout.InfiniteTimeSpan)
             throw new ArgumentOutOfRangeException(nameof(delay), $"The timer \"{name}\" has an infinite delay. For a "
                 + "timer that must never fire, call CancelTimer.");
@@ -59,7 +60,7 @@ public abstract partial class RaftStateMachine
 
     /// <summary>Sets a timer that fires when the wall clocks of a majority of the voters have reached a time.</summary>
     /// <param name="time">A time in the past fires as soon as possible.</param>
-    /// <param name="name">It replaces a timer of the same name.</param>
+    /// <param name="name">The timer's name. An existing timer of that name is replaced.</param>
     /// <param name="command">A command with a handler in this machine. It is serialized at once.</param>
     /// <param name="holdAfterRestore">Whether it waits for an operator after a restore or a recovery.</param>
     /// <inheritdoc cref="After" path="/exception" />
@@ -67,7 +68,7 @@ public abstract partial class RaftStateMachine
         Actions.SetTimer(name, command, holdAfterRestore, at: time);
 
     /// <inheritdoc cref="At(DateTimeOffset, string, object, bool)" />
-    /// <remarks>It must be UTC: any other would be converted by the time zone of each node.</remarks>
+    /// <remarks>The time must be UTC: any other would be converted by the time zone of each node.</remarks>
     protected void At(DateTime time, string name, object command, bool holdAfterRestore = true) =>
         At(time.Kind == DateTimeKind.Utc ? new DateTimeOffset(time) : throw new ArgumentException(
             $"The time of the timer \"{name}\" is not UTC, and the nodes' time zones may differ. Pass a "
@@ -75,7 +76,7 @@ public abstract partial class RaftStateMachine
 
     /// <summary>Sets a periodic timer, which runs until it is canceled. Missed periods cause one firing.</summary>
     /// <param name="period">At least 10 ms.</param>
-    /// <param name="name">It replaces a timer of the same name, so the first period begins again.</param>
+    /// <param name="name">The timer's name. A timer of that name is replaced, so its period begins again.</param>
     /// <param name="command">A command with a handler in this machine. It is serialized at once.</param>
     /// <param name="holdAfterRestore">Whether it waits for an operator after a restore or a recovery.</param>
     /// <inheritdoc cref="After" path="/exception" />

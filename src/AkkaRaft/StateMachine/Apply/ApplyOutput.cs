@@ -3,7 +3,7 @@ namespace AkkaRaft.StateMachine;
 /// <summary>The results and side effects of applying a batch of entries. The receiver owns it.</summary>
 internal sealed class ApplyOutput
 {
-    /// <summary>For the entries that clients wait for, in log order.</summary>
+    /// <summary>The results of the entries that clients wait for, in log order.</summary>
     public List<EntryResult> Results { get; } = [];
 
     /// <summary>The last entry at which the user's code ran; zero if none.</summary>
@@ -12,19 +12,19 @@ internal sealed class ApplyOutput
     /// <summary>Commands whose handler threw here.</summary>
     public ImmutableList<ThrownCommand> Thrown { get; set; } = [];
 
-    /// <summary>The commands of the failure records that were applied.</summary>
+    /// <summary>Commands that an applied <see cref="FailureRecord"/> lists as failed on their leader.</summary>
     public ImmutableList<FailedCommand> Recorded { get; set; } = [];
 
     /// <summary>Set if it is unknown whether a command that is recorded as failed changed this replica.</summary>
     public bool IsInDoubt { get; set; }
 
-    /// <summary>The state at the entry that began a state check.</summary>
+    /// <summary>The state at the entry that began a state check (a comparison of the replicas).</summary>
     public CapturedState? Captured { get; set; }
 
-    /// <summary>For the node's log: a session's result must not hold the cause, which may differ by node.</summary>
+    /// <summary>Why results were not serializable. Only logged, since the cause may differ by node.</summary>
     public ImmutableList<(EntryId Entry, Exception Cause)> UnwritableResults { get; set; } = [];
 
-    /// <summary>How many timers or messages each order of an operator has selected.</summary>
+    /// <summary>How many timers or outbox messages each resume or drop by an operator has selected.</summary>
     public ImmutableList<(EntryId Entry, long Selected)> Orders { get; set; } = [];
 
     /// <summary>Set if an entry could not be applied. The machine's state is then unusable.</summary>
@@ -33,10 +33,10 @@ internal sealed class ApplyOutput
 
 internal readonly record struct ThrownCommand(CommandEntry Entry, Type Type, Exception Cause, CommandFailure Failure);
 
-/// <summary>The state for a check, or why there is none, as a predicate such as "has no tables".</summary>
+/// <summary>The state for a state check, or why there is none, in words such as "has no tables".</summary>
 internal readonly record struct CapturedState(EntryId Check, ComparableState? State, string? WhyNone)
 {
-    /// <summary>How long commands waited for it.</summary>
+    /// <summary>How long the capture delayed commands.</summary>
     public TimeSpan Took { get; init; }
 }
 

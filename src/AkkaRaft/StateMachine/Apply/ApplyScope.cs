@@ -12,7 +12,7 @@ internal sealed class ApplyScope
     ReplicatedState? _state;
     EntryRandom? _random;
 
-    /// <summary>Null outside of command handlers and upgrade steps.</summary>
+    /// <summary>The entry being applied; null outside of command handlers and upgrade steps.</summary>
     public EntryContext? Entry { get; private set; }
 
     public bool IsUpgrade { get; private set; }
@@ -47,7 +47,7 @@ internal sealed class ApplyScope
 
     public void End() => (_running, Entry) = (null, null);
 
-    /// <returns>The same exception, to throw.</returns>
+    /// <summary>Records the running handler's <see cref="Fault"/>, and returns it to be thrown.</summary>
     public Exception Poison(Exception fault)
     {
         if (IsRunning) Fault ??= fault;

@@ -23,7 +23,7 @@ internal sealed class EntryApplier(
     /// <summary>Whether to continue after a handler throws and its changes cannot be rolled back.</summary>
     public bool FailsCommands { get; init; }
 
-    /// <summary>Captures the state at a check's entry.</summary>
+    /// <summary>Captures the state at the entry that begins a state check (a comparison of replicas).</summary>
     public required Func<EntryId, CapturedState> Capture { get; init; }
 
     public DiskTables? Disk { get; init; }
@@ -32,7 +32,7 @@ internal sealed class EntryApplier(
 
     public RecentWrites Writes { get; } = new();
 
-    /// <summary>After a fault the state is unusable.</summary>
+    /// <summary>Applies a batch in order. If the output has a fault, the state is unusable.</summary>
     public ApplyOutput Apply(IReadOnlyList<CommittedEntry> entries)
     {
         _output = new ApplyOutput();
@@ -122,7 +122,8 @@ internal sealed class EntryApplier(
         return null;
     }
 
-    // Each of these entries runs at most one handler, so its failure is recorded and skipped like a command's.
+    // Applies a timer's firing, a delivery's outcome or an operator's order. Each runs at most one handler, so its
+    // failure is recorded and skipped like a command's.
     void ApplyAction(NoteEntry note, bool hasFailed)
     {
         Writes.Record(note.Index, hasWritten: false);

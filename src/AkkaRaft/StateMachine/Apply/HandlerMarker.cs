@@ -47,7 +47,7 @@ internal sealed class HandlerMarker : IDisposable
         _view = mapped.CreateViewAccessor(0, Size);
     }
 
-    /// <summary>Describes the work in which the previous process ended; null if its state machine was idle.</summary>
+    /// <summary>Describes what the previous process was running when it ended; null if nothing.</summary>
     public string? LastCrash { get; }
 
     /// <summary>Whether the last two processes ended in the same work, which suggests a crash loop.</summary>
@@ -65,7 +65,7 @@ internal sealed class HandlerMarker : IDisposable
         _view.Write(0, (number << 8) | (byte)work);
     }
 
-    /// <summary>Call it after the state machine has stopped.</summary>
+    /// <summary>Deletes the file. Call it after the state machine has stopped.</summary>
     public void Dispose()
     {
         // The folder may belong to another process by the time of a second call.

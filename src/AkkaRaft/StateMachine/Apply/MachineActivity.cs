@@ -28,7 +28,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     /// <summary>Changes whenever the machine makes progress.</summary>
     public int Steps => _steps;
 
-    /// <summary>How many batches of entries or queries, and requests for a snapshot, it has begun.</summary>
+    /// <summary>How many entry batches, query batches and snapshot requests the machine has begun.</summary>
     public int Taken => _taken;
 
     public MachineWork Work { get; private set; }

@@ -3,8 +3,8 @@ using System.Collections;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// A ring buffer of which recent commands changed this replica's state. A failure record follows its commands by about
-/// as many entries as a leader keeps pending, so a short history covers nearly all of them.
+/// A ring buffer of which recent commands changed this replica's state, for when a <see cref="FailureRecord"/> says
+/// that they failed. That follows them by about as many entries as a leader keeps pending, so a short ring suffices.
 /// </summary>
 /// <remarks>
 /// The node also reads it, on its own thread, for commands that the machine has reported as applied. Their bits do not
@@ -23,10 +23,10 @@ internal sealed class RecentWrites
         _hasWritten?.Set((int)(command.Value % Entries), hasWritten);
     }
 
-    /// <summary>Called after a restore: a snapshot does not record which of its commands wrote.</summary>
+    /// <summary>Marks restored entries as unknown: a snapshot does not record which commands wrote.</summary>
     public void Forget(LogIndex upTo) => _unknownUpTo = upTo;
 
-    /// <returns>Null if that is no longer known.</returns>
+    /// <returns>Whether the command changed the state; null if that is no longer known.</returns>
     public bool? HasWritten(LogIndex command, LogIndex now) => command <= _unknownUpTo || now - command >= Entries
         ? null
         : _hasWritten?[(int)(command.Value % Entries)] ?? false;

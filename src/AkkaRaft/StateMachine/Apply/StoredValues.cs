@@ -37,14 +37,14 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         }
     }
 
-    /// <summary>False if the type, or one of Akka's serializers, guarantees that the value reads back.</summary>
+    /// <summary>Whether a row needs a trial decoding: not if its type or serializer guarantees success.</summary>
     public bool MustReadBackRow(Payload stored, object value) => stored.SerializerId == JsonPayloadSerializer.Id
         ? !IsStrict || ExtendedJson.IsMarked(stored.Manifest) || !Codec.AlwaysReadsBack(value.GetType())
         : IsStrict && value is not (string or int or long or byte[]) && stored.SerializerId != AkkaProtobufId;
 
     /// <summary>Decodes a value as later readers will. A failure now fails one command; later, all nodes.</summary>
     /// <exception cref="PayloadUnreadableException">It cannot be read.</exception>
-    /// <exception cref="PayloadUnwritableException">It is not of the declared type any more.</exception>
+    /// <exception cref="PayloadUnwritableException">The decoded value is not of the declared type.</exception>
     public object ReadBack(Payload stored, object value, Type declared)
     {
         var read = Codec.Decode(stored);

@@ -3,7 +3,10 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The result of the last state check. A divergence must outlast failovers, restarts and compaction.</summary>
+/// <summary>
+/// The result of the last state check, which compares the replicas. It is replicated state, because a divergence must
+/// outlast failovers, restarts and compaction.
+/// </summary>
 internal sealed class CheckSection : IStateSection
 {
     public string Name => "checks";

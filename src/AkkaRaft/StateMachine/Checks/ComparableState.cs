@@ -6,7 +6,7 @@ namespace AkkaRaft.StateMachine;
 /// <summary>The user's state at one index, to compare with other replicas. Any thread may read it.</summary>
 /// <param name="Contracts">A hash of the state's types. Replicas with different ones cannot be compared.</param>
 /// <param name="Count">The number of rows.</param>
-/// <param name="Rows">By table and key. A state in fields is one row.</param>
+/// <param name="Rows">The rows, ordered by table and key. A state in fields is one row.</param>
 internal readonly record struct ComparableState(ulong Contracts, long Count, IEnumerable<ComparedRow> Rows)
 {
     public static ComparableState OfValue(IPayloadCodec codec, Type type, object value) =>

@@ -5,9 +5,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
 
-/// <summary>
-/// A state machine's stream of changes, which clients read with <c>Changes</c> (docs/change-feeds.md).
-/// </summary>
+/// <summary>A state machine's stream of changes, read with <c>Changes</c> (docs/change-feeds.md).</summary>
 /// <typeparam name="T">The type of the changes, or their base type.</typeparam>
 public sealed class ChangeFeed<T> where T : notnull
 {
@@ -18,9 +16,7 @@ public sealed class ChangeFeed<T> where T : notnull
     /// <summary>The name by which clients read it.</summary>
     public string Name { get; }
 
-    /// <summary>
-    /// Appends a change, unless the running command fails. It is serialized at once, to at most 64 KiB.
-    /// </summary>
+    /// <summary>Appends a change unless the running command fails; serialized at once, to at most 64 KiB.</summary>
     /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
     public void Publish(T change) => _scope.Publish(Name, change);
 }
@@ -71,7 +67,7 @@ public readonly record struct ChangePosition
         return true;
     }
 
-    /// <summary>Formats the group's history id, the log index, and the ordinal within that entry.</summary>
+    /// <summary>Formats the <see cref="GroupHistory"/> id, the log index and the ordinal in that entry.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{History:x16}-{Index}-{Ordinal}");
 }

@@ -4,7 +4,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The retained changes of each feed.</summary>
+/// <summary>The part of the replicated state that holds the retained changes of each change feed.</summary>
 internal sealed class FeedSection : IStateSection
 {
     readonly Dictionary<string, Feed> _feeds = [];
@@ -29,7 +29,7 @@ internal sealed class FeedSection : IStateSection
         }
     }
 
-    // Each feed begins with a message that has its name.
+    // In a snapshot, each feed begins with a message that has its name.
     public SectionImage Capture()
     {
         var images = View.Select(feed => (Rows: ActionRows.Image(feed.Value.Rows),

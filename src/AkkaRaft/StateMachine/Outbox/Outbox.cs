@@ -13,9 +13,7 @@ public sealed class Outbox<T> where T : notnull
 
     internal Outbox(ActionScope scope) => _scope = scope;
 
-    /// <summary>
-    /// Records a message, unless the running command fails. It is serialized at once, to at most 64 KiB.
-    /// </summary>
+    /// <summary>Queues a message unless the running command fails; serialized at once, to at most 64 KiB.</summary>
     /// <param name="message">The message.</param>
     /// <param name="key">Messages with the same key are delivered one after another, in order. Others run
     /// concurrently.</param>

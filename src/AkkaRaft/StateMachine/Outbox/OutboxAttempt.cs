@@ -2,12 +2,12 @@ using Akka.Actor;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Runs outbox handlers. The simulation has its own, on virtual time.</summary>
+/// <summary>Runs outbox handlers for the leader. The simulation has its own sender, on virtual time.</summary>
 internal interface IOutboxSender
 {
     bool Handles(Type outbox);
 
-    /// <summary>Returns at once, and never throws.</summary>
+    /// <summary>Starts a delivery attempt. Returns at once, and never throws.</summary>
     void Send(OutboxAttempt attempt);
 }
 

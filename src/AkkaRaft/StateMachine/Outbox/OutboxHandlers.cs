@@ -22,7 +22,7 @@ public sealed class OutboxHandlers : IOutboxSender
     Func<Type, Deliver?> Find { get; }
 
     /// <summary>Adds the handler of the outbox of <typeparamref name="T"/>, before the node starts.</summary>
-    /// <exception cref="ArgumentException">It has one already.</exception>
+    /// <exception cref="ArgumentException">That outbox already has a handler.</exception>
     public OutboxHandlers Add<T>(IOutboxHandler<T> handler)
     {
         ArgumentNullException.ThrowIfNull(handler);

@@ -21,8 +21,8 @@ internal sealed class OutboxSection : IStateSection
     public Dictionary<string, Proto.Payload> Restored { get; } = [];
 
     /// <summary>
-    /// A message's idempotency key. It contains the seed of the leadership in which the message was sent. So it stays
-    /// the same after a restore, and two copies of a group never give one key to different messages.
+    /// A message's idempotency key. It contains the random seed of the leader under which it was sent. So it stays the
+    /// same after a restore, and two copies of a group never give one key to different messages.
     /// </summary>
     public static string IdOf(ActionOrdinal ordinal, Proto.OutboxMessage message) =>
         new ChangePosition(message.Seed, ordinal).ToString();
@@ -61,7 +61,7 @@ internal sealed class OutboxSection : IStateSection
         }
     }
 
-    /// <returns>How many messages the operator's order selected.</returns>
+    /// <returns>How many messages the operator's order to resume or drop them selected.</returns>
     public long ApplyOrder(ActionOrder order)
     {
         var (selected, id) = (0L, order.Selection.Name);
@@ -110,7 +110,7 @@ internal sealed class OutboxSection : IStateSection
     }
 }
 
-/// <summary>An immutable view of the outbox. <paramref name="Orders"/> counts the operators' orders.</summary>
+/// <summary>An immutable view of the outbox. <paramref name="Orders"/> counts resumes and drops.</summary>
 internal sealed record OutboxView(RowTree.Frozen Rows, long Held, long Failed, long Orders)
 {
     public bool IsFullUnder(RaftSettings settings) =>

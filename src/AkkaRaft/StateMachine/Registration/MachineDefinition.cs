@@ -6,7 +6,7 @@ namespace AkkaRaft.StateMachine;
 /// <summary>What a state machine's constructor registers. Nothing changes it once the machine has started.</summary>
 internal sealed class MachineDefinition(Type type)
 {
-    // By the first version that uses each.
+    // The registered snapshot forms (value, stream or tables), by the first version that uses each.
     readonly SortedList<int, IUserState> _states = [];
     bool _isClosed;
 
@@ -27,7 +27,7 @@ internal sealed class MachineDefinition(Type type)
     /// <summary>The result types that the registrations declare.</summary>
     public IReadOnlyList<Type> ResultTypes => [.. Commands.ResultTypes.Union(Queries.ResultTypes)];
 
-    /// <summary>Null if no version has tables.</summary>
+    /// <summary>The machine's tables; null if no version has any.</summary>
     public TableStore? Tables => _states.Values.OfType<TableStore>().FirstOrDefault();
 
     /// <summary>Returns this definition; throws if the state machine has already started.</summary>
@@ -47,7 +47,7 @@ internal sealed class MachineDefinition(Type type)
             + "counts, with since.");
     }
 
-    /// <summary>The form that the state has in a version of the machine; null if it takes no snapshots.</summary>
+    /// <summary>The snapshot form that a version of the machine uses; null if it takes no snapshots.</summary>
     public IUserState? StateAt(int version)
     {
         var index = _states.Count - 1;

@@ -10,7 +10,7 @@ internal sealed class MachineHandlers(string kind)
     readonly List<Type> _resultTypes = [];
     readonly HashSet<Type> _retired = [];
 
-    /// <summary>In the order of registration.</summary>
+    /// <summary>The message types, in the order of registration.</summary>
     public IReadOnlyList<Type> Types => _types;
 
     public IReadOnlyList<Type> ResultTypes => _resultTypes;
@@ -55,7 +55,7 @@ internal sealed class MachineHandlers(string kind)
         if (resultType is not null && !_resultTypes.Contains(resultType)) _resultTypes.Add(resultType);
     }
 
-    /// <summary>The handler stays for stored entries; no client may send the type any more.</summary>
+    /// <summary>Forbids clients to send the type. Its handler stays for stored entries.</summary>
     public void Retire(Type type)
     {
         if (!_handlers.ContainsKey(type))
@@ -72,7 +72,8 @@ internal sealed class MachineHandlers(string kind)
         return handler?.Call;
     }
 
-    // A lambda that was registered without a result type returns object.
+    // Checks a handler against its message's declared result type, and converts numbers to it. A lambda that was
+    // registered without a result type returns object.
     Func<object, object?> Returning(Type declared, Type type, Type returned, Func<object, object?> call)
     {
         var isNumber = TypedResults.IsNumber(declared);

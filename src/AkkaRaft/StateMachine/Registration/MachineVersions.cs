@@ -1,11 +1,11 @@
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The declared versions, each with the upgrade from the one before.</summary>
+/// <summary>The versions that a state machine declares, each with its upgrade from the one before.</summary>
 internal sealed class MachineVersions
 {
     readonly SortedDictionary<int, Action?> _upgrades = [];
 
-    /// <summary>1 if none is declared.</summary>
+    /// <summary>The highest declared version; 1 if there is none.</summary>
     public int Newest => _upgrades.Count == 0 ? 1 : _upgrades.Keys.Last();
 
     public void Add(int number, Action? upgrade)

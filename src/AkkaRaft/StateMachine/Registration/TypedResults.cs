@@ -1,8 +1,6 @@
 namespace AkkaRaft.StateMachine;
 
-/// <summary>
-/// Checks handlers' results against <see cref="IRaftCommand{TResult}"/> and <see cref="IRaftQuery{TResult}"/>.
-/// </summary>
+/// <summary>Checks handlers' results against the type that their command or query declares.</summary>
 internal static class TypedResults
 {
     /// <summary>The result type that a message type declares; null if it declares none.</summary>

@@ -9,7 +9,7 @@ internal sealed record SessionResult(LogIndex Index, Payload? Value, string? Err
     /// <summary>The command was applied, but its result was evicted by the session's byte limit.</summary>
     public bool IsForgotten { get; init; }
 
-    /// <summary>Set if the handler threw. Like all results it may differ between builds.</summary>
+    /// <summary>The failure, if the handler threw. Like all results it may differ between builds.</summary>
     public CommandFailure? Failure { get; init; }
 
     /// <summary>The evicted form of this result. It still records whether the command failed.</summary>
@@ -28,18 +28,18 @@ internal sealed class Session(LogIndex id, SessionLimits limits)
 
     public SessionLimits Limits { get; } = limits;
 
-    /// <summary>The table's time at its last entry.</summary>
+    /// <summary>The time of the session's last entry, by the table's clock.</summary>
     public DateTimeOffset LastActive { get; set; }
 
-    /// <summary>Results below it are not kept: the client has received them, or no longer waits for them.</summary>
+    /// <summary>No results are kept below this sequence: the client has them, or no longer waits.</summary>
     public long LowestUnanswered { get; set; } = 1;
 
-    /// <summary>Has every applied sequence from <see cref="LowestUnanswered"/> on.</summary>
+    /// <summary>The result of every applied sequence from <see cref="LowestUnanswered"/> on.</summary>
     public Dictionary<long, SessionResult> Results { get; private init; } = [];
 
     public long Bytes { get; private set; }
 
-    /// <summary>For copy-on-write: in the table's current epoch it is in no captured copy, and may change.</summary>
+    /// <summary>The copy-on-write generation. If it is the table's, no snapshot shares this object.</summary>
     public long Epoch { get; init; }
 
     public DateTimeOffset Deadline =>

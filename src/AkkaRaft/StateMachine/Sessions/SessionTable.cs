@@ -15,10 +15,10 @@ internal sealed class SessionTable : IStateSection
 
     readonly Dictionary<LogIndex, Session> _sessions = [];
 
-    // Ordered by the earliest time at which each may expire. Using a session does not update this queue.
+    // Session ids by the earliest time at which each may expire. Using a session does not update this queue.
     PriorityQueue<LogIndex, (DateTimeOffset At, LogIndex Id)> _due = new();
 
-    // Ordered by last use, updated lazily. Created at the first eviction.
+    // Session ids by last use, updated lazily. Created at the first eviction.
     PriorityQueue<LogIndex, (DateTimeOffset Used, LogIndex Id)>? _byLastUse;
     long _epoch;
     DateTimeOffset _now = DateTimeOffset.MinValue;
@@ -41,8 +41,8 @@ internal sealed class SessionTable : IStateSection
     }
 
     /// <summary>
-    /// At the session limit, and if <paramref name="evicts"/>, the session that has been idle longest is evicted. If
-    /// its client is still alive, it gets an error, and nothing is applied twice. Nodes of 0.1.0 never evict, so all
+    /// Opens a session. At the limit, and if <paramref name="evicts"/>, the session that was idle longest is evicted.
+    /// If its client is still alive, it gets an error, and nothing is applied twice. Nodes of 0.1.0 never evict, so all
     /// members must agree on this at each entry.
     /// </summary>
     /// <returns>Whether the session was opened.</returns>
@@ -62,7 +62,7 @@ internal sealed class SessionTable : IStateSection
         return true;
     }
 
-    /// <returns>Whether the session is known.</returns>
+    /// <summary>Keeps a session alive, or closes it. False if it is unknown.</summary>
     public bool Keep(LogIndex id, long lowestUnanswered, bool closes)
     {
         if (!_sessions.ContainsKey(id)) return false;
@@ -106,7 +106,7 @@ internal sealed class SessionTable : IStateSection
     public bool IsTooLarge(SessionStamp stamp, SessionResult result) =>
         result.Size > _sessions[stamp.Session].Limits.MaxResultBytes;
 
-    /// <summary>Sorted by id. No later entry changes them.</summary>
+    /// <summary>The sessions, sorted by id. No later entry changes them.</summary>
     public IReadOnlyList<Session> Copy()
     {
         _epoch++;
@@ -133,7 +133,7 @@ internal sealed class SessionTable : IStateSection
         _due.Enqueue(session.Id, (session.Deadline, session.Id));
     }
 
-    /// <summary>The clock was reset to this time. Each session counts as just used.</summary>
+    /// <summary>Marks each session as just used, after the clock was reset to this time.</summary>
     public void RestartClock(DateTimeOffset now)
     {
         foreach (var id in _sessions.Keys.ToList()) Writable(id).LastActive = now;

@@ -4,7 +4,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The user's state in one snapshot form: value, stream or tables. Only its actor calls it.</summary>
+/// <summary>The user's state in one snapshot form: value, stream or tables. Only the machine calls it.</summary>
 internal interface IUserState
 {
     Proto.SnapshotForm Form { get; }
@@ -15,17 +15,17 @@ internal interface IUserState
     /// <summary>The approximate size of its next snapshot; null if unknown.</summary>
     long? Bytes => null;
 
-    /// <summary>Called once, before any other method, with all types of the machine.</summary>
+    /// <summary>Initializes the form with all types of the machine, once, before any other method.</summary>
     /// <returns>Why no snapshot could ever be written; null if one can.</returns>
     string? Open(IPayloadCodec codec, IEnumerable<Type> types) => null;
 
-    /// <summary>Called between two entries.</summary>
+    /// <summary>Captures the state for a snapshot, between two entries.</summary>
     StateContent Capture(IPayloadCodec codec, ReplicatedState group);
 
     /// <summary>Captures only the changes since the last flush; null unless the state is in tables on disk.</summary>
     TableFlush? Flush(ReplicatedState group) => null;
 
-    /// <summary>Called between two entries. Null if this form cannot be compared.</summary>
+    /// <summary>Captures the state, between two entries, to compare replicas; null if this form cannot.</summary>
     ComparableState? Compare(IPayloadCodec codec) => null;
 
     /// <summary>Keeps what the handler that just ran has changed.</summary>
@@ -41,6 +41,6 @@ internal interface IUserState
 
 /// <summary>A captured state. Another thread produces its bytes while further commands run.</summary>
 /// <param name="Header">What a reader must know before the state.</param>
-/// <param name="Bytes">Called once, after <paramref name="Header"/>.</param>
+/// <param name="Bytes">Produces the state's bytes. Called once, after <paramref name="Header"/>.</param>
 internal readonly record struct StateContent(
     Func<Proto.SnapshotHeader> Header, Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> Bytes);

@@ -8,11 +8,11 @@ using Proto = AkkaRaft.Serialization.Proto;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// The layout of a snapshot: the header, the group's clocks and agreement, the sections, and the user's state.
+/// The layout of a snapshot: the header, the group's clocks and agreed capabilities, the library's own state (each
+/// <see cref="IStateSection"/>), and the user's state.
 /// </summary>
 internal static class SnapshotLayout
 {
-    /// <summary>A header holds a few numbers and the name of a type.</summary>
     const int MaxHeaderBytes = 64 * 1024;
 
     /// <summary>Captures the sections immediately, so that they are at the same index as the state (B58).</summary>
@@ -80,7 +80,7 @@ internal static class SnapshotLayout
         return bytes;
     }
 
-    /// <summary>Reads one length-prefixed message.</summary>
+    /// <summary>Reads a length-prefixed message.</summary>
     public static async ValueTask<byte[]> ReadMessage(SnapshotReader reader, string what, int maxBytes = int.MaxValue)
     {
         var length = BinaryPrimitives.ReadInt32LittleEndian(await reader.Read(SnapshotFrames.LengthBytes, what));

@@ -19,7 +19,7 @@ internal sealed class SnapshotReader(
     long _length;
     bool _ended;
 
-    /// <summary>The table version, if it can be used on disk. It is known once the header has been read.</summary>
+    /// <summary>The snapshot's table file, if it can be used in place. Known once the header was read.</summary>
     public Func<TableVersion?> OnDisk { get; init; } = () => null;
 
     public async Task RequireEnd()
@@ -63,7 +63,7 @@ internal sealed class SnapshotReader(
         return bytes;
     }
 
-    // False at the end.
+    // Fetches the next piece if the current one is used up. False at the end.
     async ValueTask<bool> Fill()
     {
         if (!_piece.IsEmpty) return true;

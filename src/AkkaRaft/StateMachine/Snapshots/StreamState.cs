@@ -3,7 +3,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The streaming form: the state machine produces the bytes while they are read.</summary>
+/// <summary>Snapshots in the streaming form: the state machine produces the bytes while they are read.</summary>
 internal sealed class StreamState(
     Func<IAsyncEnumerable<ReadOnlyMemory<byte>>> take, Func<IAsyncEnumerable<ReadOnlyMemory<byte>>, Task> restore)
     : IUserState

@@ -6,7 +6,7 @@ namespace AkkaRaft.StateMachine;
 /// <summary>The state machine's side of tables on disk: their file, and the flush in flight.</summary>
 internal sealed class DiskTables(ICollection<StoredTable> tables)
 {
-    /// <summary>Freeing less space is not worth an extra flush.</summary>
+    /// <summary>The least amount of freed disk space that is worth an extra flush.</summary>
     const long MinShrinkBytes = 16 * 1024 * 1024;
 
     TableFile? _file;
@@ -15,7 +15,7 @@ internal sealed class DiskTables(ICollection<StoredTable> tables)
     int _lastId;
     (LogIndex Entry, UInt128 Leadership) _check;
 
-    /// <summary>The version of the last flush, which may still be in flight.</summary>
+    /// <summary>The log index of the last flush (incremental snapshot), which may still be in flight.</summary>
     public long Version { get; private set; }
 
     /// <inheritdoc cref="TableFile.Fault" />
@@ -55,14 +55,14 @@ internal sealed class DiskTables(ICollection<StoredTable> tables)
             SnapshotLayout.Capture(group).Prepend(TableSnapshots.Header(changed.Count)), changed);
     }
 
-    /// <summary>Keeps the present <see cref="Version"/> readable until the check or its leadership has ended.</summary>
+    /// <summary>Keeps this <see cref="Version"/> readable until the state check ends or the leader changes.</summary>
     public void KeepFor(LogIndex check, ReplicatedState group)
     {
         _check = (check, group.Seed);
         _file?.Pin(this, Version, tables.Select(table => table.Rows.Id).Where(id => id > 0));
     }
 
-    /// <summary>Forgets the file and the flush. A check that still reads that file keeps its version.</summary>
+    /// <summary>Forgets the file and the flush. A state check that reads that file keeps its version.</summary>
     public void Reset(TableVersion? version)
     {
         _file?.EndReads();

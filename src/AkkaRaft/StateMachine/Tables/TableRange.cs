@@ -86,14 +86,12 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
         return Within([.. start[..^1]], before);
     }
 
-    /// <summary>
-    /// The same rows in the opposite order. Unlike LINQ's method it reads only the rows that are used.
-    /// </summary>
+    /// <summary>The same rows in the opposite order. Unlike LINQ, it reads only the rows that are used.</summary>
     public TableRange<TKey, TValue> Reverse() => new(this, null, null, !_isDescending);
 
     /// <summary>One page of the rows, for a query's answer.</summary>
     /// <param name="size">The maximum number of rows, at least 1.</param>
-    /// <param name="continuation">That of the previous page of the same range; null for the first page.</param>
+    /// <param name="continuation">The previous page's continuation, of the same range; null at first.</param>
     /// <exception cref="ArgumentException">The size is below 1, or the continuation is malformed.</exception>
     public TablePage<TKey, TValue> Page(int size, string? continuation = null)
     {
@@ -121,7 +119,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     private protected TValue ValueOf(Row row) => Store.Decode<TValue>(Stored, row);
 
-    // It has a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.
+    // Adds a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.
     static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);
 
     TKey KeyOf(Row row) => (TKey)KeyType.Decode(row.Key);

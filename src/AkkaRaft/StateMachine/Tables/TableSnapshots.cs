@@ -29,7 +29,7 @@ internal static class TableSnapshots
     public static ImmutableArray<ValueForm> FormsOf(Proto.SavedTable table) =>
         [.. table.Forms.Select(form => new ValueForm(form.Serializer, form.Manifest))];
 
-    /// <summary>Each table's rows must be read before the next table.</summary>
+    /// <summary>Reads the tables in turn. Each table's rows must be read before the next table.</summary>
     public static async IAsyncEnumerable<SavedTable> Read(Proto.SnapshotHeader header, SnapshotReader reader)
     {
         for (var i = 0; i < header.Tables; i++)

@@ -52,9 +52,7 @@ public abstract class TableStateMachine : RaftStateMachine
     protected Cell<T> Cell<T>(string name, T initial = default!) =>
         new(_store, Declare<T>(name, keys: null, initial), initial);
 
-    /// <summary>
-    /// Deletes a table or cell, declared or not. A stored one that is no longer declared stays until then.
-    /// </summary>
+    /// <summary>Deletes a table or cell, declared or not. Removing its declaration does not delete it.</summary>
     /// <param name="name">Its name.</param>
     /// <exception cref="InvalidOperationException">No <c>Version</c> step is running.</exception>
     protected void DropTable(string name) => _store.Drop(name);

@@ -6,7 +6,7 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>The tables of a state machine. Each command is a transaction on them.</summary>
 /// <param name="scope">The context of the running handler.</param>
-/// <param name="state">Its format and agreement determine which values may be stored.</param>
+/// <param name="state">The group's format and agreed types, which determine what may be stored.</param>
 /// <param name="since">The version of the machine from which its state is in tables.</param>
 internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int since) : IUserState
 {
@@ -21,7 +21,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     IPayloadCodec? _codec;
     StoredValues? _values;
 
-    /// <summary>Null while the tables are in memory.</summary>
+    /// <summary>The tables' file and flushes; null while the tables are in memory.</summary>
     public DiskTables? Disk { get; private set; }
 
     public Proto.SnapshotForm Form => Proto.SnapshotForm.Tables;
@@ -36,7 +36,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
         "A table or cell was used before its state machine started. Use it in a handler.");
 
-    /// <summary>Called before the first command or restore.</summary>
+    /// <summary>Keeps the tables on disk. Call it before the first command or restore.</summary>
     public void UseDisk() => Disk = new DiskTables(_tables.Values);
 
     public StoredTable Declare(string name, KeyType? keys, Type valueType, object? initial)
@@ -55,7 +55,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         return null;
     }
 
-    /// <summary>A new object at each call, except for read-only bytes: nothing changes a row.</summary>
+    /// <summary>Decodes a row into a new object. Read-only bytes are shared, since no row ever changes.</summary>
     public TValue Decode<TValue>(StoredTable table, Row row)
     {
         if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
@@ -100,7 +100,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         table.Rows = new TableRows();
     }
 
-    /// <summary>Called even for a write that changes nothing, so that the mistake shows immediately.</summary>
+    /// <summary>Throws unless the caller may write. Called even for no-op writes, to show mistakes early.</summary>
     public void RequireWriter(StoredTable table)
     {
         if (!scope.IsRunning)

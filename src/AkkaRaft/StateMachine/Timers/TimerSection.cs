@@ -7,7 +7,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The replicated timers, indexed by name and by due time.</summary>
+/// <summary>The part of the replicated state that holds the timers, indexed by name and by due time.</summary>
 internal sealed class TimerSection : IStateSection
 {
     RowTree _all = new();
@@ -78,7 +78,7 @@ internal sealed class TimerSection : IStateSection
         }
     }
 
-    /// <returns>How many timers the operator's order selected.</returns>
+    /// <returns>How many timers the operator's order to resume or drop them selected.</returns>
     public long ApplyOrder(ActionOrder order)
     {
         var selected = 0L;
@@ -116,7 +116,7 @@ internal sealed class TimerSection : IStateSection
         }
     }
 
-    // Excludes the command, whose type may differ by build. A different command shows in the state when it fires.
+    // The hash omits the command, whose type may differ by build. A different command shows in the state once it fires.
     static ulong HashOf(ReadOnlySpan<byte> name, Proto.Timer timer) => XxHash3.HashToUInt64(
         MemoryMarshal.AsBytes<long>(
             [timer.SetAt, timer.Due, timer.Period, (long)timer.State, timer.IsWall ? 1 : 0, timer.IsNeverHeld ? 1 : 0]),
@@ -132,7 +132,7 @@ internal sealed class TimerSection : IStateSection
 }
 
 /// <summary>An immutable view of the timers.</summary>
-/// <param name="All">By name.</param>
+/// <param name="All">All timers, by name.</param>
 /// <param name="ByClock">The pending ones that wait for the group clock, by <see cref="TimerSection.DueKey"/>.</param>
 /// <param name="ByWall">The pending ones that wait for a wall-clock time.</param>
 /// <param name="Checksum">Kept up to date with each change, so that a state check need not read the timers.</param>

@@ -17,7 +17,7 @@ internal static class KeyEncoding
     const byte Bytes = 0x01;
     const byte Text = 0x02;
 
-    // Plus the number of bytes of a positive integer, or minus that of a negative one.
+    // An integer's code is this plus its number of bytes if it is positive, or minus that number if it is negative.
     const byte Zero = 0x14;
     const byte Double = 0x21;
     const byte Decimal = 0x22;
@@ -174,7 +174,7 @@ internal static class KeyEncoding
     static long ReadSigned(ref ReadOnlySpan<byte> key) =>
         BinaryPrimitives.ReadInt64BigEndian(Take(ref key, sizeof(long))) ^ long.MinValue;
 
-    // At one scale, so that 1.0 and 1.00 are the same key.
+    // Writes all decimals at one scale, so that 1.0 and 1.00 are the same key.
     static void WriteDecimal(ArrayBufferWriter<byte> key, decimal number)
     {
         var bits = decimal.GetBits(number);

@@ -7,7 +7,7 @@ namespace AkkaRaft.StateMachine;
 /// <summary>Maps a .NET type to the parts of a key. A tuple or record is its members' parts, in their order.</summary>
 internal sealed class KeyType
 {
-    /// <summary>Keys are compared often, and reports and continuations quote them.</summary>
+    /// <summary>A key's size limit: keys are compared often, and reports and continuations quote them.</summary>
     public const int MaxBytes = 4096;
 
     const int MaxDepth = 8;
@@ -24,7 +24,7 @@ internal sealed class KeyType
 
     readonly Type _type;
 
-    // Null for a single value.
+    // The members of a tuple or record; null for a single value.
     readonly (FieldInfo Field, KeyType Type)[]? _members;
 
     /// <exception cref="ArgumentException">The type has no order that all nodes share.</exception>
@@ -54,13 +54,13 @@ internal sealed class KeyType
             isTuple ? member.Type.Shape : $"{member.Type.Shape} {member.Field.Name.Split('>')[0].TrimStart('<')}"))})";
     }
 
-    /// <summary>Stored with a table. Types with the same shape read each other's keys.</summary>
+    /// <summary>Describes the parts; stored with a table. Types of one shape read each other's keys.</summary>
     public string Shape { get; }
 
     /// <summary>The types of the single values, in order.</summary>
     public IReadOnlyList<Type> Parts { get; }
 
-    /// <summary>The bytes are valid until this thread encodes another key.</summary>
+    /// <summary>Encodes a key. The bytes are valid until this thread encodes another key.</summary>
     public ReadOnlySpan<byte> Encode(object key)
     {
         ArgumentNullException.ThrowIfNull(key);

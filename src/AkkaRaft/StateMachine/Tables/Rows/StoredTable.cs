@@ -12,13 +12,13 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <inheritdoc cref="KeyType.Shape" />
     public string KeyShape => keyShape;
 
-    /// <summary>The <see cref="KeyEnums"/> of this build.</summary>
+    /// <summary>The enum members in keys, as this build declares them (<see cref="KeyEnums"/>).</summary>
     public ImmutableArray<string> DeclaredEnums { get; init; } = [];
 
     /// <summary>The enum members that are written to snapshots.</summary>
     public ImmutableArray<string> SavedEnums { get; set; } = [];
 
-    /// <summary>Null for a table that is in the state, and that the machine does not declare.</summary>
+    /// <summary>The type of the values; null for a stored table that the machine does not declare.</summary>
     public Type? ValueType { get; init; }
 
     /// <summary>A cell's value while it has no row.</summary>
@@ -39,7 +39,7 @@ internal sealed class StoredTable(string name, string keyShape)
 
     public Payload? ValueOf(Row row) => TableImage.ValueOf(row, _forms);
 
-    /// <summary>Takes over rows with their forms.</summary>
+    /// <summary>Replaces the rows, and the list of serializers and manifests that they refer to.</summary>
     public void Replace(TableRows rows, ImmutableArray<ValueForm> forms) => (Rows, _forms) = (rows, forms);
 
     public void ShareRowsWith(StoredTable other) => other.Replace(Rows, _forms);

@@ -26,7 +26,7 @@ internal sealed class TableRows
     // An exclusive upper bound of the keys in the lower layers, so that ascending keys need no lookup there.
     byte[] _end = [];
 
-    // A handler often writes the key that it has just read.
+    // Caches the last lookup in the lower layers: a handler often writes the key that it has just read.
     Row _lastRead;
     long _replacedBytes;
     int _flushes;
@@ -43,7 +43,7 @@ internal sealed class TableRows
     /// </summary>
     public long BufferedBytes => _recent.Bytes + (RowOverhead * _recent.Count) + _replacedBytes;
 
-    /// <summary>Its number in the file; 0 before its first flush.</summary>
+    /// <summary>The table's number in the file; 0 before its first flush.</summary>
     public int Id { get; private set; }
 
     public static TableRows In(TableFile file, TablePart part) => new()
@@ -53,7 +53,7 @@ internal sealed class TableRows
             .FirstOrDefault() ?? throw file.Corrupt($"its table {part.Id} has none of its {part.Count} rows"),
     };
 
-    /// <returns>The default if there is no such row.</returns>
+    /// <returns>The key's row, or the default if it has none.</returns>
     public Row Find(ReadOnlySpan<byte> key) => Visible(_recent.Find(key), key);
 
     /// <returns>The row that it replaces, or the default.</returns>
