@@ -12,7 +12,7 @@ internal sealed class AppliedChains
         if (index.Value == _chains.Count + 1) _chains.Add(chain);
     }
 
-    /// <summary>The part that another history shares.</summary>
+    /// <summary>A copy up to an index, for the log that continues after a forced recovery.</summary>
     public AppliedChains UpTo(LogIndex last)
     {
         var shared = new AppliedChains();
@@ -20,7 +20,7 @@ internal sealed class AppliedChains
         return shared;
     }
 
-    /// <summary>0 if no machine has applied this index.</summary>
+    /// <summary>The hash up to an index; 0 if no machine has applied it.</summary>
     public ulong At(LogIndex index) =>
         index.Value > 0 && index.Value <= _chains.Count ? _chains[(int)index.Value - 1] : 0;
 }

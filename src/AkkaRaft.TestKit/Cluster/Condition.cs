@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit;
 
-/// <summary>For <c>cluster.RunUntil(Conditions.LeaderElected)</c>.</summary>
-/// <param name="Name">If possible as code, such as <c>Conditions.LeaderElected</c>.</param>
+/// <summary>A state of the cluster to wait for: <c>cluster.RunUntil(Conditions.LeaderElected)</c>.</summary>
+/// <param name="Name">Shown in reports; if possible as code, such as <c>Conditions.LeaderElected</c>.</param>
 /// <param name="Holds">Checked after every step.</param>
 public sealed record Condition(string Name, Func<SimulatedCluster, bool> Holds)
 {

@@ -3,7 +3,7 @@ namespace AkkaRaft.TestKit.Cluster;
 /// <summary>Decides whether all members have the same log, results, state and sessions.</summary>
 internal static class Convergence
 {
-    /// <summary>Null if they have. <paramref name="isPermanent"/>: state machines differ at the same index.</summary>
+    /// <summary>The first difference, or null. It is permanent if machines differ at the same index.</summary>
     public static string? WhyNot(IReadOnlyList<SimulatedNode> nodes, int? leaderNumber, ClusterOptions options,
         bool comparesResults, out bool isPermanent)
     {

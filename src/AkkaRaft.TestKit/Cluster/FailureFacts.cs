@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>The evidence of a failed run. <c>What</c> may have several lines.</summary>
+/// <summary>The facts from which a failed run's report is built. <c>What</c> may have several lines.</summary>
 internal sealed record FailureFacts(string What, TimeSpan At, string ReplayCommand, string Nodes,
     Func<int, IReadOnlyList<string>> LastTrace)
 {

@@ -4,7 +4,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>A machine's state as text. Only those with equal contracts can be compared.</summary>
+/// <summary>A machine's state as text. Comparable only if <c>Contracts</c> (its stored types) are equal.</summary>
 internal readonly record struct Fingerprint(string State, ulong Contracts = 0)
 {
     public bool DiffersFrom(Fingerprint? other) =>

@@ -3,12 +3,12 @@ using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>Observes a run for a report. It must not change the run or draw random numbers.</summary>
+/// <summary>Observes a run for a report. It must not change the run or consume random numbers.</summary>
 internal interface IClusterObserver
 {
     void Sent(Packet packet);
 
-    /// <summary><see cref="Ended"/> follows for each copy.</summary>
+    /// <summary>The network duplicated a packet. <see cref="Ended"/> follows for each copy.</summary>
     void Duplicated(Packet packet);
 
     void Ended(Packet packet, MessageFate fate);
@@ -36,7 +36,7 @@ internal interface IClusterObserver
 
     void ClockChanged(SimulatedNode node);
 
-    /// <summary>Before the faults end.</summary>
+    /// <summary>Called just before all faults end.</summary>
     void FaultsEnded();
 
     void Logged(TraceLine line);

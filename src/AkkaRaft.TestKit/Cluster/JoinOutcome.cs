@@ -34,7 +34,7 @@ internal sealed class JoinOutcome(SimulatedWorld world)
             ? LacksMajority(latest.Configuration)
             : world.Nodes.SelectMany(node => node.Attempts).Any(LacksMajority);
 
-    /// <summary>Null if the diagnosis that <c>akkaraft explain</c> prints names <c>recover</c>.</summary>
+    /// <summary>Null if <c>akkaraft explain</c> advises <c>recover</c>; else what it says instead.</summary>
     public string? WhyNotExplained() => $"{Diagnose(world, 1).NoLeader}" is var answer
         && !answer.Contains("recover ", StringComparison.Ordinal) ? answer : null;
 

@@ -10,7 +10,7 @@ internal sealed class LocalCalls(SimulatedHost host, RaftClient client)
 {
     readonly List<TaskCompletionSource<RaftResult<object?>>> _inFlight = [];
 
-    /// <summary>Starts in a step of the node's process: a pause delays it, and a crash drops it.</summary>
+    /// <summary>Runs a call as a step of the node's process: a pause delays it, and a crash drops it.</summary>
     public Task<RaftResult<object?>> Start(Func<RaftClient, Task<RaftResult<object?>>> call)
     {
         var result = new TaskCompletionSource<RaftResult<object?>>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -19,7 +19,7 @@ internal sealed class LocalCalls(SimulatedHost host, RaftClient client)
         return result.Task;
     }
 
-    /// <summary>The callers die with the process, and never learn the outcome.</summary>
+    /// <summary>Ends all calls in flight as unknown: their callers die with the process.</summary>
     public void OnCrashed()
     {
         foreach (var result in _inFlight)

@@ -11,7 +11,7 @@ namespace AkkaRaft.TestKit.Cluster;
 /// </summary>
 internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random, Action<string> fail)
 {
-    /// <summary>A run with hours of idle time must stay cheap.</summary>
+    /// <summary>Writes per process start. Limited, so that a run with hours of idle time stays cheap.</summary>
     const int WritesOfAStart = 40;
 
     static readonly GroupId Id = new("neighbor");
@@ -29,7 +29,7 @@ internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random,
         system.ActorOf(Props.Create(() => new Writer(this, PersistenceIds.PrefixOf(owner) + "log")), "neighbor");
     }
 
-    /// <summary>Mostly zeros, which a torn write leaves too.</summary>
+    /// <summary>The event for a sequence number: mostly zeros, which a torn write leaves too.</summary>
     static byte[] EventOf(long sequence)
     {
         var bytes = new byte[1 + (sequence * 677 % 3000)];

@@ -17,7 +17,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
 
     SimulatedDataFolder Data => node.Disk.Data;
 
-    /// <summary>Returns the file and the block; null if nothing was done.</summary>
+    /// <summary>Corrupts a file if the limits allow it. Returns where; null if nothing was done.</summary>
     public string? Try(NodeFile what, Corruption how, int position)
     {
         if (node.View.Disk.Basis is not { IsOnlyVoter: false } || !IsWithinLimits(what, how)) return null;
@@ -46,7 +46,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
             node.View.Disk.Snapshots.IsDirectoryLost = true;
     }
 
-    /// <summary>Null unless the newest snapshot is in a file of tables.</summary>
+    /// <summary>Corrupts a row of the newest snapshot; null unless that is in a file of tables.</summary>
     public string? TryTables(Corruption how, int position)
     {
         if (SnapshotDirectory.NewestOf(node.View.Disk.Snapshots.Slots)?.Tables is not { File: var number }) return null;

@@ -8,7 +8,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
 {
     readonly SimulationRandom _delays = world.Random.For("operators");
 
-    /// <summary>While an offline tool runs, no node starts.</summary>
+    /// <summary>True while an offline recovery tool runs. No node starts meanwhile.</summary>
     public bool IsRecovering { get; set; }
 
     public void Restart(int node)
@@ -111,7 +111,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         return false;
     }
 
-    /// <summary>Nodes left behind must never serve clients, which would see two states.</summary>
+    /// <summary>Whether a node that a recovery left behind may start. It must never serve its old state.</summary>
     bool MayReturn(SimulatedNode node) =>
         world.Nodes.All(other => !other.IsLeftBehind || other.Host is null) && !ServesAlone(node);
 

@@ -104,7 +104,7 @@ internal sealed class RecoveryOperator(SimulatedWorld world, NodeProcesses proce
         }
     }
 
-    /// <summary>Begins a history of the survivor and of nodes without data.</summary>
+    /// <summary>Begins a new history (recovery epoch) for the survivor and the nodes without data.</summary>
     void BeginHistory(SimulatedNode survivor)
     {
         world.Counters.Recoveries++;

@@ -2,7 +2,7 @@ using AkkaRaft.Serialization;
 
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>Tracks the capabilities that a group uses, to recognize a node whose release is too old.</summary>
+/// <summary>Tracks the command types and version that a group uses, to recognize a release that is too old.</summary>
 internal sealed class ReleaseTracker
 {
     // What a state machine needs to apply any log.
@@ -13,7 +13,7 @@ internal sealed class ReleaseTracker
         leader.Machine is { Replicated.Agreed: { } agreed } machine && CapabilitiesOf(machine).IsWithin(agreed);
 
     /// <summary>
-    /// Before the first agreement a leader accepts commands that all members report; after it, only agreed ones.
+    /// Before the first agreement entry a leader accepts commands that all members report; after it, only agreed ones.
     /// </summary>
     public void OnAppended(SimulatedNode leader, IReadOnlyList<LogEntry> entries)
     {

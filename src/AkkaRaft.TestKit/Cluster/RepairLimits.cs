@@ -3,13 +3,13 @@ namespace AkkaRaft.TestKit.Cluster;
 /// <summary>Decides whether corruption has destroyed more than a group can repair by itself.</summary>
 internal static class RepairLimits
 {
-    /// <summary>Call it when all faults have ended, and all nodes have had time to start.</summary>
+    /// <summary>Whether the group must wait. Call it after the faults, once all nodes could start.</summary>
     public static bool AreExceeded(IReadOnlyList<SimulatedNode> nodes)
     {
         if (nodes.Any(node => node.IsBeyondRepair)) return true;
         List<NodeState> states = [.. nodes.Where(node => !node.IsWiped && !node.IsLeftBehind)
             .Select(node => node.View.State).OfType<NodeState>()];
-        // Uses the floors on the disks, and not the rules under test.
+        // Uses the vote floors on the disks (the last entry that a node may have lost), not the rules under test.
         var floors = nodes.Where(node => node.View.Disk.Floor is not null)
             .ToDictionary(node => node.Id, node => node.View.Disk.Floor!.Value);
         return floors.Count > 0 && !states.Exists(CouldWin);

@@ -7,7 +7,7 @@ namespace AkkaRaft.TestKit.Cluster;
 
 /// <summary>
 /// The environment of a machine with timers, an outbox or feeds: an unreliable receiver of its outbox, a reader of each
-/// of its feeds, and an operator who resumes what is held when the faults have ended.
+/// of its feeds, and an operator who, after the faults, resumes what a recovery has paused.
 /// </summary>
 internal sealed class SimulatedActions(SimulatedWorld world)
 {

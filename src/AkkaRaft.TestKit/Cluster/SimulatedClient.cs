@@ -27,7 +27,7 @@ internal sealed class SimulatedClient
 
     public SimulatedHost Host => _host.Host;
 
-    /// <summary>Each restart creates a new one.</summary>
+    /// <summary>The real client. Each restart creates a new one.</summary>
     public RaftClient Client { get; private set; }
 
     /// <summary>The node in whose process its next operations run while that node is up; null for none.</summary>
@@ -60,10 +60,10 @@ internal sealed class SimulatedClient
         _world.Kernel.RunAs(Host, () => _ = old.DisposeAsync().AsTask());
     }
 
-    /// <summary>A recovery may have lost the indexes that the client knows.</summary>
+    /// <summary>Forgets the highest index seen, since a forced recovery may have lost it.</summary>
     public void BeginHistory() => _highestIndex = LogIndex.Zero;
 
-    /// <summary>Runs beside the client's operations.</summary>
+    /// <summary>Requests a leadership transfer, concurrently with the client's operations.</summary>
     public void TransferLeadership(NodeId? to, Action done) =>
         _world.Kernel.RunAs(Host, () => _ = Transfer(to, done));
 
@@ -186,7 +186,7 @@ internal sealed class SimulatedClient
             : client.ProposeDetailed<object?>(operation.Input, operation.Timeout);
     }
 
-    /// <summary>The command as it is counted; null if it cannot be encoded.</summary>
+    /// <summary>The payload by which <c>ClientBook</c> counts a command; null if it cannot be encoded.</summary>
     Payload? Encoded(object command)
     {
         try

@@ -17,7 +17,7 @@ public sealed class SimulatedCluster : IDisposable
     readonly MembershipOperator _membership;
     readonly RecoveryOperator _recovery;
 
-    /// <summary><see cref="Start"/> boots the nodes.</summary>
+    /// <summary>Creates the cluster with all nodes down. <see cref="Start"/> boots them.</summary>
     /// <param name="seed">Decides all randomness.</param>
     /// <param name="options">The parts of the cluster.</param>
     public SimulatedCluster(ulong seed, ClusterOptions options)
@@ -56,7 +56,7 @@ public sealed class SimulatedCluster : IDisposable
         }
     }
 
-    /// <summary>Equal only for runs with the same steps.</summary>
+    /// <summary>A hash of the run so far, equal only for runs with the same steps.</summary>
     public ulong TraceHash => World.Kernel.TraceHash;
 
     /// <summary>The number of nodes, up or not.</summary>
@@ -74,10 +74,10 @@ public sealed class SimulatedCluster : IDisposable
 
     internal IReadOnlyList<SimulatedNode> AllNodes => World.Nodes;
 
-    /// <summary>Null if no check failed.</summary>
+    /// <summary>The verdict of the failed <see cref="Check"/>; null if none failed.</summary>
     internal Verdict? FailedVerdict { get; private set; }
 
-    /// <summary>Null while the node is down or recovering.</summary>
+    /// <summary>A node's status; null while it is down or recovering.</summary>
     /// <param name="node">Its number, from 1.</param>
     public RaftStatus? StatusOf(int node) => World.StatusOf(node);
 

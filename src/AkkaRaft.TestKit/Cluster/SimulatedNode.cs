@@ -74,23 +74,23 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>The bootstrap attempts on its disk.</summary>
     public IReadOnlyList<Configuration> Attempts { get; set; } = [];
 
-    /// <summary>A recovery left it behind: it may stop when it starts.</summary>
+    /// <summary>Whether a forced recovery excluded this node, so that it may stop when it starts.</summary>
     public bool IsLeftBehind { get; set; }
 
-    /// <summary>It must be a member again at the end.</summary>
+    /// <summary>Whether a recovery excluded this node, and it must be a member again at the end.</summary>
     public bool IsToReturn { get; set; }
 
-    /// <summary>Null while the node is down.</summary>
+    /// <summary>The node's current process; null while it is down.</summary>
     public SimulatedHost? Host { get; private set; }
 
     public RaftGroup? Group { get; private set; }
 
-    /// <summary>Null while the node is down.</summary>
+    /// <summary>Calls through the node's own client; null while it is down.</summary>
     public LocalCalls? LocalCalls { get; private set; }
 
     public RaftStateMachine? Machine { get; private set; }
 
-    /// <summary>Null from the moment that the node gives the machine up until the next one is made.</summary>
+    /// <summary>The state machine's actor; null while the node replaces its machine.</summary>
     public IActorRef? MachineActor { get; private set; }
 
     /// <summary>A running hash of the results: equal on nodes that applied the same entries.</summary>
@@ -117,13 +117,13 @@ internal sealed class SimulatedNode : INodeObserver
     public NodeCorruption Corruption => field ??=
         new NodeCorruption(this, _world.GroupId, _world.Random.For($"corruption of node {Number}"));
 
-    /// <summary>Null unless another group shares its log.</summary>
+    /// <summary>Another group that shares this node's write-ahead log; null if none.</summary>
     public NeighborGroup? Neighbor { get; set; }
 
     /// <summary>If set, runs at the last chunk of a snapshot that the machine restores as it arrives.</summary>
     public Action? FailInstall { get; set; }
 
-    /// <summary>It has refused to start because it is the only voter and its data is corrupt.</summary>
+    /// <summary>Whether it refused to start because it is the only voter and its data is corrupt.</summary>
     public bool IsBeyondRepair { get; set; }
 
     /// <summary>The persistence id of its snapshot directory.</summary>
@@ -131,13 +131,11 @@ internal sealed class SimulatedNode : INodeObserver
 
     public LogIndex AppliedUpTo { get; private set; }
 
-    /// <summary>
-    /// With tables on disk, a restart now and then tries the switch to memory, and the next one back.
-    /// </summary>
+    /// <summary>Whether this restart keeps tables in memory instead of on disk, as some do at random.</summary>
     public bool SwitchesToMemory() => View.Incarnation > 0
         && _world.Random.For($"table store of node {Number} in life {View.Incarnation}").Chance(0.15);
 
-    /// <summary>Call it before the node starts.</summary>
+    /// <summary>Records the node's protocol events. Call it before the node starts.</summary>
     public void TraceTo(ITraceSink sink) => _trace = new ProtocolTrace(sink);
 
     public RaftMember Member => new(Id, $"{Address.Host}:{Address.Port}");
@@ -200,7 +198,7 @@ internal sealed class SimulatedNode : INodeObserver
         Disk.Crash();
     }
 
-    /// <summary>The node must be down.</summary>
+    /// <summary>Empties the disk. The node must be down.</summary>
     public void Wipe()
     {
         Disk.Wipe();

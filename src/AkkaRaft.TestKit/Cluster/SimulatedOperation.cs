@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit;
 
-/// <summary>An operation of a script.</summary>
+/// <summary>A command or query that a test has given to a <see cref="SimulatedCluster"/>.</summary>
 public sealed class SimulatedOperation
 {
     internal SimulatedOperation(int client, object input, bool isQuery, TimeSpan timeout)
@@ -20,15 +20,15 @@ public sealed class SimulatedOperation
     /// <summary>Whether it is a query.</summary>
     public bool IsQuery { get; }
 
-    /// <summary>Null for linearizable at the leader.</summary>
+    /// <summary>How a query reads; null for linearizable at the leader.</summary>
     public SimulatedRead? Read { get; internal init; }
 
     /// <summary>How long the client tries.</summary>
     public TimeSpan Timeout { get; }
 
-    /// <summary>Null until the end.</summary>
+    /// <summary>The outcome; null until the operation has ended.</summary>
     public Operation? Result { get; internal set; }
 
-    /// <summary>For <c>cluster.RunUntil(operation.Ended)</c>.</summary>
+    /// <summary>Holds once the operation has ended: <c>cluster.RunUntil(operation.Ended)</c>.</summary>
     public Condition Ended => new("operation.Ended", _ => Result is not null);
 }

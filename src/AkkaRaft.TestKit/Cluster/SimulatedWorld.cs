@@ -65,10 +65,10 @@ internal sealed class SimulatedWorld : IDisposable
     /// <summary>The clients' operations, in the order of invocation.</summary>
     public List<Operation> Operations { get; } = [];
 
-    /// <summary>Without those of the disks.</summary>
+    /// <summary>The run's counters, except those that each disk keeps.</summary>
     public RunCounters Counters { get; } = new() { Runs = 1 };
 
-    /// <summary>The current history. A recovery begins another.</summary>
+    /// <summary>The log since the last forced recovery (a "history"), with its invariants.</summary>
     public CheckedHistory History { get; set; }
 
     public Lineage Lineage { get; } = new();
@@ -99,7 +99,7 @@ internal sealed class SimulatedWorld : IDisposable
     /// <summary>Called when a node has stored its acceptance of another bootstrap attempt.</summary>
     public Action? BootstrapAccepted { get; set; }
 
-    /// <summary>For reports; null for none.</summary>
+    /// <summary>Records the run for a report; null for none.</summary>
     public IClusterObserver? Observer
     {
         get;
@@ -223,7 +223,7 @@ internal sealed class SimulatedWorld : IDisposable
             Counters.Count(state.Log[index]);
             if (state.Log[index] is not ConfigurationEntry change) continue;
             Counters.Reconfigurations++;
-            // Removed and added again: the log names its new storage.
+            // Removed and added again: the log names its new storage id.
             foreach (var node in Nodes.Where(node => node.IsWiped && node.View.State?.Storage is { } storage
                 && change.Configuration.Find(node.Id)?.Storage == storage))
                 node.IsWiped = false;

@@ -26,6 +26,6 @@ public sealed class SimulationFailedException : Exception
     /// <summary>The kind of failure, in short.</summary>
     public string Problem { get; }
 
-    /// <summary>Null if no cluster made the exception.</summary>
+    /// <summary>The details for a report; null if no cluster made the exception.</summary>
     internal FailureFacts? Facts { get; init; }
 }

@@ -18,13 +18,13 @@ internal sealed class TraceLog(int capacity)
             state?.CommitIndex ?? LogIndex.Zero);
     }
 
-    /// <summary>Akka's housekeeping.</summary>
+    /// <summary>Whether the line is only Akka's housekeeping.</summary>
     static bool IsNoise(TraceLine line) =>
         line.Actor.StartsWith("/system/EventStreamUnsubscriber", StringComparison.Ordinal)
         || line.Actor.StartsWith("/system/recoveryPermitter", StringComparison.Ordinal)
         || line.Actor.StartsWith("/system/akka.persistence.no-snapshot", StringComparison.Ordinal);
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>The latest lines as text, oldest first.</summary>
     public IReadOnlyList<string> Last(int lines)
     {
         var from = Math.Max(0, _count - Math.Min(lines, capacity));

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit;
 
-/// <summary>The possible faults of a run. Each seed draws some: all at once would hide what one reveals.</summary>
+/// <summary>The possible faults of a run. Each seed picks some: all at once would hide what one reveals.</summary>
 public sealed record Faults
 {
     Faults(FaultKinds kinds) => Kinds = kinds;

@@ -30,7 +30,7 @@ public sealed record Operation(
     /// <summary>The client's error, unless <see cref="OperationOutcome.Done"/>.</summary>
     public string? Error { get; init; }
 
-    /// <summary>Null for linearizable at the leader. <see cref="ReadConsistency.Local"/> answers may be old.</summary>
+    /// <summary>How a query reads; null for linearizable at the leader. Local answers may be old.</summary>
     public SimulatedRead? Read { get; init; }
 
     /// <summary>The least index for a local query's answer.</summary>

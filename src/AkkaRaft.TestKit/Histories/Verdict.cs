@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit;
 
-/// <summary>The result of a history's check.</summary>
+/// <summary>The result of checking the clients' operations (<see cref="History"/>).</summary>
 public sealed class Verdict
 {
     Verdict(string? failure) => Failure = failure;

@@ -47,7 +47,7 @@ internal sealed class BoundedStaleness : ClusterInvariant
 
     sealed class Seen
     {
-        /// <summary>Null unless the node led after its last step.</summary>
+        /// <summary>The node's commit index after its last step; null unless it led then.</summary>
         public LogIndex? Commit { get; set; }
     }
 }

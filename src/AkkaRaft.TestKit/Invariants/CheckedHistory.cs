@@ -2,7 +2,7 @@ using AkkaRaft.TestKit.Cluster;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>One log with its invariants. A recovery begins another, which may reuse indexes.</summary>
+/// <summary>A history: the log between forced recoveries, with its invariants. The next may reuse indexes.</summary>
 internal sealed record CheckedHistory(
     ClusterView View, CommittedLog Committed, IReadOnlyList<ClusterInvariant> Invariants, AppliedChains Chains)
 {
@@ -14,7 +14,7 @@ internal sealed record CheckedHistory(
             new ClusterView { Nodes = [.. nodes] }, committed, ClusterInvariants.All(committed), new AppliedChains());
     }
 
-    /// <summary>The <paramref name="empty"/> nodes get their data when they are added.</summary>
+    /// <summary>The history after a recovery. The <paramref name="empty"/> nodes get data when added.</summary>
     public CheckedHistory Recovered(NodeView survivor, IReadOnlyList<NodeView> empty)
     {
         IReadOnlyList<NodeView> nodes = [survivor, .. empty];

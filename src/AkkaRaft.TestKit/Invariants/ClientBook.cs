@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// Records the clients' operations and counts their commands. An operation is recorded before it is sent.
+/// Records and counts the clients' commands for the invariants. A history is the log between two forced recoveries.
 /// </summary>
 internal sealed class ClientBook
 {
@@ -18,17 +18,17 @@ internal sealed class ClientBook
 
     public void CountAs(Payload form, Payload command) => _counted.TryAdd(form, command);
 
-    /// <summary>Commands that no operation has sent, and that are not counted.</summary>
+    /// <summary>Selects the commands that no operation has sent. They are not counted.</summary>
     public Func<Payload, bool> IsOfApplication { get; set; } = _ => false;
 
-    /// <summary>A query has no command. Equal commands cannot be told apart, so they are counted.</summary>
+    /// <summary>Records an operation; a query has no command. Equal commands can only be counted.</summary>
     public void Begin(int number, Payload? command)
     {
         _begun.Add(number, new BegunOperation(command, _highest) { History = _history });
         if (command is not null) Of(command).Begun++;
     }
 
-    /// <summary>After a recovery the log may reuse known indexes, and have commands that were refused.</summary>
+    /// <summary>Resets for a recovery, whose log may reuse known indexes and have refused commands.</summary>
     public void BeginHistory()
     {
         _history++;
@@ -39,8 +39,8 @@ internal sealed class ClientBook
     public bool IsOfEarlierHistory(int number) => _begun.GetValueOrDefault(number).History != _history;
 
     /// <summary>
-    /// Call it before the invariants. An operation that may have run before a recovery, or on a node left behind, says
-    /// nothing about this history.
+    /// Records an operation's end, before the invariants run. An operation that may have run before a recovery, or on a
+    /// node left behind, says nothing about this history.
     /// </summary>
     public void Add(Operation operation, bool isOfAnotherHistory = false)
     {
@@ -50,7 +50,6 @@ internal sealed class ClientBook
             && _begun.GetValueOrDefault(operation.Number).Command is { } command) Of(command).NotDone++;
     }
 
-    /// <summary>False if the operation never began.</summary>
     public bool TryGetBegun(int number, out BegunOperation begun) => _begun.TryGetValue(number, out begun);
 
     public void AddDuplicate(Payload command) => Of(AsCounted(command)).Duplicated++;
@@ -60,7 +59,7 @@ internal sealed class ClientBook
     ref SentCommands Of(Payload command) => ref CollectionsMarshal.GetValueRefOrAddDefault(_commands, command, out _);
 }
 
-/// <summary><c>Seen</c> is the highest index that any client knew: the reply must not be older.</summary>
+/// <summary>A begun operation. Its reply must not be older than <c>Seen</c>, the highest index then known.</summary>
 internal readonly record struct BegunOperation(Payload? Command, LogIndex Seen)
 {
     /// <summary>The number of earlier recoveries.</summary>
@@ -78,6 +77,6 @@ internal record struct SentCommands
     /// <summary>Messages with it that the network duplicated.</summary>
     public int Duplicated { get; set; }
 
-    /// <summary>Copies within a session count once.</summary>
+    /// <summary>How often the command may be committed. Copies within a session count once.</summary>
     public readonly int MayBeCommitted => Duplicated > 0 ? Begun : Begun - NotDone;
 }

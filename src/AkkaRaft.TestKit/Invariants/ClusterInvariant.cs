@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Cluster;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>A rule for every step of one run. It examines only changes, as it runs after every message.</summary>
+/// <summary>A safety rule, checked after every message of a simulated run, so it examines only changes.</summary>
 internal abstract class ClusterInvariant
 {
     /// <summary>The name in the Raft paper.</summary>
@@ -12,10 +12,10 @@ internal abstract class ClusterInvariant
     /// <summary>The section that proves it.</summary>
     public abstract string Section { get; }
 
-    /// <summary>True for rules on single nodes or terms: a recovery begins with a term of its own.</summary>
+    /// <summary>Whether it keeps its state across a forced recovery: for rules on single nodes or terms.</summary>
     public virtual bool SpansHistories => false;
 
-    /// <summary>After a recovery of the node's state.</summary>
+    /// <summary>After a starting node has loaded its stored state.</summary>
     public virtual void OnJoined(NodeView node, ClusterView cluster)
     {
     }
@@ -35,7 +35,7 @@ internal abstract class ClusterInvariant
     {
     }
 
-    /// <summary><paramref name="result"/> has stable bytes; empty for none.</summary>
+    /// <summary>After the machine applied an entry. The result has stable bytes; empty for none.</summary>
     public virtual void OnApplied(NodeView node, LogEntry entry, ReadOnlyMemory<byte> result, ClusterView cluster)
     {
     }
@@ -50,12 +50,12 @@ internal abstract class ClusterInvariant
     {
     }
 
-    /// <summary>A duplicate within a session runs no handler.</summary>
+    /// <summary>A command handler runs. A duplicate within a session runs none.</summary>
     public virtual void OnHandlerRuns(NodeView node, CommandEntry entry, ClusterView cluster)
     {
     }
 
-    /// <summary>The node's memory is lost.</summary>
+    /// <summary>After a crash, which loses the node's memory.</summary>
     public virtual void OnCrashed(NodeView node, ClusterView cluster)
     {
     }
@@ -75,7 +75,7 @@ internal abstract class ClusterInvariant
     {
     }
 
-    /// <summary>The text costs nothing while the condition holds.</summary>
+    /// <summary>Reports a violation if the condition is false. Only then is the text formatted.</summary>
     protected void Holds(bool condition, ClusterView cluster,
         [InterpolatedStringHandlerArgument(nameof(condition))] ref Kernel.FailureText what)
     {

@@ -3,10 +3,10 @@ namespace AkkaRaft.TestKit.Invariants;
 /// <summary>The list of all invariants. The TestKit's README describes them.</summary>
 internal static class ClusterInvariants
 {
-    /// <summary>For one run.</summary>
+    /// <summary>New instances of all invariants, for one run.</summary>
     public static IReadOnlyList<ClusterInvariant> All() => All(new CommittedLog());
 
-    /// <summary>For one history of a run.</summary>
+    /// <summary>New instances for one history: the log between two forced recoveries.</summary>
     public static IReadOnlyList<ClusterInvariant> All(CommittedLog committed) =>
         [
             new ElectionSafety(),

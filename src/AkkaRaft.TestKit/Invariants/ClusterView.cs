@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>What the invariants see of one history: its nodes, and the state that all histories share.</summary>
+/// <summary>What the invariants see of one history (the log between forced recoveries), and of the whole run.</summary>
 internal sealed class ClusterView
 {
     readonly List<NodeView> _nodes = [];
@@ -15,7 +15,7 @@ internal sealed class ClusterView
     /// <summary>For another history of the same run.</summary>
     public ClusterView(ClusterView other) => _run = other._run;
 
-    /// <summary>By number, then lost ones with their wiped disks: a leader may have counted on them.</summary>
+    /// <summary>The nodes by number, then their views from before a disk wipe: a leader may count those.</summary>
     public required IReadOnlyList<NodeView> Nodes
     {
         get;
@@ -27,19 +27,19 @@ internal sealed class ClusterView
         }
     }
 
-    /// <summary>The node gets data of this history.</summary>
+    /// <summary>Adds a node that will get data of this history.</summary>
     public void Add(NodeView node)
     {
         AssignOrdinal(node);
         _nodes.Add(node);
     }
 
-    /// <summary>The node's later data is of another history.</summary>
+    /// <summary>Removes a node whose later data belongs to another history.</summary>
     public void Remove(NodeView node) => _nodes.Remove(node);
 
     public HashSet<NodeId> IdsOf(Func<NodeView, bool> which) => [.. _nodes.Where(which).Select(node => node.Id)];
 
-    /// <summary>With a new disk, the node counts as a different one.</summary>
+    /// <summary>Adds a node's view after a disk wipe. It counts as a different node.</summary>
     public void Replace(NodeView lost, NodeView by)
     {
         AssignOrdinal(by);
@@ -54,7 +54,7 @@ internal sealed class ClusterView
 
     public LateArrivals Arrivals => _run.Arrivals;
 
-    /// <summary>Of any node at any time so far; 1 at most.</summary>
+    /// <summary>The slowest clock rate that any node has had so far; 1 at most.</summary>
     public double SlowestClockRate
     {
         get => _run.SlowestClockRate;
@@ -72,7 +72,7 @@ internal sealed class ClusterView
     /// <summary>The first violation, which ends the run after the current step.</summary>
     public Violation? Violation => _run.Violation;
 
-    /// <summary>Does not throw: an actor would swallow that.</summary>
+    /// <summary>Records a violation. It does not throw, because an actor would swallow that.</summary>
     public void Report(string invariant, string what) => _run.Violation ??= new Violation(invariant, what, Now);
 
     void AssignOrdinal(NodeView node) => node.Ordinal = node.Ordinal < 0 ? _run.Ordinals++ : node.Ordinal;
@@ -109,7 +109,7 @@ internal sealed class NodeView
     /// <inheritdoc cref="Kernel.HostClock.LatestUtc" />
     public Func<DateTimeOffset> LatestWall { get; init; } = () => DateTimeOffset.MaxValue;
 
-    /// <summary>Of its state machine, which may be ahead of what the node knows; null if it has none.</summary>
+    /// <summary>Its machine's timers, outbox and feeds, perhaps ahead of the node; null without a machine.</summary>
     public Func<ActionView?> Actions { get; init; } = () => null;
 
     /// <summary>Its index in <see cref="PerNode{T}"/> tables; -1 until it is assigned.</summary>
@@ -121,7 +121,7 @@ internal sealed class NodeView
     /// <summary>Counts the node's state machine instances. Each starts without state.</summary>
     public int Machines { get; set; }
 
-    /// <summary>Null while down or recovering.</summary>
+    /// <summary>The node's Raft state in memory; null while down or recovering.</summary>
     public NodeState? State { get; set; }
 
     /// <summary>What a crash would leave. The node may not know all of it yet.</summary>

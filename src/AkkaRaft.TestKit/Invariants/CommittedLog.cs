@@ -17,7 +17,7 @@ internal sealed class CommittedLog
     /// <summary>The first configuration, by the first node with one.</summary>
     public (NodeId Node, Configuration Configuration)? InitialMembers { get; set; }
 
-    /// <summary>The part that another history shares.</summary>
+    /// <summary>A copy up to an index, for the log that continues after a forced recovery.</summary>
     public CommittedLog UpTo(LogIndex last)
     {
         var shared = new CommittedLog { InitialMembers = InitialMembers };
@@ -45,7 +45,6 @@ internal sealed class CommittedLog
         (known.State, known.Configuration) = (state, state.Configuration);
     }
 
-    /// <summary>Compares byte for byte.</summary>
     public static bool AreSame(LogEntry left, LogEntry right) => ReferenceEquals(left, right) || left.Equals(right);
 
     void Grow(NodeView node, NodeState state, Configuration before)
@@ -70,8 +69,8 @@ internal sealed class Known
 }
 
 /// <summary>
-/// <c>Role</c> and both configurations are those of the first node that committed it. In one step a leader may commit
-/// and append the next configuration, or append it and therefore commit.
+/// A committed entry, with the role and configurations of the first node that committed it. In one step a leader may
+/// commit and append the next configuration, or append it and therefore commit.
 /// </summary>
 internal readonly record struct Committed(LogEntry Entry, NodeView By, Term In, RaftRole Role,
     Configuration Configuration, Configuration Before)

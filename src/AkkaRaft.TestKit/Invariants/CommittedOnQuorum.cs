@@ -2,7 +2,8 @@ namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
 /// A leader commits with an entry of its own term on a majority of disks (Raft 5.3, 5.4.2). Each disk keeps it from
-/// then on, in its log or a snapshot. If corruption takes it, the disk has a floor that covers it until it is back.
+/// then on, in its log or a snapshot. If corruption takes it, the disk has a vote floor that covers it until it is
+/// back.
 /// </summary>
 internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvariant
 {
@@ -91,10 +92,10 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
 
     sealed class Past
     {
-        /// <summary>Committed entries on disk.</summary>
+        /// <summary>The last committed index that the disk holds.</summary>
         public LogIndex Held { get; set; }
 
-        /// <summary>Committed entries that were on disk before corruption took them.</summary>
+        /// <summary>The last committed index that was on disk before corruption.</summary>
         public LogIndex Owed { get; set; }
 
         public long Directory { get; set; }

@@ -127,7 +127,7 @@ internal sealed class ConfigurationSafety(CommittedLog committed) : ClusterInvar
     {
         public NodeState? State { get; set; }
 
-        /// <summary>Of the node's start, or its last installation.</summary>
+        /// <summary>The index of the snapshot that the node started from or last installed.</summary>
         public LogIndex Snapshot { get; set; }
 
         public LogMirror Log { get; } = new();

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>The log as a replay would find it, and the snapshots.</summary>
+/// <summary>A node's disk as the invariants see it: the log as a replay would find it, and the snapshots.</summary>
 internal sealed class DiskView
 {
     readonly List<LogEntry> _log = [];
@@ -12,7 +12,7 @@ internal sealed class DiskView
 
     public NodeId? VotedFor { get; private set; }
 
-    /// <summary>Null while the node cannot repair itself.</summary>
+    /// <summary>What the node has stored for a later repair; null while it cannot repair itself.</summary>
     public RepairBasis? Basis { get; set; }
 
     /// <summary>The node votes as if it still had the entries up to here, which the disk has lost.</summary>
@@ -51,13 +51,13 @@ internal sealed class DiskView
     /// <summary>Grows with each event of the log.</summary>
     public long LogVersion { get; private set; }
 
-    /// <summary>Counts from 1.</summary>
+    /// <summary>The sequence number of the newest journal event, from 1.</summary>
     public long NewestEvent { get; private set; }
 
     /// <summary>The newest event that replaces deleted ones; 0 for none.</summary>
     public long CompactionEvent { get; private set; }
 
-    /// <summary>0 for none.</summary>
+    /// <summary>The journal event that holds the log's first entry; 0 for none.</summary>
     public long OldestNeededEvent => _events.Count > 0 ? _events[0] : 0;
 
     /// <summary>Events up to this one are deleted.</summary>
@@ -67,11 +67,11 @@ internal sealed class DiskView
     public bool Holds(EntryId id) =>
         id == EntryId.Zero || Covers(id) || (!IsLogVoid && LogHolds(id) && id.Index > LogBase.Index);
 
-    /// <summary>A snapshot knows only the term of its last entry.</summary>
+    /// <summary>Whether the newest snapshot covers the entry. It knows only its last entry's term.</summary>
     public bool Covers(EntryId id) =>
         Snapshot is { } snapshot && (id.Index < snapshot.Last.Index || id == snapshot.Last);
 
-    /// <summary>In the stored log, or right before it.</summary>
+    /// <summary>Whether the entry is in the stored log, or right before it.</summary>
     public bool LogHolds(EntryId id) => id == LogBase || Find(id.Index)?.Id == id;
 
     public LogEntry? Find(LogIndex index)
@@ -85,7 +85,7 @@ internal sealed class DiskView
     /// <summary>The log's first event, without an entry.</summary>
     public void Begin(long number = 0) => Count(number);
 
-    /// <summary><paramref name="number"/> is the event's; 0 for the next.</summary>
+    /// <summary>Appends entries. <paramref name="number"/> is the journal event's; 0 for the next.</summary>
     public void Store(EntryId previous, IReadOnlyList<LogEntry> entries, long number = 0)
     {
         Count(number);

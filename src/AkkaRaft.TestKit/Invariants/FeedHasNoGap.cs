@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// A reader gets exactly the change that follows its position, or an error for which there is a reason.
+/// A reader of a change feed gets exactly the change that follows its position, or a justified error.
 /// </summary>
 internal sealed class FeedHasNoGap : ClusterInvariant
 {

@@ -3,7 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// After a recovery no older timer fires, and no older message is delivered, before an operator's order.
+/// After a forced recovery, older timers and outbox messages are held: none fires or is delivered until an operator
+/// orders it.
 /// </summary>
 internal sealed class HeldAfterRecovery(CommittedLog committed) : ClusterInvariant
 {

@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// The histories of a run. A recovery begins one with the survivor's data: acknowledged commands may be lost, and
-/// others may count again.
+/// Splits a run into histories, the logs between forced recoveries. Each begins with the survivor's data: acknowledged
+/// commands may be lost, and others may count again.
 /// </summary>
 internal sealed class Lineage
 {
@@ -57,7 +57,7 @@ internal sealed class Lineage
         return commands;
     }
 
-    /// <summary>Null if the operation is not in that history.</summary>
+    /// <summary>The operation as the history at this position sees it; null if it is not part of it.</summary>
     Operation? In(int position, Operation operation, Func<Operation, bool> isCommitted)
     {
         var begun = HistoryAt(operation.Invoked);
@@ -76,6 +76,6 @@ internal sealed class Lineage
 
     int HistoryAt(TimeSpan time) => _ended.Count(ended => ended.At < time);
 
-    /// <summary>The next history shares all up to <c>Kept</c>.</summary>
+    /// <summary>An ended history. The next one shares its entries up to <c>Kept</c>.</summary>
     readonly record struct Ended(CheckedHistory History, TimeSpan At, LogIndex Kept);
 }

@@ -101,7 +101,7 @@ internal sealed class LogMatching : ClusterInvariant
     {
         public LogMirror Memory { get; } = new();
 
-        /// <summary>0 for none.</summary>
+        /// <summary>The disk's last checked <see cref="DiskView.LogVersion"/>; 0 for none.</summary>
         public long Seen { get; set; }
 
         public EntryId Base { get; set; }

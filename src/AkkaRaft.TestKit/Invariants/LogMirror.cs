@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>Finds a log's changes without reading the unchanged part.</summary>
+/// <summary>A copy of a node's log, with which invariants find changes without reading the unchanged part.</summary>
 internal sealed class LogMirror
 {
     readonly List<LogEntry> _entries = [];

@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// With auto-join, only one bootstrap ever commits an entry, and no storage that was removed is added again by its own
-/// request.
+/// With auto-join, only one bootstrap ever commits an entry, and no storage id that was removed is added again by its
+/// own request.
 /// </summary>
 internal sealed class OneCluster : ClusterInvariant
 {
@@ -27,7 +27,7 @@ internal sealed class OneCluster : ClusterInvariant
         _last = now;
         foreach (var member in now.Configuration.Members)
         {
-            // An operator adds a node without its storage.
+            // An operator adds a node without its storage id.
             if (member.Storage is { } storage)
                 Holds(_everMembers.Add(storage) || before.Find(member.Id) is not null, cluster,
                     $"{node} has committed a configuration that adds the removed storage {storage} again");

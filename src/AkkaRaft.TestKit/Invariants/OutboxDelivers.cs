@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// A message counts as delivered only when its receiver has it, its result is applied once, only committed messages
-/// are delivered, and those of one key in order.
+/// An outbox message counts as delivered only when its receiver has it, its result is applied once, only committed
+/// messages are delivered, and those of one key in order.
 /// </summary>
 internal sealed class OutboxDelivers(CommittedLog committed) : ClusterInvariant
 {

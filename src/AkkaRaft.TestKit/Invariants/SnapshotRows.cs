@@ -2,7 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>A disk's snapshots, as its newest snapshot directory lists them.</summary>
+/// <summary>What the invariants see of a disk's snapshots: those that its newest snapshot directory lists.</summary>
 internal sealed class SnapshotRows
 {
     readonly SortedDictionary<long, SnapshotDirectory> _directories = [];
@@ -10,7 +10,7 @@ internal sealed class SnapshotRows
 
     Func<SnapshotSlot, string?>? _ofFile;
 
-    /// <summary>Its file was deleted on purpose. Its contents count until a start detects the loss.</summary>
+    /// <summary>The directory's file was deleted on purpose. It counts until a start detects the loss.</summary>
     public bool IsDirectoryLost { get; set; }
 
     public long Version { get; private set; }
@@ -18,7 +18,7 @@ internal sealed class SnapshotRows
     /// <summary>Grows with each change of the directories.</summary>
     public long DirectoryVersion { get; private set; }
 
-    /// <summary>Null after a change of the directory.</summary>
+    /// <summary>The slot (a place for one snapshot) that changed last; null if the directory did.</summary>
     public int? ChangedSlot { get; private set; }
 
     public IReadOnlyList<SnapshotSlot> Slots { get; private set; } = [];
@@ -34,7 +34,7 @@ internal sealed class SnapshotRows
         Changed(null);
     }
 
-    /// <summary>For snapshots in files; <paramref name="whyNotIntact"/> verifies them.</summary>
+    /// <summary>Replaces the directory of snapshot files; <paramref name="whyNotIntact"/> verifies them.</summary>
     public void Replace(SnapshotDirectory directory, Func<SnapshotSlot, string?> whyNotIntact)
     {
         (_ofFile, IsDirectoryLost) = (whyNotIntact, false);
@@ -60,7 +60,7 @@ internal sealed class SnapshotRows
         if (_slots.TryGetValue(slot, out var chunks) && chunks.Remove(number)) Changed(slot);
     }
 
-    /// <summary>The first error; null for none.</summary>
+    /// <summary>Verifies a slot's snapshot, and returns the first error; null for none.</summary>
     public string? WhyNotIntact(SnapshotSlot slot)
     {
         if (_ofFile is not null) return _ofFile(slot);

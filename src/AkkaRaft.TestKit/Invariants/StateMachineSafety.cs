@@ -131,7 +131,7 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
         /// <summary>The machine's last snapshot.</summary>
         public EntryId? Restored { get; set; }
 
-        /// <summary>Requested snapshots.</summary>
+        /// <summary>The snapshots that the machine was asked to restore.</summary>
         public Queue<EntryId> Asked { get; } = [];
 
         public void Reset(int machine)

@@ -3,7 +3,7 @@ namespace AkkaRaft.TestKit.Invariants;
 /// <summary>Each turn of a timer runs its handler at one index, and no leader fires it before its time.</summary>
 internal sealed class TimersFireOnce(CommittedLog committed) : ClusterInvariant
 {
-    /// <summary>No group clock gets this far, and no time of day is earlier.</summary>
+    /// <summary>Separates due times: no group clock gets this far, and no time of day is earlier.</summary>
     static readonly long FirstWallTime = new DateTime(1000, 1, 1).Ticks;
 
     readonly Dictionary<TimerFired, LogIndex> _ran = [];
@@ -35,11 +35,11 @@ internal sealed class TimersFireOnce(CommittedLog committed) : ClusterInvariant
             $"the machine of {node} runs the timer {fired.Name} at index {entry.Index}, and it ran at {_ran[fired]}");
     }
 
-    // One long past, such as the default.
+    // Detects a time of day long past, such as the default, which looks like a group clock time.
     static bool IsTimeOfDay(NodeView node, TimerFired fired) =>
         node.Actions()?.Timers.ByWall.Scan().Any(row => StateMachine.TimerSection.FiringOf(row) == fired) == true;
 
-    // A node that has left this history is judged in another one, and may have answered before.
+    // A node that a forced recovery has separated from this log may have answered before, so it counts.
     static bool HasReached(NodeId voter, long ticks, ClusterView cluster) =>
         cluster.Nodes.FirstOrDefault(node => node.Id == voter) is not { } found || found.LatestWall().UtcTicks >= ticks;
 }

@@ -15,7 +15,6 @@ internal sealed class CpuLoad(SimulationKernel kernel)
     /// <summary>When the running work was deferred; null for other work.</summary>
     public TimeSpan? DeferredAt { get; private set; }
 
-    /// <summary>Takes the work that the running process defers; null while processes are not busy.</summary>
     public Action<IRunnable>? RunLast => kernel.Now < BusyUntil && kernel.Running is not null ? Defer : null;
 
     void Defer(IRunnable work)

@@ -16,7 +16,7 @@ internal ref struct FailureText
             : default;
     }
 
-    /// <summary>The condition is that the kernel's own thread is running.</summary>
+    /// <summary>Formats the text only if the caller is not on the kernel's own thread.</summary>
     public FailureText(int literalLength, int formattedCount, SimulationKernel kernel, out bool isWanted) =>
         this = new FailureText(literalLength, formattedCount, kernel.IsDriverThread, out isWanted);
 

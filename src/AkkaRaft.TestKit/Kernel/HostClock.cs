@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Kernel;
 
-/// <summary>A machine's clock. It may be wrong, and runs on without its process.</summary>
+/// <summary>A simulated computer's clock. It may drift or be skewed, and runs on while its process is down.</summary>
 internal sealed class HostClock(Func<TimeSpan> trueTime, TimeSpan origin)
 {
     /// <summary>The wall clock at first.</summary>
@@ -36,7 +36,7 @@ internal sealed class HostClock(Func<TimeSpan> trueTime, TimeSpan origin)
         }
     }
 
-    /// <summary>The same on machines of any uptime, except for rate and <see cref="Skew"/>.</summary>
+    /// <summary>The wall clock. Only rate and <see cref="Skew"/> affect it, not the uptime.</summary>
     public DateTimeOffset Utc => Epoch + (Monotonic - _origin) + Skew;
 
     public void SetRate(double rate)
@@ -69,6 +69,7 @@ internal sealed class HostTimeProvider(SimulatedHost host) : TimeProvider
     }
 }
 
+/// <summary>A timer that fires as an event of the simulation kernel.</summary>
 internal sealed class HostTimer(SimulatedHost host, Action callback) : ITimer
 {
     readonly ulong _key = host.NextTaskKey();

@@ -5,7 +5,7 @@ namespace AkkaRaft.TestKit.Kernel;
 /// </summary>
 /// <remarks>
 /// The stall ends when the node takes its next batch of commands, so that the machine applies a command while the node
-/// handles its retry. On real threads that race is common; at a time drawn in advance it would take a match to within
+/// handles its retry. On real threads that race is common; at a time chosen in advance it would take a match to within
 /// microseconds.
 /// </remarks>
 internal sealed class MachineStall(SimulatedHost host)
@@ -23,7 +23,7 @@ internal sealed class MachineStall(SimulatedHost host)
 
     public bool Blocks(string actor) => actor == Hung || (_until is not null && actor == _machine);
 
-    /// <summary>A machine that replaces this one is another actor, and runs.</summary>
+    /// <summary>Blocks this actor. A machine that replaces it is another actor, and runs.</summary>
     public void Begin(string machine, TimeSpan duration)
     {
         if (machine != _machine) End();

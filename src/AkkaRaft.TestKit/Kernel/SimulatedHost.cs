@@ -5,7 +5,7 @@ using AkkaSettings = Akka.Actor.Settings;
 
 namespace AkkaRaft.TestKit.Kernel;
 
-/// <summary>One process, from boot to crash.</summary>
+/// <summary>One simulated process with its ActorSystem, from boot to crash.</summary>
 internal sealed class SimulatedHost
 {
     readonly List<Job> _heldJobs = [];
@@ -13,7 +13,6 @@ internal sealed class SimulatedHost
 
     long _taskSequence;
 
-    /// <summary>The machine's <paramref name="clock"/> outlives the host.</summary>
     public SimulatedHost(SimulationKernel kernel, Address address, HostClock clock, Network.SimulatedNetwork network)
     {
         Kernel = kernel;
@@ -29,7 +28,7 @@ internal sealed class SimulatedHost
 
     static readonly SharedHyperion Shared = new();
 
-    /// <summary>Akka builds its scheduler before the setup reaches it.</summary>
+    /// <summary>The host that is booting: Akka builds its scheduler before the setup reaches it.</summary>
     [ThreadStatic]
     static SimulatedHost? _booting;
 
@@ -42,7 +41,7 @@ internal sealed class SimulatedHost
 
     public string Name { get; }
 
-    /// <summary>The same in every process.</summary>
+    /// <summary>Orders this host's simultaneous events. The same in every test process.</summary>
     public ulong Key { get; }
 
     public HostClock Clock { get; }
@@ -87,7 +86,7 @@ internal sealed class SimulatedHost
         return System!;
     }
 
-    /// <summary>Drops all work. A termination would send messages.</summary>
+    /// <summary>Drops all work, without terminating the ActorSystem, which would send messages.</summary>
     public void Crash()
     {
         IsUp = false;
@@ -96,7 +95,7 @@ internal sealed class SimulatedHost
         _heldEvents.Clear();
     }
 
-    /// <summary>As in a garbage collection: the clock runs on, and messages wait.</summary>
+    /// <summary>Pauses the process, as a garbage collection does: the clock runs on, and messages wait.</summary>
     public void Pause()
     {
         if (!IsUp || IsPaused) return;

@@ -3,7 +3,7 @@ using Akka.Dispatch;
 
 namespace AkkaRaft.TestKit.Kernel;
 
-/// <summary>All dispatchers use the kernel's ready list.</summary>
+/// <summary>Makes every Akka dispatcher queue its work in <see cref="SimulationKernel"/>, not on threads.</summary>
 internal sealed class SimulationExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {

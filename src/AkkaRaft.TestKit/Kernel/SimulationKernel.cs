@@ -29,13 +29,13 @@ internal sealed class SimulationKernel
     /// <summary>Virtual time since the run began.</summary>
     public TimeSpan Now => new(_now);
 
-    /// <summary>Null between steps and in the kernel's own events.</summary>
+    /// <summary>The host whose work is running; null between steps and in the kernel's own events.</summary>
     public SimulatedHost? Running { get; private set; }
 
     /// <summary>An error of the simulation, such as a foreign thread: the run proves nothing.</summary>
     public string? Leak { get; private set; }
 
-    /// <summary>Equal only for runs with the same steps and times.</summary>
+    /// <summary>A hash of the run so far, equal only for runs with the same steps and times.</summary>
     public ulong TraceHash { get; private set; } = 0x5EED;
 
     public CpuLoad Load { get; }
@@ -70,8 +70,8 @@ internal sealed class SimulationKernel
     public bool IsDriverThread => Environment.CurrentManagedThreadId == _thread;
 
     /// <summary>
-    /// A past time means now. <paramref name="key"/> orders simultaneous events, equally in each process. A crash of
-    /// the <paramref name="host"/> drops the event, a pause delays it; null for the kernel.
+    /// Schedules an event; a past time means now. <paramref name="key"/> orders simultaneous ones. A crash of the
+    /// <paramref name="host"/> drops the event, a pause delays it; null for the kernel.
     /// </summary>
     public SimulationEvent At(TimeSpan at, ulong key, SimulatedHost? host, Action run)
     {
@@ -132,7 +132,7 @@ internal sealed class SimulationKernel
 
     public void Drop(SimulatedHost host) => _ready.RemoveAll(job => job.Host == host);
 
-    /// <summary>Until the pause ends.</summary>
+    /// <summary>Sets a paused host's ready jobs aside until the pause ends.</summary>
     public void HoldReady(SimulatedHost host)
     {
         foreach (var job in _ready)
@@ -147,7 +147,7 @@ internal sealed class SimulationKernel
 
     public void Release(SimulationEvent held) => _events.Enqueue(held, (_now, held.Key, ++_sequence));
 
-    /// <summary>Runs at once, for boots and scripts.</summary>
+    /// <summary>Runs an action at once as this host, for boots and scripts.</summary>
     public void RunAs(SimulatedHost host, Action run)
     {
         var before = Running;
@@ -221,7 +221,7 @@ internal sealed class SimulationKernel
     static (long Pool, long Timers) RealWork() =>
         (ThreadPool.CompletedWorkItemCount + ThreadPool.PendingWorkItemCount, Timer.ActiveCount);
 
-    /// <summary>False for work from another thread, which must not be taken.</summary>
+    /// <summary>Whether this is the kernel's thread. If not, it reports a leak; drop the work then.</summary>
     public bool RequireDriver([InterpolatedStringHandlerArgument("")] ref FailureText what)
     {
         if (IsDriverThread) return true;

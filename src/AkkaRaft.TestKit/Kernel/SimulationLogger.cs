@@ -3,7 +3,7 @@ using Akka.Event;
 
 namespace AkkaRaft.TestKit.Kernel;
 
-/// <summary>Logs without an actor.</summary>
+/// <summary>Akka's logger in a simulation: it adds each log event to the host's trace, without an actor.</summary>
 internal sealed class SimulationLogger : MinimalLogger
 {
     readonly SimulatedHost _host = SimulatedHost.Booting;

@@ -23,7 +23,7 @@ internal sealed class SimulationQueue(SimulatedHost host, string actor)
 {
     readonly LinkedList<Envelope> _waiting = [];
 
-    /// <summary>The same in every process.</summary>
+    /// <summary>The key by which the kernel picks among ready actors. The same in every process.</summary>
     public ulong Key { get; } = StableHash.Of(host.Key, actor);
 
     public string Actor => actor;
@@ -70,11 +70,11 @@ internal sealed class SimulationQueue(SimulatedHost host, string actor)
     }
 }
 
-/// <summary>Names that are the same in every process.</summary>
+/// <summary>Actor names that are the same in every process, so that a seed repeats its run.</summary>
 internal static class ActorNames
 {
     /// <summary>
-    /// Without address and uid, and without the numbers of system actors, which count in the whole process.
+    /// The path without address, uid and the numbers of system actors, which count in the whole process.
     /// </summary>
     public static string Stable(IActorRef actor)
     {

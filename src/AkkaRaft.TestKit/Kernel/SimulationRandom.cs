@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit;
 
 /// <summary>
-/// Random numbers from seed and purpose alone: one more draw for one purpose changes no other. Not thread-safe.
+/// A random stream that depends only on seed and purpose, so using one never changes another. Not thread-safe.
 /// </summary>
 public sealed class SimulationRandom
 {
@@ -43,14 +43,14 @@ public sealed class SimulationRandom
         return min + TimeSpan.FromMicroseconds((long)(Bits() % (span + 1)));
     }
 
-    /// <summary>From 0 to below 1.</summary>
+    /// <summary>A number from 0 to below 1.</summary>
     public double Fraction() => (Bits() >> 11) * (1.0 / (1UL << 53));
 
     /// <summary>True with this probability.</summary>
     /// <param name="probability">From 0, never, to 1, always.</param>
     public bool Chance(double probability) => Fraction() < probability;
 
-    /// <summary>Each is equally likely.</summary>
+    /// <summary>One of the choices, each equally likely.</summary>
     /// <typeparam name="T">Their type.</typeparam>
     /// <param name="choices">At least one.</param>
     public T Pick<T>(params IReadOnlyList<T> choices)
@@ -60,12 +60,12 @@ public sealed class SimulationRandom
         return choices[Between(0, choices.Count - 1)];
     }
 
-    /// <summary>Each is equally likely; they may have different types.</summary>
+    /// <summary>One of the choices, each equally likely. They may have different types.</summary>
     /// <param name="choices">At least one.</param>
     public object Pick(params object[] choices) => Pick((IReadOnlyList<object>)choices);
 }
 
-/// <summary>The same in every process, unlike .NET's string hashes.</summary>
+/// <summary>Hashes that are the same in every process, unlike .NET's string hashes.</summary>
 internal static class StableHash
 {
     const ulong Prime = 0x100000001B3;

@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.TestKit.Checking;
 
-/// <summary>Compares collections by content, also inside records.</summary>
+/// <summary>Compares a model's output with a client's. Collections count by content, also inside records.</summary>
 internal static class Alike
 {
     static readonly ConcurrentDictionary<Type, PropertyInfo[]> Parts = new();
@@ -36,7 +36,7 @@ internal static class Alike
     static bool IsSet(object value) => value.GetType().GetInterfaces()
         .Any(type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ISet<>));
 
-    /// <summary>Of a record with compiler-written equality and perhaps a collection; else none.</summary>
+    /// <summary>The properties of a record with generated equality that may hold a collection; else none.</summary>
     static PropertyInfo[] PartsOf(Type type)
     {
         var own = type.GetMethod(nameof(Equals), [type]);

@@ -2,11 +2,12 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.TestKit.Checking;
 
-/// <summary>Replaces a recorded answer.</summary>
+/// <summary>An answer that the linearizability search tries in place of the recorded one.</summary>
 internal sealed record Answer(object? Value);
 
 /// <summary>
-/// Takes effect between <c>Invoked</c> and <c>Returned</c>, which is <see cref="TimeSpan.MaxValue"/> if optional.
+/// An operation in the linearizability search. It takes effect between <c>Invoked</c> and <c>Returned</c>, which is
+/// <see cref="TimeSpan.MaxValue"/> if the call is optional (its outcome is unknown).
 /// </summary>
 internal sealed record Call(Operation Operation, int Input, TimeSpan Invoked, TimeSpan Returned)
 {
@@ -28,10 +29,10 @@ internal sealed record Call(Operation Operation, int Input, TimeSpan Invoked, Ti
         return call with { Returned = returned, IsOptional = false };
     }
 
-    /// <summary>Each order that explains the call explains this too.</summary>
+    /// <summary>The call made optional. Each order that explains the call explains this too.</summary>
     public Call Forgotten() => this with { Returned = TimeSpan.MaxValue, IsOptional = true, Instead = null };
 
-    /// <summary>For an optional call.</summary>
+    /// <summary>An optional call without its time of invocation.</summary>
     public Call AtAnyTime() => this with { Invoked = TimeSpan.MinValue };
 
     // Two calls are never equal.
@@ -60,9 +61,9 @@ internal sealed class Problem
 
     public int Initial { get; }
 
-    /// <summary>In the order of invocation.</summary>
+    /// <summary>The calls with a known answer, in the order of invocation.</summary>
     public Call[] Required { get; }
 
-    /// <summary>By input, then by invocation: of equal calls the earlier one can replace the later.</summary>
+    /// <summary>Optional calls by input, then by invocation: an earlier one can replace a later one.</summary>
     public Call[][] Optional { get; }
 }

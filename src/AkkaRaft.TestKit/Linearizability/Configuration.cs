@@ -1,15 +1,15 @@
 namespace AkkaRaft.TestKit.Checking;
 
 /// <summary>
-/// A point of the search (Lowe's configuration). Required calls before <see cref="First"/> and in <see cref="Window"/>
-/// are linearized.
+/// A point of the linearizability search (Lowe's configuration, not Raft's). Required calls, those with a known answer,
+/// are placed (linearized) if they are before <see cref="First"/> or in <see cref="Window"/>.
 /// </summary>
 internal sealed class Configuration
 {
-    /// <summary>Null at the start.</summary>
+    /// <summary>The previous point; null at the start.</summary>
     public Configuration? Parent { get; init; }
 
-    /// <summary>Since <see cref="Parent"/>, in order.</summary>
+    /// <summary>The calls placed since <see cref="Parent"/>, in order.</summary>
     public required Call[] Placed { get; init; }
 
     public required int State { get; init; }
@@ -20,7 +20,7 @@ internal sealed class Configuration
     /// <summary>One bit per required call from <see cref="First"/> to the last placed one.</summary>
     public required ulong[] Window { get; init; }
 
-    /// <summary>Of the placed required calls.</summary>
+    /// <summary>A hash of the placed required calls.</summary>
     public required ulong Hash { get; init; }
 
     /// <summary>The number of placed required calls.</summary>
@@ -28,10 +28,10 @@ internal sealed class Configuration
 
     public required OptionalCalls Used { get; init; }
 
-    /// <summary>Differs only in its optional calls.</summary>
+    /// <summary>The next configuration that differs only in its optional calls (unknown outcome).</summary>
     public Configuration? NextAlike { get; set; }
 
-    /// <summary>Another one needs fewer optional calls.</summary>
+    /// <summary>Whether another configuration gets here with fewer optional calls.</summary>
     public bool IsSuperseded { get; set; }
 
     /// <summary>The smallest <see cref="Done"/> one step before this or an equal configuration.</summary>
@@ -57,7 +57,7 @@ internal sealed class Configuration
     }
 }
 
-/// <summary>Pairs of group and number of used calls.</summary>
+/// <summary>How many optional calls an order has used from each group of calls with equal input.</summary>
 internal readonly struct OptionalCalls
 {
     readonly int[]? _pairs;

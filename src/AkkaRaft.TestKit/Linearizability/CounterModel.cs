@@ -15,7 +15,7 @@ public abstract record CounterInput
     public sealed record Add(long Amount) : CounterInput;
 }
 
-/// <summary>A total that begins at 0. For other answers override <see cref="SequentialModel.SameOutput"/>.</summary>
+/// <summary>A counter from 0. For other answers override <see cref="SequentialModel.SameOutput"/>.</summary>
 /// <param name="meaning">Translates your inputs; null if they are <see cref="CounterInput"/>s.</param>
 public class CounterModel(Func<object, CounterInput>? meaning = null) : SequentialModel<long>
 {

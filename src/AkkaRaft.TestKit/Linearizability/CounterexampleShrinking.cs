@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Checking;
 
-/// <summary>Finds a <see cref="Counterexample"/> in a history without an order.</summary>
+/// <summary>Finds a small <see cref="Counterexample"/> in a history that is not linearizable.</summary>
 internal sealed class CounterexampleShrinking(StateSpace space, IReadOnlyList<Call> calls, int limit)
 {
     // Shrinking must not take longer than the check itself.
@@ -16,7 +16,7 @@ internal sealed class CounterexampleShrinking(StateSpace space, IReadOnlyList<Ca
     readonly List<Call> _byReturn = [.. calls.Where(call => !call.IsOptional).OrderBy(call => call.Returned)
         .ThenBy(call => call.Operation.Number)];
 
-    /// <summary>Searches for the first <paramref name="offender"/> if it is null.</summary>
+    /// <summary>Shrinks around <paramref name="offender"/>; if null, around the first impossible call.</summary>
     public static Counterexample Of(StateSpace space, object? key, IReadOnlyList<Call> calls, int limit,
         Call? offender = null) =>
         new CounterexampleShrinking(space, calls, limit).Shrink(key, offender);
@@ -61,7 +61,7 @@ internal sealed class CounterexampleShrinking(StateSpace space, IReadOnlyList<Ca
         };
     }
 
-    // From the initial state if few calls suffice: readers need not trust a derived state. Else from the gate that
+    // From the initial state if few calls suffice: readers need not trust a derived state. Else from the point that
     // every attempt passed.
     (Part Part, List<Call> Before) Fewest(List<Call> prefix, Call offender, Configuration? gate)
     {
@@ -120,7 +120,7 @@ internal sealed class CounterexampleShrinking(StateSpace space, IReadOnlyList<Ca
         return possible;
     }
 
-    /// <summary>Calls without an order, and the few that suffice.</summary>
+    /// <summary>Calls that are not linearizable, and the few of them that suffice to show it.</summary>
     sealed class Part(StateSpace space, int start, IReadOnlyList<Call> calls, Call offender)
     {
         readonly Call[] _required = [.. calls.Where(call => !call.IsOptional)];

@@ -132,7 +132,7 @@ internal static class CounterexampleText
     }
 }
 
-/// <summary>One per client, more if its operations overlap.</summary>
+/// <summary>A row of the timeline: one per client, more if its operations overlap.</summary>
 internal sealed record Lanes(int Client, List<ShownOperation> Operations)
 {
     public static List<Lanes> Of(IEnumerable<ShownOperation> shown)

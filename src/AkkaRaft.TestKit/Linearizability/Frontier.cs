@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace AkkaRaft.TestKit.Checking;
 
-/// <summary>The set of linearized required calls, from which the search tries its next steps.</summary>
+/// <summary>Tracks the calls that the linearizability <see cref="Search"/> has placed, and which may follow.</summary>
 internal sealed class Frontier(Call[] required)
 {
     readonly bool[] _placed = new bool[required.Length];
@@ -12,13 +12,13 @@ internal sealed class Frontier(Call[] required)
     int _first;
     int _last;
 
-    /// <summary>Of the placed calls.</summary>
+    /// <summary>A hash of the placed calls.</summary>
     public ulong Hash { get; private set; }
 
     /// <summary>The number of placed calls.</summary>
     public int Done { get; private set; }
 
-    /// <summary>Later calls cannot be next: an unplaced one had ended.</summary>
+    /// <summary>The earliest return of an unplaced call. Calls invoked after it cannot be next.</summary>
     public TimeSpan Deadline
     {
         get
@@ -62,7 +62,7 @@ internal sealed class Frontier(Call[] required)
         }
     }
 
-    /// <summary><see cref="TakeBack"/> undoes all placements.</summary>
+    /// <summary>Places a call tentatively. <see cref="TakeBack"/> undoes all such placements.</summary>
     public void Place(int call)
     {
         _placed[call] = true;
@@ -83,7 +83,7 @@ internal sealed class Frontier(Call[] required)
         _marked.Clear();
     }
 
-    /// <summary>The form for a <see cref="Configuration"/>.</summary>
+    /// <summary>The placed calls as a <see cref="Configuration"/> stores them.</summary>
     public (int First, ulong[] Window) Pack()
     {
         var (first, last) = (_first, _last);

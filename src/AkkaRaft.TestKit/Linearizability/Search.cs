@@ -1,5 +1,6 @@
 namespace AkkaRaft.TestKit.Checking;
 
+/// <summary>How a search for a linearization ended.</summary>
 internal enum SearchEnd
 {
     /// <summary>An order explains every answer.</summary>
@@ -13,16 +14,17 @@ internal enum SearchEnd
 }
 
 /// <summary>
-/// <c>Bottleneck</c> is the last configuration that every failed attempt passed; null for the start. <c>Answers</c> are
-/// other possible ones of the watched call.
+/// A search's result. <c>Bottleneck</c> is the last configuration that every failed attempt passed; null for the start.
+/// <c>Answers</c> are other possible ones of the watched call.
 /// </summary>
 internal sealed record SearchResult(SearchEnd End, int Visited, Configuration Longest, Configuration? Bottleneck,
     IReadOnlyList<object?> Answers);
 
 /// <summary>
-/// Wing and Gong's search with Lowe's memoization of configurations. Four rules keep it small and lose no order: a
-/// fitting query is placed at once, as it changes nothing; optional calls come last, few before many; of configurations
-/// that differ only in optional calls the one with fewer stays; of equal optional calls the first comes first.
+/// Searches for a linearization (Wing and Gong, with Lowe's memoization of configurations). Optional calls are commands
+/// with an unknown outcome. Four rules keep it small and lose no order: a fitting query is placed at once, as it
+/// changes nothing; optional calls come last, few before many; of configurations that differ only in optional calls the
+/// one with fewer stays; of equal optional calls the first comes first.
 /// </summary>
 internal sealed class Search
 {
@@ -62,7 +64,7 @@ internal sealed class Search
         _longest = Start();
     }
 
-    /// <summary>Collects possible answers of the <paramref name="watched"/> call.</summary>
+    /// <summary>Searches, and also collects possible answers of the <paramref name="watched"/> call.</summary>
     public static SearchResult Run(Problem problem, int limit, Operation? watched = null)
     {
         // Long chains of unknown commands are rare and very many, so short ones come first. A search with too short
@@ -172,7 +174,7 @@ internal sealed class Search
         _found.AddRange(byRank);
     }
 
-    /// <summary>True if a query fitted.</summary>
+    /// <summary>Places each candidate that fits after a chain of optional calls. True if a query did.</summary>
     bool TryCandidates(int[] candidates, int state, OptionalCalls used, Chain chain, Configuration from)
     {
         foreach (var call in candidates)

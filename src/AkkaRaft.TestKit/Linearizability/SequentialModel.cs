@@ -62,8 +62,8 @@ public abstract class SequentialModel<TState> : SequentialModel
     public abstract (TState State, object? Output) Apply(TState state, object input);
 
     /// <summary>
-    /// Default: equality. Equal states taken for different make the check slow, never wrong. Collections need a
-    /// comparison by content.
+    /// Compares states; by default with Equals. Equal states taken for different make the check slow, never wrong.
+    /// Collections need a comparison by content.
     /// </summary>
     public virtual IEqualityComparer<TState> StateComparer => EqualityComparer<TState>.Default;
 

@@ -1,11 +1,12 @@
 namespace AkkaRaft.TestKit.Checking;
 
+/// <summary>The role of an operation in the report of a <see cref="Counterexample"/>.</summary>
 internal enum ShownAs
 {
     /// <summary>Cannot be linearized.</summary>
     Offender,
 
-    /// <summary>Has its answer and its times.</summary>
+    /// <summary>Contradicts the offender by its answer and its times.</summary>
     Kept,
 
     /// <summary>Would explain the answers if it began earlier.</summary>
@@ -15,7 +16,7 @@ internal enum ShownAs
     Context,
 }
 
-/// <summary><c>Place</c> is the position in the longest order, among the shown operations.</summary>
+/// <summary>An operation in a report. <c>Place</c> is its rank in the longest order, among those shown.</summary>
 internal sealed record ShownOperation(Operation Operation, ShownAs As, string Input, string Outcome, int? Place)
 {
     public string Number => $"#{Operation.Number}";
@@ -31,7 +32,6 @@ internal static class ShownOperations
     const int ContextShown = 8;
     const int KeptShown = 24;
 
-    /// <summary>In the order of invocation.</summary>
     public static List<ShownOperation> Of(Counterexample counterexample)
     {
         var parts = new Dictionary<Operation, ShownAs>(ReferenceEqualityComparer.Instance);
@@ -62,7 +62,7 @@ internal static class ShownOperations
         _ => "-> unknown",
     };
 
-    /// <summary>The end of a sentence.</summary>
+    /// <summary>The answers that the offender could have given, as the end of a sentence.</summary>
     public static string RightAnswers(Counterexample counterexample)
     {
         var model = counterexample.Space.Model;

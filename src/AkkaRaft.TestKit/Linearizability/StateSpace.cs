@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Checking;
 
-/// <summary>Numbers states and inputs for quick comparison, and asks the model once for each pair.</summary>
+/// <summary>Numbers a model's states and inputs for the linearizability search, and caches its transitions.</summary>
 internal abstract class StateSpace(SequentialModel model)
 {
     public const int Initial = 0;

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Network;
 
-/// <summary>How long messages were in the network. Time in the socket of a paused process does not count.</summary>
+/// <summary>Message delays, for checking stale reads. Time in a paused process's socket does not count.</summary>
 internal sealed class LateArrivals
 {
     /// <summary>Faster messages are not recorded.</summary>
@@ -16,7 +16,7 @@ internal sealed class LateArrivals
         _late.Add((at, transit));
     }
 
-    /// <summary>An upper bound for all messages that have arrived since then.</summary>
+    /// <summary>The longest delay of the messages that have arrived since then, as an upper bound.</summary>
     public TimeSpan LongestSince(TimeSpan since) =>
         _late.FindIndex(late => late.At >= since) is >= 0 and var first ? _late[first].Transit : Usual;
 }

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.TestKit.Network;
 
-/// <summary>One direction between two hosts.</summary>
+/// <summary>One direction of the simulated connection between two hosts.</summary>
 internal sealed class Link(string from, string to, SimulationRandom random)
 {
     public string From => from;
@@ -13,10 +13,10 @@ internal sealed class Link(string from, string to, SimulationRandom random)
 
     public SimulationRandom Random => random;
 
-    /// <summary>Messages in flight are lost too.</summary>
+    /// <summary>Whether a partition cuts the link. Messages in flight are lost too.</summary>
     public bool IsCut { get; set; }
 
-    /// <summary>Until then messages wait in <see cref="Waiting"/>.</summary>
+    /// <summary>The end of a stall, until which messages wait in <see cref="Waiting"/>.</summary>
     public TimeSpan StalledUntil { get; set; }
 
     public List<Action> Waiting { get; } = [];
@@ -33,6 +33,7 @@ internal sealed record Packet(long Number, Link Link, ActorPath? Sender, ActorPa
     public int Copies { get; set; } = 1;
 }
 
+/// <summary>What became of a packet.</summary>
 internal enum MessageFate
 {
     /// <summary>Still in flight when the run ended.</summary>

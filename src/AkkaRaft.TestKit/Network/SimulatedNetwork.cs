@@ -7,7 +7,7 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace AkkaRaft.TestKit.Network;
 
-/// <summary>Carries messages as bytes of the real serializers.</summary>
+/// <summary>The network between simulated hosts. It carries messages as bytes of the real serializers.</summary>
 internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters counters, int maxFrameSize)
 {
     readonly Dictionary<string, SimulatedHost> _hosts = [];
@@ -21,7 +21,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
 
     public LateArrivals Arrivals { get; init; } = new();
 
-    /// <summary>For messages too large for a frame, which Akka.Remote drops silently.</summary>
+    /// <summary>Called for messages too large for a frame, which Akka.Remote drops silently.</summary>
     public Action<SimulatedHost, object, int>? OnOversize { get; set; }
 
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
 
     public IClusterObserver? Observer { get; set; }
 
-    /// <summary>In the same order in each process.</summary>
+    /// <summary>The links that are cut, in the same order in each process.</summary>
     public IEnumerable<(string From, string To)> CutLinks =>
         _links.Where(pair => pair.Value.IsCut).Select(pair => pair.Key)
         .OrderBy(names => names.Item1, StringComparer.Ordinal).ThenBy(names => names.Item2, StringComparer.Ordinal);
@@ -42,7 +42,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
     /// <summary>Loses all messages that are in flight to a host.</summary>
     public void DropInFlightTo(string host) => _droppedBefore[host] = kernel.Now;
 
-    /// <summary>Peers notice the broken connections later.</summary>
+    /// <summary>Removes a host that has crashed. Peers notice the broken connections later.</summary>
     public void Detach(SimulatedHost gone)
     {
         _hosts.Remove(gone.Name);
@@ -83,7 +83,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
         }
     }
 
-    /// <summary>Does nothing if a longer stall has begun.</summary>
+    /// <summary>Delivers the messages of a stalled link, unless a longer stall has begun.</summary>
     void Release(Link link)
     {
         if (kernel.Now < link.StalledUntil) return;
@@ -130,7 +130,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
         Dispatch(link, deliver);
     }
 
-    /// <summary>For paths, manifests and headers.</summary>
+    /// <summary>The bytes that a frame needs for paths, manifests and headers.</summary>
     const int FrameOverhead = 1024;
 
     void Dispatch(Link link, Action deliver)

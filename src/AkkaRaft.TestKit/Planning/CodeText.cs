@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Values as C#, for scripts.</summary>
+/// <summary>Formats values as C#, for the script that reproduces a failed run.</summary>
 internal static class CodeText
 {
     public static string Of(object? value) => value switch
@@ -61,7 +61,7 @@ internal static class CodeText
         ? number.ToString(null, CultureInfo.InvariantCulture)
         : null;
 
-    /// <summary>Where the context does not give the type.</summary>
+    /// <summary>A number's literal suffix, for places where the context does not give the type.</summary>
     static string Suffix(object value) => value switch
     {
         long => "L",
@@ -82,7 +82,7 @@ internal static class CodeText
         return micros <= int.MaxValue ? $"{micros}.Microseconds()" : $"TimeSpan.FromMicroseconds({micros})";
     }
 
-    /// <summary>Only what differs from <paramref name="usual"/>.</summary>
+    /// <summary>A <c>with</c> expression that sets only what differs from <paramref name="usual"/>.</summary>
     static string Changes<T>(T value, T usual) where T : notnull
     {
         var changed = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance)
@@ -129,7 +129,7 @@ internal static class CodeText
                 && property.PropertyType == parameter.ParameterType
                 && property.PropertyType != type);
 
-    /// <summary>False for computed properties.</summary>
+    /// <summary>Whether a property stores a value; false for computed ones.</summary>
     static bool IsState(Type type, PropertyInfo property) => property.SetMethod is not null
         || (property.DeclaringType ?? type)
         .GetField($"<{property.Name}>k__BackingField", BindingFlags.NonPublic | BindingFlags.Instance) is not null;

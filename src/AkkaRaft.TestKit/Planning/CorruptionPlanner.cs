@@ -10,7 +10,7 @@ internal sealed class CorruptionPlanner(SimulationRandom random, int nodes, Time
         NodeFile.SnapshotDirectory, NodeFile.Vote, NodeFile.LogGroup,
     ];
 
-    /// <summary>A quarter of the seeds has none.</summary>
+    /// <summary>Plans the episodes of corruption. A quarter of the seeds has none.</summary>
     public IEnumerable<IReadOnlyList<PlannedAction>> Plan(FaultKinds kinds)
     {
         if ((kinds & FaultKinds.Corruption) == 0 || Random.Chance(0.25)) yield break;
@@ -44,7 +44,7 @@ internal sealed class CorruptionPlanner(SimulationRandom random, int nodes, Time
     IReadOnlyList<PlannedAction> WhileDown(TimeSpan at, int node, NodeFile file) =>
         [Crash(at, node), Corrupt(at, node, file), Restart(at + Milliseconds(1, 1500), node)];
 
-    // Another node lags, and the rest stay down: only the floor keeps these two from electing a leader without data.
+    // Another node lags, and the rest stay down: only the vote floor keeps these two from electing a stale leader.
     IReadOnlyList<PlannedAction> WithoutGoodCopies(TimeSpan at, int node)
     {
         var (lagging, down) = (AnyNode(), at + Milliseconds(100, 800));

@@ -45,7 +45,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
     /// <summary>Swarm testing: enables a random subset of the kinds, with at least one.</summary>
     FaultKinds Swarm(FaultKinds kinds)
     {
-        // The kinds in OwnStreams draw from separate streams, so they leave a seed's other faults unchanged. Those in
+        // The kinds in OwnStreams use separate random streams, so they leave a seed's other faults unchanged. Those in
         // Always are never left out here.
         const FaultKinds Always = FaultKinds.Membership | FaultKinds.Recovery | FaultKinds.Upgrades
             | FaultKinds.LocalClients | FaultKinds.SlowStateMachine | FaultKinds.IdlePeriods | FaultKinds.LongOutages
@@ -270,7 +270,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
         }
     }
 
-    /// <summary>The latency leaves unfinished writes for a crash, which keeps none, all or some.</summary>
+    /// <summary>A disk without errors. Its latency leaves unfinished writes for a crash to keep or lose.</summary>
     DiskFaults DrawHealthyDisk()
     {
         if (!Has(FaultKinds.Crash)) return DiskFaults.None;
@@ -348,7 +348,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
     IEnumerable<TimeSpan> EpisodesFromStart(FaultKinds kinds, TimeSpan minInterval, TimeSpan maxInterval) =>
         Episodes(kinds, () => TimeSpan.Zero, () => LogUniform(minInterval, maxInterval));
 
-    /// <summary>Begins an episode at each time that it returns. Draws nothing unless a kind is enabled.</summary>
+    /// <summary>Begins an episode at each time it returns. Uses no randomness unless a kind is enabled.</summary>
     IEnumerable<TimeSpan> Episodes(FaultKinds kinds, Func<TimeSpan> first, Func<TimeSpan> interval)
     {
         if (!Has(kinds)) yield break;
@@ -359,10 +359,10 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
         }
     }
 
-    /// <summary>Between two episodes of a kind.</summary>
+    /// <summary>A random time between two episodes of a kind.</summary>
     TimeSpan Interval() => LogUniform(100.Milliseconds(), 5.Seconds());
 
-    /// <summary>Short times are as likely as long ones.</summary>
+    /// <summary>A random time in which each order of magnitude is equally likely.</summary>
     TimeSpan LogUniform(TimeSpan min, TimeSpan max)
     {
         var low = Math.Max(min.TotalMicroseconds, 1);

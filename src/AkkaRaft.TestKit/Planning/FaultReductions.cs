@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Fault settings with one fault less.</summary>
+/// <summary>Variants of network or disk faults with one fault less, for shrinking a failed run.</summary>
 internal static class FaultReductions
 {
     static readonly NetworkFaults QuietNetwork = NetworkFaults.None;

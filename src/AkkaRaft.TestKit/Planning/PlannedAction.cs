@@ -1,36 +1,36 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>A step of a plan, and a line of its script.</summary>
+/// <summary>A step of a <see cref="RunPlan"/>, and its line in the C# script that reproduces the run.</summary>
 /// <param name="At">Since the start, in whole microseconds.</param>
 /// <param name="Code">The line as C#; empty for an operation.</param>
 /// <param name="Do">The step.</param>
 internal sealed record PlannedAction(TimeSpan At, string Code, Action<SimulatedCluster> Do)
 {
-    /// <summary>On demand for operations: most runs never print them.</summary>
+    /// <summary>The line as C#. Built on demand for operations, since most runs never print them.</summary>
     public string Code { get => Operation?.Code ?? field; init; } = Code;
 
     /// <summary>The nodes that must exist for it.</summary>
     public IReadOnlyList<int> Nodes { get; init; } = [];
 
-    /// <summary>Null for a fault.</summary>
+    /// <summary>The client's operation; null if the step is a fault.</summary>
     public PlannedOperation? Operation { get; init; }
 
-    /// <summary>Actions that belong together, such as crash and restart; 0 for none.</summary>
+    /// <summary>Equal for actions that belong together, such as crash and restart; 0 for none.</summary>
     public int Episode { get; init; }
 
     /// <summary>Variants of this action with one fault less each, for shrinking.</summary>
     public IEnumerable<PlannedAction> Weaker { get; init; } = [];
 
-    /// <summary>Then the end of the run must repair a disk.</summary>
+    /// <summary>Whether it wipes a disk, which the end of the run must then repair.</summary>
     public bool WipesDisk { get; init; }
 
-    /// <summary>Then the end of the run must bring back nodes left behind.</summary>
+    /// <summary>Whether it forces a recovery. The end of the run must then bring back the other nodes.</summary>
     public bool Recovers { get; init; }
 
-    /// <summary>0 for none.</summary>
+    /// <summary>The client that it restarts; 0 for none.</summary>
     public int RestartedClient { get; private init; }
 
-    /// <summary>0 for none.</summary>
+    /// <summary>The client that it moves to another process; 0 for none.</summary>
     public int MovedClient { get; init; }
 
     public bool IsOperation => Operation is not null;
@@ -45,7 +45,7 @@ internal sealed record PlannedAction(TimeSpan At, string Code, Action<SimulatedC
         new(at, $"cluster.RestartClient({client});", cluster => cluster.RestartClient(client))
             { RestartedClient = client };
 
-    /// <summary>0 for none.</summary>
+    /// <summary>The client that requests a leadership transfer; 0 for none.</summary>
     public int TransferringClient { get; private init; }
 
     /// <summary>The next leader; null for any.</summary>
@@ -85,7 +85,7 @@ internal sealed record PlannedOperation(object Input, int Client, TimeSpan Timeo
         + (Timeout == UsualTimeout ? "" : $", timeout: {CodeText.Of(Timeout)}")
         + (Read is null ? "" : $", read: {CodeText.Of(Read)}") + ");";
 
-    /// <summary>Null for linearizable at the leader.</summary>
+    /// <summary>How a query reads; null for linearizable at the leader.</summary>
     public SimulatedRead? Read { get; init; }
 
     public void Begin(SimulatedCluster cluster) => cluster.Send(Input, Client, Timeout, Read);

@@ -1,11 +1,11 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Draws each query's consistency and target node. Reads are local only if the scenario allows it.</summary>
+/// <summary>Picks each query's consistency and target node. Reads are local only if the scenario allows it.</summary>
 internal sealed class ReadPlanner(SimulationRandom random, int nodes, double localShare)
 {
     readonly bool _plain = random.Chance(0.3);
 
-    /// <summary>Null for linearizable at the leader.</summary>
+    /// <summary>How the next query reads; null for linearizable at the leader.</summary>
     public SimulatedRead? Next()
     {
         var (kind, local, node, bound) = (random.Fraction(), random.Fraction(), random.Between(0, nodes),

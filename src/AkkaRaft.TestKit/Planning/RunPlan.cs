@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>All decisions before a run. The rest follows from the seed.</summary>
+/// <summary>The cluster, settings, faults and operations of one run. The rest follows from the seed.</summary>
 internal sealed record RunPlan
 {
     public required ulong Seed { get; init; }
@@ -13,21 +13,21 @@ internal sealed record RunPlan
 
     public required int Clients { get; init; }
 
-    /// <summary>In the order of their times.</summary>
+    /// <summary>The faults and operations, in the order of their times.</summary>
     public required IReadOnlyList<PlannedAction> Actions { get; init; }
 
     /// <summary>Settings other than the default.</summary>
     public required IReadOnlyList<PlannedSetting> Settings { get; init; }
 
-    /// <summary>After the faults, one after the other, each until it is done.</summary>
+    /// <summary>Operations sent after the faults, one after the other, each until it is done.</summary>
     public required IReadOnlyList<PlannedOperation> LastOperations { get; init; }
 
     /// <summary>
-    /// Follows the plan exactly. Else clients that are far behind skip operations, and a run without events fails.
+    /// Whether the run follows the plan exactly. Else lagging clients skip operations, and a run without events fails.
     /// </summary>
     public bool IsScript { get; init; }
 
-    /// <summary>For nodes that stopped because of their disk.</summary>
+    /// <summary>Whether nodes restart that stopped because of their disk.</summary>
     public bool RestartStoppedNodes { get; init; } = true;
 
     /// <summary>Whether other processes could open the journals.</summary>
@@ -53,5 +53,5 @@ internal sealed record RunPlan
     public required TimeSpan HealWithin { get; init; }
 }
 
-/// <summary><c>Code</c> is C#, such as <c>WithApplyMaxEntries(3)</c>.</summary>
+/// <summary>A change of the settings, with its C# text, such as <c>WithApplyMaxEntries(3)</c>.</summary>
 internal sealed record PlannedSetting(string Code, Func<RaftSettings, RaftSettings> Apply);

@@ -56,7 +56,7 @@ internal static class RunPlanner
         };
     }
 
-    /// <summary>Scripts have no smaller unit.</summary>
+    /// <summary>Rounds down to microseconds, the smallest unit of a script.</summary>
     static TimeSpan InMicroseconds(TimeSpan time) => TimeSpan.FromMicroseconds((long)time.TotalMicroseconds);
 
     static IReadOnlyList<PlannedOperation> PlanLastOperations(Scenario scenario, ulong seed)

@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Draws settings with small limits, so that runs reach them often.</summary>
+/// <summary>Picks a run's settings at random, with small limits, so that runs reach them often.</summary>
 internal static class SettingsPlanner
 {
     /// <summary>

@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Planning;
 
 /// <summary>
-/// Frequent snapshots in small chunks, from a stream of their own. <c>ChunkBytes</c> are for messages,
-/// <c>StoreChunkBytes</c> for rows.
+/// Random settings for a run with frequent snapshots in small chunks. <c>ChunkBytes</c> is the size of a chunk in
+/// messages, <c>StoreChunkBytes</c> in the store.
 /// </summary>
 internal sealed record SnapshotDraw(int Entries, long Bytes, int TrailingEntries, int ChunkBytes, int WindowBytes,
     int StoreChunkBytes)

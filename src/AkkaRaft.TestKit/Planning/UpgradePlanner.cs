@@ -1,6 +1,6 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Plans upgrades and rollbacks of one or all nodes, before or after the group uses the new one.</summary>
+/// <summary>Plans upgrades and rollbacks of one or all nodes, before or after the group uses the new release.</summary>
 internal sealed class UpgradePlanner(SimulationRandom random, int nodes, TimeSpan duration)
     : Planner(random, nodes, duration)
 {
@@ -54,6 +54,6 @@ internal sealed class UpgradePlanner(SimulationRandom random, int nodes, TimeSpa
         return all;
     }
 
-    /// <summary>None, or long enough for the node to take part again.</summary>
+    /// <summary>The time between two nodes: zero, or long enough for the first to take part again.</summary>
     TimeSpan Interval() => Random.Chance(0.2) ? TimeSpan.Zero : Random.Between(1.Milliseconds(), 1500.Milliseconds());
 }

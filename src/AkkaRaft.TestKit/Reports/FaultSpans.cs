@@ -2,7 +2,7 @@ using AkkaRaft.TestKit.Cluster;
 
 namespace AkkaRaft.TestKit.Reports;
 
-/// <summary>Derives the start and end of lasting faults, because scripts only set the current state.</summary>
+/// <summary>Derives when lasting faults start and end, for the HTML page: scripts only set current states.</summary>
 internal sealed class FaultSpans(SimulatedCluster cluster, RunRecord record,
     IReadOnlyDictionary<string, List<Lane>> lanes)
 {

@@ -2,7 +2,7 @@ using AkkaRaft.TestKit.Kernel;
 
 namespace AkkaRaft.TestKit.Reports;
 
-/// <summary>Faults in a few words; nothing for usual values.</summary>
+/// <summary>Describes faults in a few words for a run's HTML page; empty for default values.</summary>
 internal static class FaultText
 {
     public static string Of(NetworkFaults faults) => faults == NetworkFaults.None ? "" : List(

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace AkkaRaft.TestKit.Reports;
 
-/// <summary>One file for any browser: page.html with style, scripts and the run as JSON.</summary>
+/// <summary>Writes a recorded run as one HTML file: page.html with style, scripts and the run as JSON.</summary>
 internal static class HtmlPage
 {
     // No script uses a later one.

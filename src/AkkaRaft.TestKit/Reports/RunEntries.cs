@@ -2,7 +2,7 @@ using AkkaRaft.TestKit.Network;
 
 namespace AkkaRaft.TestKit.Reports;
 
-/// <summary>Nodes from 0, then clients.</summary>
+/// <summary>A row of the timeline on a run's <see cref="HtmlPage"/>: nodes from 0, then clients.</summary>
 internal readonly record struct Lane(int Value);
 
 /// <summary>A node's role, or why it has none.</summary>
@@ -26,22 +26,20 @@ internal enum NodeCondition
     InstallingSnapshot,
 }
 
-/// <summary><c>Last</c> may not be durable. A paused node keeps its role.</summary>
+/// <summary>A node's state at one moment. <c>Last</c> may not be durable. A paused node keeps its role.</summary>
 internal readonly record struct NodeSample(
     NodeCondition Condition, Term Term, Lane? Leader, EntryId Last, LogIndex Durable, LogIndex Commit,
     LogIndex Applied);
 
 internal enum FaultKind
 {
-    /// <summary>Unacknowledged writes may be lost.</summary>
     Crash,
 
     Restart,
 
-    /// <summary>As in a garbage collection.</summary>
     Pause,
 
-    /// <summary>In one or both directions.</summary>
+    /// <summary>Links are cut, in one or both directions.</summary>
     Cut,
 
     /// <summary>Links lose, delay or duplicate messages.</summary>
@@ -74,17 +72,17 @@ internal enum WriteOutcome
 
 internal readonly record struct SampleRow(TimeSpan At, Lane Node, NodeSample Sample);
 
-/// <summary><paramref name="End"/> is null while in flight.</summary>
+/// <summary>A message on the timeline. <paramref name="End"/> is null while in flight.</summary>
 internal record struct MessageRow(TimeSpan Sent, TimeSpan? End, Lane From, Lane To, string Kind, string Text,
     MessageFate Fate, bool IsCopy);
 
-/// <summary><paramref name="End"/> is null while it lasts, and equals <paramref name="Begin"/> for a moment.</summary>
+/// <summary>A fault. <paramref name="End"/> is null while it lasts, and equals the begin for an instant.</summary>
 internal record struct FaultRow(FaultKind Kind, TimeSpan Begin, TimeSpan? End, Lane? Node, string Text,
     IReadOnlyList<LaneLink> Cut);
 
 internal readonly record struct LaneLink(Lane From, Lane To);
 
-/// <summary><paramref name="End"/> is null while in flight.</summary>
+/// <summary>A journal write on the timeline. <paramref name="End"/> is null while in flight.</summary>
 internal record struct WriteRow(TimeSpan Begin, TimeSpan? End, Lane Node, string Text, WriteOutcome Outcome);
 
 /// <summary>Any other line of the trace.</summary>

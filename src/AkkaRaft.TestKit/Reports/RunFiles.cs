@@ -2,7 +2,7 @@ using AkkaRaft.TestKit.Scenarios;
 
 namespace AkkaRaft.TestKit.Reports;
 
-/// <summary>The page and the trace of one run.</summary>
+/// <summary>Writes the HTML page and the protocol trace of one simulated run.</summary>
 /// <exception cref="IOException">A file cannot be created: better now than after the run.</exception>
 internal sealed class RunFiles(string title, string? html, string? trace) : IDisposable
 {
@@ -12,7 +12,7 @@ internal sealed class RunFiles(string title, string? html, string? trace) : IDis
     RunRecorder? _recorder;
     SimulationTrace? _events;
 
-    /// <summary>From AKKARAFT_HTML and AKKARAFT_TRACE.</summary>
+    /// <summary>The files that AKKARAFT_HTML and AKKARAFT_TRACE name; null if neither is set.</summary>
     public static RunFiles? Asked(string title) =>
         (Html, Trace) is (null, null) ? null : new RunFiles(title, Html, Trace);
 
@@ -29,7 +29,7 @@ internal sealed class RunFiles(string title, string? html, string? trace) : IDis
 
     static string? Trace => Environment.GetEnvironmentVariable("AKKARAFT_TRACE") is { Length: > 0 } file ? file : null;
 
-    /// <summary>Call it before the cluster starts.</summary>
+    /// <summary>Starts recording. Call it before the cluster starts.</summary>
     public void Attach(SimulatedCluster cluster)
     {
         if (_html is not null)

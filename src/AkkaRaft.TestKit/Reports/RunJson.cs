@@ -4,12 +4,12 @@ using AkkaRaft.TestKit.Network;
 namespace AkkaRaft.TestKit.Reports;
 
 /// <summary>
-/// JSON for Page/record.js, small: one array per column, time differences in microseconds, indexes for names and texts.
-/// Escapes all that a script element cannot hold.
+/// Writes a <see cref="RunRecord"/> as compact JSON for Page/record.js: one array per column, time differences in
+/// microseconds, indexes for names and texts. Escapes all that a script element cannot hold.
 /// </summary>
 internal sealed class RunJson(RunRecord record, Utf8JsonWriter json)
 {
-    /// <summary>Per kind, the newest: a browser must hold the page.</summary>
+    /// <summary>How many of the newest rows of each kind are kept: a browser must hold the page.</summary>
     public const int MaxRows = 400_000;
 
     /// <summary>Longer texts end with an ellipsis.</summary>
@@ -220,7 +220,7 @@ internal sealed class RunJson(RunRecord record, Utf8JsonWriter json)
 
     static string? Clipped(string? text, int length) => text is null ? null : Checking.Plain.Shortened(text, length);
 
-    /// <summary>A user's ToString may throw.</summary>
+    /// <summary>A user's value as text. Its ToString may throw.</summary>
     static string Shown(object? value)
     {
         try

@@ -44,7 +44,7 @@ internal sealed class RunRecord
 
     public string? Failure { get; private set; }
 
-    /// <summary>Null for a failure without a moment, such as a history that is not linearizable.</summary>
+    /// <summary>When the run failed; null if at no single moment, as with a linearizability check.</summary>
     public TimeSpan? FailedAt { get; private set; }
 
     /// <summary>The failure as SVG.</summary>
@@ -83,7 +83,7 @@ internal sealed class RunRecord
         if (at > End) End = at;
     }
 
-    /// <summary>Keeps only changes.</summary>
+    /// <summary>Records a node's state, if it has changed.</summary>
     public void Sample(TimeSpan at, Lane node, in NodeSample sample)
     {
         Reach(at);
@@ -94,7 +94,7 @@ internal sealed class RunRecord
     }
 
     /// <summary>
-    /// The page filters by <paramref name="kind"/>. A text is such as <c>AppendEntries t3 r12 prev 4/2 +3 commit 5</c>.
+    /// Records a message. The page filters by kind. Example text: <c>AppendEntries t3 r12 prev 4/2 +3 commit 5</c>.
     /// </summary>
     /// <returns>Its number.</returns>
     public int Sent(TimeSpan at, Lane from, Lane to, string kind, string text)
@@ -111,7 +111,7 @@ internal sealed class RunRecord
         return _messages.Count - 1;
     }
 
-    /// <summary>For a message that was not delivered, the picture has a cross at this time.</summary>
+    /// <summary>Records a message's fate. If it was not delivered, the page shows a cross here.</summary>
     public void MessageEnded(int message, TimeSpan at, MessageFate fate)
     {
         Reach(at);
@@ -120,7 +120,7 @@ internal sealed class RunRecord
         row.Fate = fate;
     }
 
-    /// <summary><paramref name="left"/> is what the disk still has.</summary>
+    /// <summary>Records a crash. <paramref name="left"/> is what the disk still has.</summary>
     public void Crashed(TimeSpan at, Lane node, NodeSample left, string text = "crash")
     {
         Mark(at, FaultKind.Crash, node, text);
@@ -147,7 +147,7 @@ internal sealed class RunRecord
         _pauses[node.Value] = Begin(at, FaultKind.Pause, node, text);
     }
 
-    /// <summary>Does nothing without a pause.</summary>
+    /// <summary>Ends the node's pause, if it has one.</summary>
     public void Resumed(TimeSpan at, Lane node)
     {
         if (_pauses[node.Value] >= 0) Ended(_pauses[node.Value], at);
@@ -158,12 +158,12 @@ internal sealed class RunRecord
     public int Cut(TimeSpan at, IReadOnlyList<LaneLink> links, string text) =>
         Add(at, new FaultRow(FaultKind.Cut, at, null, null, text, links));
 
-    /// <summary><paramref name="node"/> is null for the whole network.</summary>
+    /// <summary>Begins a lasting fault. <paramref name="node"/> is null for the whole network.</summary>
     /// <returns>Its number, for <see cref="Ended"/>.</returns>
     public int Begin(TimeSpan at, FaultKind kind, Lane? node, string text) =>
         Add(at, new FaultRow(kind, at, null, node, text, []));
 
-    /// <summary>A second end changes nothing.</summary>
+    /// <summary>Ends a fault. A second end changes nothing.</summary>
     public void Ended(int fault, TimeSpan at)
     {
         Reach(at);
@@ -171,7 +171,7 @@ internal sealed class RunRecord
         row.End ??= at;
     }
 
-    /// <summary>Without duration, such as a clock jump.</summary>
+    /// <summary>Records a fault without duration, such as a clock jump.</summary>
     public void Mark(TimeSpan at, FaultKind kind, Lane? node, string text) =>
         Add(at, new FaultRow(kind, at, at, node, text, []));
 
@@ -191,7 +191,7 @@ internal sealed class RunRecord
         return _writes.Count - 1;
     }
 
-    /// <summary>Changes nothing after the node's crash.</summary>
+    /// <summary>Records a write's outcome, unless the node's crash has interrupted it.</summary>
     public void WriteEnded(int write, TimeSpan at, WriteOutcome outcome)
     {
         Reach(at);
@@ -199,7 +199,7 @@ internal sealed class RunRecord
         if (row.Outcome == WriteOutcome.Pending) (row.End, row.Outcome) = (at, outcome);
     }
 
-    /// <summary>At its end, or that of the run.</summary>
+    /// <summary>Records an operation, at its end or that of the run.</summary>
     public void Add(Operation operation)
     {
         ArgumentNullException.ThrowIfNull(operation);
@@ -208,14 +208,14 @@ internal sealed class RunRecord
         _operations.Add(operation);
     }
 
-    /// <summary><paramref name="lane"/> is null for the whole run.</summary>
+    /// <summary>Records a line of text. <paramref name="lane"/> is null for the whole run.</summary>
     public void Note(TimeSpan at, Lane? lane, string text)
     {
         Reach(at);
         _notes.Add(new NoteRow(at, lane, text));
     }
 
-    /// <summary>Ends the one before.</summary>
+    /// <summary>Begins a phase of the run, and ends the one before.</summary>
     public void Phase(TimeSpan at, string name)
     {
         Reach(at);

@@ -43,7 +43,7 @@ internal sealed class RunRecorder : IClusterObserver
 
     public RunRecord Record { get; }
 
-    /// <summary>Unfinished operations count too.</summary>
+    /// <summary>Completes the record with the run's failure and all operations, also unfinished ones.</summary>
     public void Finish(History history, TimeSpan end, Verdict? verdict)
     {
         Record.Reach(end);
@@ -130,7 +130,7 @@ internal sealed class RunRecorder : IClusterObserver
 
     Lane LaneOf(SimulatedNode node) => Record.NodeLane(node.Id);
 
-    /// <summary>Clients may share a host.</summary>
+    /// <summary>The lane of a sender or receiver. Clients may share a host, so the actor decides.</summary>
     Lane LaneOf(string host, ActorPath? actor) =>
         actor is not null
         && _cluster.World.Clients.FirstOrDefault(client => client.Host.Name == host

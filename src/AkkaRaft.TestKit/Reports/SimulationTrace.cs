@@ -9,7 +9,7 @@ internal sealed class SimulationTrace(SimulationKernel kernel) : ITraceSink
     readonly MemoryStream _written = new();
     readonly TraceLines _lines = new(new VirtualTime(kernel));
 
-    /// <summary>Call it before the cluster starts.</summary>
+    /// <summary>Starts tracing all nodes. Call it before the cluster starts.</summary>
     public static SimulationTrace Of(SimulatedCluster cluster)
     {
         var trace = new SimulationTrace(cluster.World.Kernel);
@@ -21,7 +21,7 @@ internal sealed class SimulationTrace(SimulationKernel kernel) : ITraceSink
 
     public void CopyTo(Stream stream) => _written.WriteTo(stream);
 
-    /// <summary>The nodes' own clocks may be wrong.</summary>
+    /// <summary>The kernel's time, since the nodes' own clocks may be wrong.</summary>
     sealed class VirtualTime(SimulationKernel kernel) : TimeProvider
     {
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;

@@ -13,7 +13,7 @@ internal sealed class FailureFiles(string folder, string test, ulong seed)
     /// <summary>The first file that could not be written.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>An error goes into the report, which matters more.</summary>
+    /// <summary>Writes one file. An error is kept for the report, which matters more, and not thrown.</summary>
     public void Write(string extension, string text)
     {
         var path = Path.Combine(folder, $"{FileName(test)}-{seed}{extension}");

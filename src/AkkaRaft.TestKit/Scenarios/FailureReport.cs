@@ -16,11 +16,11 @@ internal sealed class FailureReport(Scenario scenario, RunResult original, strin
     readonly FailureFiles _files = new(folder, test, original.Plan.Seed);
     readonly StringBuilder _text = new();
 
-    /// <summary>Shrinks the run, unless <c>AKKARAFT_SHRINK=0</c>.</summary>
+    /// <summary>Builds the report. It shrinks the run first, unless <c>AKKARAFT_SHRINK=0</c>.</summary>
     public static SimulationFailedException Of(Scenario scenario, RunResult failed, string test) =>
         Of(scenario, failed, test, FailureFiles.DefaultFolder, IsShrinkingOn ? new ShrinkBudget() : null);
 
-    /// <summary>Does not shrink without a budget.</summary>
+    /// <summary>Builds the report. Without a budget it does not shrink the run.</summary>
     public static SimulationFailedException Of(Scenario scenario, RunResult failed, string test, string folder,
         ShrinkBudget? budget)
     {

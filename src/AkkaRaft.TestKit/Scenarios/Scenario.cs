@@ -24,7 +24,7 @@ public sealed class Scenario
 
     internal Faults FaultProfile { get; private set; } = TestKit.Faults.All;
 
-    /// <summary>They need a data folder.</summary>
+    /// <summary>Whether the settings keep tables on disk, which needs a data folder.</summary>
     internal bool HasTablesOnDisk => ChangeSettings(
         RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft"))).TableStore == RaftTableStore.Disk;
 
@@ -37,7 +37,7 @@ public sealed class Scenario
     internal bool ComparesSnapshots { get; private set; }
 
     /// <summary>
-    /// For the library's own hunts: some groups are held in an old format, and the first release of an upgrade has an
+    /// For the library's own random tests: some runs keep the group in an old format, and upgrades start from an
     /// older AkkaRaft. Tables, <c>Entry.Random</c> and large commands do not work there.
     /// </summary>
     internal bool HasOldFormats { get; set; }
@@ -56,14 +56,14 @@ public sealed class Scenario
 
     internal IReadOnlyList<Type> KnownTypes => _payloadTypes;
 
-    /// <summary>For the script of a failed run.</summary>
+    /// <summary>Source text for the C# script that reproduces a failed run.</summary>
     internal ScenarioCode Code { get; private set; } = new();
 
-    /// <summary>1 to 9 nodes. Default: drawn, mostly 3 or 5.</summary>
+    /// <summary>1 to 9 nodes. Default: random, mostly 3 or 5.</summary>
     /// <param name="count">The number.</param>
     public Scenario Nodes(int count) => Nodes(count, count);
 
-    /// <summary>Draws the number of nodes, 1 to 9.</summary>
+    /// <summary>Picks the number of nodes at random for each run, within 1 to 9.</summary>
     /// <param name="min">The fewest.</param>
     /// <param name="max">The most.</param>
     public Scenario Nodes(int min, int max)
@@ -111,7 +111,7 @@ public sealed class Scenario
 
     /// <summary>The clients and their operations. Required.</summary>
     /// <param name="count">1 to 100; each has one operation at a time.</param>
-    /// <param name="workload">Draws the next command or query. It must use no other randomness.</param>
+    /// <param name="workload">Generates the next command or query, using only the given random source.</param>
     /// <param name="operationsPerSecond">Of all clients together, on average, in virtual time. Default 50.</param>
     public Scenario Clients(int count, Func<SimulationRandom, object> workload, double operationsPerSecond = 50)
     {
@@ -125,7 +125,7 @@ public sealed class Scenario
 
     /// <summary>
     /// Lets single nodes answer some queries from their own state (<see cref="ReadConsistency.Local"/>), which may be
-    /// old. <see cref="Linearizability"/> leaves them out; they must fit all other answers for their index.
+    /// old. <see cref="Linearizability"/> leaves them out; they must agree with other answers at the same index.
     /// </summary>
     /// <param name="share">From 0 to 1. Default 0.2; without this call 0.</param>
     public Scenario LocalReads(double share = 0.2)
@@ -156,7 +156,7 @@ public sealed class Scenario
     }
 
     /// <summary>The nodes' settings. Default: the library's, with some small limits.</summary>
-    /// <param name="change">Changes the drawn settings.</param>
+    /// <param name="change">Changes the settings that were chosen at random for the run.</param>
     /// <param name="code">Set by the compiler.</param>
     public Scenario Settings(Func<RaftSettings, RaftSettings> change,
         [CallerArgumentExpression(nameof(change))] string code = "")
@@ -209,7 +209,7 @@ public sealed class Scenario
         return this;
     }
 
-    /// <summary>The virtual time with faults. Default: drawn, 3 to 20 seconds.</summary>
+    /// <summary>The virtual time with faults. Default: random, 3 to 20 seconds.</summary>
     /// <param name="duration">Above zero.</param>
     public Scenario For(TimeSpan duration)
     {

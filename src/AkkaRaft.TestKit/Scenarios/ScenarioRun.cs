@@ -107,7 +107,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         }
     }
 
-    /// <summary>Limits the queued operations of a client.</summary>
+    /// <summary>Whether a client can take another operation. This limits its queue.</summary>
     static bool CanTake(SimulatedCluster cluster, int client) =>
         cluster.World.ClientAt(client).Pending < 3 && cluster.AllNodes.Any(node => node.Machine is not null);
 
@@ -136,7 +136,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         if (plan.Recovers) cluster.MendRecoveries(healed - cluster.Now);
         if (plan.WipesDisks) cluster.MendWipedDisks(healed - cluster.Now);
         if (plan.Upgrades) cluster.RunUntil(Conditions.Upgraded, healed - cluster.Now);
-        // Held or failed messages may fill the outbox, which refuses commands until the operator acts.
+        // Paused or failed messages may fill the outbox, which refuses commands until the operator acts.
         cluster.Actions.RunUntilDrained(healed);
         // Each client must be served again, if need be after several tries.
         foreach (var last in plan.LastOperations) cluster.SendUntilDone(last.Input, last.Client, healed - cluster.Now);
@@ -157,7 +157,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
     }
 }
 
-/// <summary><c>Verdict</c> is null unless a check failed.</summary>
+/// <summary>The outcome of one run. <c>Verdict</c> is null unless a check failed.</summary>
 internal sealed record RunResult(
     RunPlan Plan, SimulationFailedException? Failure, Verdict? Verdict, RunCounters Counters, ulong TraceHash,
     History History)
@@ -165,6 +165,6 @@ internal sealed record RunResult(
     /// <summary>The actions that ran before the end.</summary>
     public IReadOnlyList<PlannedAction> Performed { get; init; } = [];
 
-    /// <summary>Null if no state machine was made.</summary>
+    /// <summary>The state machine's type; null if none was made.</summary>
     public Type? StateMachine { get; init; }
 }

@@ -8,7 +8,7 @@ namespace AkkaRaft.TestKit.Scenarios;
 /// <summary>Runs seeds on several threads, until one fails.</summary>
 internal sealed class SeedRunner(Scenario scenario, string test)
 {
-    /// <summary>Akka nests deeply on a single thread.</summary>
+    /// <summary>The stack size of a simulation's thread, on which Akka nests deeply.</summary>
     public const int StackSize = 16 * 1024 * 1024;
 
     readonly Lock _gate = new();
@@ -17,10 +17,10 @@ internal sealed class SeedRunner(Scenario scenario, string test)
     RunResult? _failed;
     ExceptionDispatchInfo? _broken;
 
-    /// <summary>One run at a time.</summary>
+    /// <summary>Called with each run's result, never concurrently.</summary>
     public Action<RunResult>? Ended { get; init; }
 
-    /// <summary>Checked before each run.</summary>
+    /// <summary>Whether to stop early. Checked before each run.</summary>
     public Func<bool> MustStop { get; init; } = () => false;
 
     /// <summary>Continues after a failure, and throws none.</summary>
@@ -29,7 +29,7 @@ internal sealed class SeedRunner(Scenario scenario, string test)
     public int Threads { get; init; } = (int)Math.Min(
         Simulate.Number("AKKARAFT_THREADS") ?? (ulong)Environment.ProcessorCount, 256);
 
-    /// <summary>For one run only.</summary>
+    /// <summary>The page and trace to write; for a single run only.</summary>
     public RunFiles? Files { get; init; }
 
     /// <summary>See <see cref="ClusterOptions.WatchThreads"/>.</summary>

@@ -3,10 +3,10 @@ using AkkaRaft.TestKit.Scenarios;
 
 namespace AkkaRaft.TestKit.Shrinking;
 
-/// <summary>Each subset of a plan's actions is a plan: the end of all faults repairs the rest.</summary>
+/// <summary>Smaller variants of a plan, for <see cref="Shrinker"/>. Any subset of its actions is valid.</summary>
 internal static class PlanReductions
 {
-    /// <summary>Only what the run did until its failure.</summary>
+    /// <summary>The plan with only what the run did until its failure.</summary>
     public static RunPlan AsScript(this RunPlan plan, RunResult failed)
     {
         var at = TimeSpan.FromMicroseconds((long)failed.Failure!.Facts!.At.TotalMicroseconds + 1);
@@ -32,7 +32,7 @@ internal static class PlanReductions
         Actions = [.. plan.Actions.Where(action => action.Nodes.All(node => node <= plan.Nodes + spares))],
     };
 
-    /// <summary>The others take over the work.</summary>
+    /// <summary>The plan with fewer clients. The remaining ones take over the work.</summary>
     public static RunPlan WithClients(this RunPlan plan, int clients)
     {
         int Instead(int client) => (client - 1) % clients + 1;

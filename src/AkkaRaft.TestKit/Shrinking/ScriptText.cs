@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Scenarios;
 
 namespace AkkaRaft.TestKit.Shrinking;
 
-/// <summary>The calls of <see cref="ScenarioRun"/> as C#, at the same virtual times.</summary>
+/// <summary>Prints a plan as a C# test that makes the calls of <see cref="ScenarioRun"/> at the same times.</summary>
 internal static class ScriptText
 {
     /// <summary>A test method.</summary>

@@ -1,7 +1,8 @@
 namespace AkkaRaft.TestKit.Shrinking;
 
 /// <summary>
-/// Counts runs, so that a failure shrinks identically everywhere, and real time, which the last run may exceed.
+/// Limits the shrinking of a failed run: by runs, so that a failure shrinks identically everywhere, and by real time,
+/// which the last run may exceed.
 /// </summary>
 internal sealed class ShrinkBudget(int maxRuns = 400, TimeSpan? maxTime = null, TimeProvider? clock = null)
 {
@@ -16,7 +17,7 @@ internal sealed class ShrinkBudget(int maxRuns = 400, TimeSpan? maxTime = null, 
     /// <summary>The limit that was reached.</summary>
     public string? Reached { get; private set; }
 
-    /// <summary>False if no run is left.</summary>
+    /// <summary>Uses up one run; false if none is left.</summary>
     public bool Take()
     {
         if (Reached is not null) return false;

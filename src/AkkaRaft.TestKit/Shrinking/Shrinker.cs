@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Scenarios;
 
 namespace AkkaRaft.TestKit.Shrinking;
 
-/// <summary>Shrinks a run as long as it fails with the same problem and seed.</summary>
+/// <summary>Makes a failed run's plan smaller, as long as it fails with the same problem and seed.</summary>
 internal sealed class Shrinker(Scenario scenario, RunResult original, ShrinkBudget budget)
 {
     static readonly TimeSpan[] RoundTimes = [1.Milliseconds(), 10.Milliseconds(), 100.Milliseconds(), 1.Seconds()];
@@ -76,7 +76,7 @@ internal sealed class Shrinker(Scenario scenario, RunResult original, ShrinkBudg
         }
     }
 
-    /// <summary>Half an episode often does nothing, but changes what follows.</summary>
+    /// <summary>Removes whole episodes, such as a crash with its restart, and then single faults.</summary>
     void FewerFaults()
     {
         List<PlannedAction> faults = [.. _plan.Actions.Where(action => !action.IsOperation)];

@@ -3,7 +3,7 @@ using Akka.Persistence;
 namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
-/// The replay filter reads <c>Writer</c>, which identifies the actor's incarnation. <c>Timestamp</c> is virtual ticks.
+/// A stored event. <c>Writer</c> is the actor's incarnation, for the replay filter; <c>Timestamp</c> is virtual ticks.
 /// </summary>
 internal sealed record StoredEvent(long SequenceNr, string Writer, long Timestamp, string AdapterManifest,
     StoredPayload Payload);
@@ -24,14 +24,14 @@ internal sealed class DiskContents
     public IReadOnlyList<StoredSnapshot> Snapshots(string persistenceId) =>
         _snapshots.TryGetValue(persistenceId, out var snapshots) ? snapshots : [];
 
-    /// <summary>Deletions do not lower it: else a recovered actor would reuse numbers.</summary>
+    /// <summary>The highest number ever stored, even if deleted: else a recovered actor would reuse it.</summary>
     public long HighestSequenceNr(string persistenceId) =>
         _journals.TryGetValue(persistenceId, out var journal) ? journal.Highest : 0;
 
     public bool Holds(string persistenceId, long sequenceNr) =>
         _journals.TryGetValue(persistenceId, out var journal) && journal.Find(sequenceNr) >= 0;
 
-    /// <summary>The sequence number must be free.</summary>
+    /// <summary>Stores an event. Its sequence number must be free.</summary>
     public void Add(string persistenceId, StoredEvent stored)
     {
         if (!_journals.TryGetValue(persistenceId, out var journal)) _journals[persistenceId] = journal = new Journal();

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.TestKit;
 
-/// <summary>A node's disk, for journal and snapshots. Changes affect new operations, and all crashes.</summary>
+/// <summary>The latency and faults of a node's disk. Changes affect new operations, and all crashes.</summary>
 public sealed record DiskFaults
 {
     /// <summary>Fast and fault-free; crashes still tear writes.</summary>
@@ -27,8 +27,8 @@ public sealed record DiskFaults
     public double StallProbability { get; init; }
 
     /// <summary>
-    /// Beyond the plug-in's <c>circuit-breaker.call-timeout</c> an operation is reported as failed, and may still
-    /// succeed.
+    /// How long a stall lasts. Beyond the plug-in's <c>circuit-breaker.call-timeout</c> an operation is reported as
+    /// failed, and may still succeed.
     /// </summary>
     public TimeSpan StallTime { get; init; } = TimeSpan.FromSeconds(2);
 

@@ -5,19 +5,19 @@ namespace AkkaRaft.TestKit.Storage;
 /// </summary>
 internal abstract class DiskOperation(DiskSession session, string lane)
 {
-    /// <summary>Within a lane, operations take effect in order.</summary>
+    /// <summary>The name of its queue. Within a lane, operations take effect in order.</summary>
     public string Lane { get; } = lane;
 
     public TimeSpan Started { get; } = session.Disk.Now;
 
-    /// <summary>Earlier operations of its lane may still delay it.</summary>
+    /// <summary>Whether its latency has passed. Earlier operations of its lane may still delay it.</summary>
     public bool IsReady { get; set; }
 
     public bool IsAnswered { get; private set; }
 
     protected SimulatedDisk Disk => session.Disk;
 
-    /// <summary>Answers unless the time-out has.</summary>
+    /// <summary>Takes effect, and answers unless the request has timed out.</summary>
     public void End()
     {
         var answer = TakeEffect();
@@ -35,7 +35,7 @@ internal abstract class DiskOperation(DiskSession session, string lane)
             + "effect is not known."));
     }
 
-    /// <summary>A lost operation loses all later ones of its lane. Returns whether it took effect completely.</summary>
+    /// <summary>Returns whether a crash keeps all of it. If not, all later ones of its lane are lost.</summary>
     public virtual bool Crash(bool mayBeKept) => mayBeKept;
 
     protected abstract Action TakeEffect();
@@ -44,8 +44,8 @@ internal abstract class DiskOperation(DiskSession session, string lane)
 }
 
 /// <summary>
-/// After a failure, the outcome of the batch is unknown. <c>Rejections</c> has null for each stored write, and is null
-/// without any.
+/// The result of a batch, whose outcome is unknown after a failure. <c>Rejections</c> has null for each stored write,
+/// and is null without any.
 /// </summary>
 internal sealed record WriteResult(Exception? Failure, IReadOnlyList<Exception?>? Rejections)
 {
@@ -56,7 +56,7 @@ internal sealed record WriteResult(Exception? Failure, IReadOnlyList<Exception?>
 
 internal readonly record struct NewEvent(StoredEvent Stored, object Payload);
 
-/// <summary>Stored all or not at all.</summary>
+/// <summary>Events that are stored all or not at all.</summary>
 internal sealed record NewAtomicWrite(IReadOnlyList<NewEvent> Events, Exception? Rejection);
 
 internal sealed class WriteOperation(
@@ -138,10 +138,10 @@ internal sealed class WriteOperation(
     }
 }
 
-/// <summary>Has the events before the failure.</summary>
+/// <summary>The result of a replay. After a failure it has the events read until then.</summary>
 internal sealed record ReadResult(IReadOnlyList<StoredEvent> Events, long HighestSequenceNr, Exception? Failure);
 
-/// <summary>Waits for unfinished writes of the same id, like Akka.Persistence.Sql.</summary>
+/// <summary>Reads events. It waits for unfinished writes of the same id, like Akka.Persistence.Sql.</summary>
 internal sealed class ReadOperation(
     DiskSession session, string persistenceId, long from, long to, long max, (bool Fails, double After) fate,
     Action<ReadResult> answer)
@@ -188,7 +188,7 @@ internal sealed class LoadOperation(
     protected override void AnswerFailure(Exception cause) => answer(null, cause);
 }
 
-/// <summary>An atomic change.</summary>
+/// <summary>An atomic change: a deletion, or the saving of a snapshot.</summary>
 internal sealed class ChangeOperation(
     DiskSession session, string lane, string what, Action change, (bool Fails, int Stored) fate,
     Action<Exception?> answer) : DiskOperation(session, lane)

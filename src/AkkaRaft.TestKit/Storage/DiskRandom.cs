@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
-/// Draws the latency and faults of disk requests. A request always takes the same number of draws: with a weaker fault
-/// a seed's others stay the same, which shrinking needs.
+/// Picks the latency and faults of disk requests. A request always uses the same count of random numbers, so weakening
+/// one fault leaves a seed's others the same, which shrinking needs.
 /// </summary>
 internal sealed class DiskRandom(SimulationRandom random)
 {
@@ -17,7 +17,7 @@ internal sealed class DiskRandom(SimulationRandom random)
         return (time, isSlow || stalls);
     }
 
-    /// <summary><c>Stored</c> parts, from the first on, are on disk in spite of a failure.</summary>
+    /// <summary>Whether a write fails, and how many of its first parts are on disk anyway.</summary>
     public (bool Fails, int Stored) Failure(DiskFaults faults, int parts)
     {
         var fails = random.Chance(faults.FailProbability);
@@ -28,14 +28,14 @@ internal sealed class DiskRandom(SimulationRandom random)
 
     public bool IsRejected(DiskFaults faults) => random.Chance(faults.RejectProbability);
 
-    /// <summary><c>After</c> is the share of events read before.</summary>
+    /// <summary>Whether a read fails, and after which share of the events.</summary>
     public (bool Fails, double After) ReadError(DiskFaults faults)
     {
         var fails = random.Chance(faults.ReadErrorProbability);
         return (fails, random.Fraction());
     }
 
-    /// <summary>The number of parts, from the first on.</summary>
+    /// <summary>How many of the first parts of an unfinished write a crash keeps.</summary>
     public int KeptByCrash(DiskFaults faults, int parts)
     {
         var fate = random.Fraction();

@@ -49,7 +49,7 @@ internal sealed class DiskSession(SimulatedDisk disk, TimeSpan callTimeout)
         WriteOperation.JournalLane(persistenceId), $"delete events of {persistenceId}", () =>
             Disk.DeleteTo(persistenceId, to), answer);
 
-    /// <summary>Gives <paramref name="saved"/> to observers.</summary>
+    /// <summary>Saves a snapshot. <paramref name="saved"/> is its object, for observers.</summary>
     public void Save(StoredSnapshot snapshot, object saved, Action<Exception?> answer) => Change(
         ChangeOperation.SnapshotLane(snapshot.Metadata.PersistenceId),
         $"save a snapshot of {snapshot.Metadata.PersistenceId}", () => Disk.Save(snapshot, saved), answer);

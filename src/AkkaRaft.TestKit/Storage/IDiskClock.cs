@@ -6,6 +6,6 @@ internal interface IDiskClock
     /// <summary>Virtual time; never falls.</summary>
     TimeSpan Now { get; }
 
-    /// <summary>Once, on the driver's thread; at equal times in the order of the calls.</summary>
+    /// <summary>Runs an action later, on the simulation's thread; at equal times in the order of calls.</summary>
     void After(TimeSpan delay, Action what);
 }

@@ -21,7 +21,7 @@ internal sealed class LogWatcher(SimulatedDisk disk)
     /// <summary>Cluster, group and node; the events of other groups are not reported.</summary>
     public string Owner { get; set; } = "";
 
-    /// <summary>False if no intact batch begins there.</summary>
+    /// <summary>Reports the batch at an offset; false if no intact batch begins there.</summary>
     public bool Read(SimulatedFile file, long offset)
     {
         var bytes = file.Bytes[(int)Math.Min(offset, file.Length)..];

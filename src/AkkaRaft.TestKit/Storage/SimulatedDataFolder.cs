@@ -33,7 +33,7 @@ internal sealed class SimulatedDataFolder(Func<string, SimulatedFolder> make) : 
 
     IDiskFolder IDataFolder.Snapshots(GroupId group) => Snapshots(group);
 
-    /// <summary>Why a power cut would not leave it intact; null also if it was corrupted on purpose.</summary>
+    /// <summary>Why a power cut would damage a snapshot; null if it would not, or is corrupt on purpose.</summary>
     public string? WhyNotIntact(GroupId group, SnapshotSlot slot)
     {
         if (slot.Tables is { File: var number }) return WhyNotInTables(group, slot, SnapshotNames.OfTables(number));

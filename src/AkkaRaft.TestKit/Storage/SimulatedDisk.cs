@@ -7,7 +7,7 @@ namespace AkkaRaft.TestKit.Storage;
 /// it before, not after. Its answer comes later, so a crash may leave data that no node knows of.
 /// </summary>
 /// <remarks>
-/// An operation may succeed after its time-out. A recovery waits for it, as with Akka.Persistence.Sql. Not simulated: a
+/// An operation may succeed after its timeout. A recovery waits for it, as with Akka.Persistence.Sql. Not simulated: a
 /// database that commits for a dead client while its next incarnation reads.
 /// </remarks>
 internal sealed class SimulatedDisk
@@ -48,27 +48,27 @@ internal sealed class SimulatedDisk
 
     public DiskCounters Counters { get; } = new();
 
-    /// <summary>Persistence id, sequence number and event, in order, before the answer.</summary>
+    /// <summary>Called with persistence id, sequence number and event, in order, before the answer.</summary>
     public Action<string, long, object>? EventStored { get; set; }
 
-    /// <summary>Persistence id and last sequence number, before the answer.</summary>
+    /// <summary>Called with persistence id and last deleted sequence number, before the answer.</summary>
     public Action<string, long>? EventsDeleted { get; set; }
 
-    /// <summary>Persistence id, sequence number and object, before the answer.</summary>
+    /// <summary>Called with persistence id, sequence number and snapshot, before the answer.</summary>
     public Action<string, long, object>? SnapshotStored { get; set; }
 
-    /// <summary>Persistence id and sequence number, before the answer.</summary>
+    /// <summary>Called with persistence id and sequence number, before the answer.</summary>
     public Action<string, long>? SnapshotDeleted { get; set; }
 
-    /// <summary>The returned action gets the answer, unless a crash prevents it.</summary>
+    /// <summary>Called when a write begins. The returned action gets the answer, unless a crash comes.</summary>
     public Func<IEnumerable<object>, Action<WriteResult>>? WriteBegan { get; set; }
 
-    /// <summary>Quicker, but no test of the serializers.</summary>
+    /// <summary>Whether it stores objects instead of bytes: quicker, but no test of the serializers.</summary>
     public bool KeepsObjects { get; init; }
 
     public DiskContents Contents { get; private set; } = new();
 
-    /// <summary>Unless the journals and snapshots are rows of <see cref="Contents"/>.</summary>
+    /// <summary>The node's files. Unused if journals and snapshots are rows of <see cref="Contents"/>.</summary>
     public SimulatedDataFolder Data { get; }
 
     /// <summary>Folder and name of a file in <see cref="Data"/> that is replaced or deleted.</summary>
@@ -81,7 +81,7 @@ internal sealed class SimulatedDisk
         set => _watcher.Owner = value;
     }
 
-    /// <summary>The node must be down.</summary>
+    /// <summary>Empties the disk. The node must be down.</summary>
     public void Wipe()
     {
         Contents = new DiskContents();
@@ -166,7 +166,7 @@ internal sealed class SimulatedDisk
         });
     }
 
-    /// <summary>A crash cancels it.</summary>
+    /// <summary>Runs an action after a delay, unless a crash comes first.</summary>
     internal void After(TimeSpan delay, Action what)
     {
         var incarnation = _incarnation;

@@ -29,12 +29,11 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
     /// <summary>Whether a power cut would keep all of it.</summary>
     public bool IsDurable => _written.Count + _syncing.Count + _lost.Count == 0;
 
-    /// <summary>It was corrupted on purpose.</summary>
     public bool IsCorrupt { get; private set; }
 
     public ReadOnlySpan<byte> Bytes => _bytes;
 
-    /// <summary>Does all but <see cref="Corruption.Deletion"/>. A bit is flipped among the bytes in use.</summary>
+    /// <summary>Corrupts a block; the caller handles deletion. A bit is flipped among the bytes in use.</summary>
     public void Corrupt(int block, Corruption how, SimulationRandom random)
     {
         IsCorrupt = true;
@@ -89,7 +88,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
         if (_unreadableBlocks.Count > 0) _unreadableBlocks.RemoveWhere(block => Touches(block, offset, count));
     }
 
-    /// <summary>At the beginning of the file, and at once.</summary>
+    /// <summary>Writes at the beginning of the file, and syncs at once.</summary>
     public void WriteDurably(ReadOnlySpan<byte> bytes)
     {
         Write(bytes, 0);
@@ -147,7 +146,7 @@ internal sealed class SimulatedFile(SimulatedFolder folder, int length)
     Span<byte> Sector(int sector) =>
         _bytes.AsSpan(sector * SectorBytes, Math.Min(SectorBytes, _bytes.Length - (sector * SectorBytes)));
 
-    /// <summary>As one process has it open. It ends with the process.</summary>
+    /// <summary>The file as one process has it open. The handle ends with the process.</summary>
     internal sealed class Handle(SimulatedFile file) : IDiskFile
     {
         readonly int _incarnation = file.Folder.Incarnation;

@@ -47,10 +47,9 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
 
     public IReadOnlyList<string> List() => [.. _files.Keys, .. _tables.Keys];
 
-    /// <summary>Null if there is none.</summary>
     public SimulatedFile? Find(string name) => _files.GetValueOrDefault(name);
 
-    /// <summary>Null if there is none.</summary>
+    /// <summary>The file of tables with this name; null if there is none.</summary>
     public SimulatedRows? FindRows(string name) => _tables.GetValueOrDefault(name);
 
     public IRowFile OpenRows(string name, RowFileMode mode)
@@ -172,7 +171,6 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
         }
     }
 
-    /// <summary>An empty disk.</summary>
     public void Wipe()
     {
         Incarnation++;
@@ -182,7 +180,7 @@ internal sealed class SimulatedFolder(SimulationRandom random, Action<Action> ru
         _making.Clear();
     }
 
-    /// <summary>Does it later, unless the process ends before.</summary>
+    /// <summary>Runs an action after the disk's latency, unless the process ends before.</summary>
     internal void Run(Action what)
     {
         var incarnation = Incarnation;

@@ -6,8 +6,8 @@ using Akka.Persistence.Journal;
 namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
-/// Sends what Akka's AsyncWriteJournal does, in the same order, without tasks and threads. Of its circuit breaker it
-/// has only the call-timeout.
+/// An Akka.Persistence journal on a simulated disk. It replies as AsyncWriteJournal does, in the same order, without
+/// tasks and threads. Of its circuit breaker it has only the call-timeout.
 /// </summary>
 internal sealed class SimulatedJournal : WriteJournalBase
 {

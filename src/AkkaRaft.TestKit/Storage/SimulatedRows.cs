@@ -17,7 +17,6 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
     readonly Dictionary<byte[], Corruption> _corrupt = new(ReferenceEqualityComparer.Instance);
     byte[]? _head;
 
-    /// <summary>It was corrupted on purpose.</summary>
     public bool IsCorrupt => _corrupt.Count > 0;
 
     public long RowsRead { get; private set; }
@@ -29,7 +28,7 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
         _corrupt[rows[position % rows.Count].Bytes] = how;
     }
 
-    /// <summary>The faults of <see cref="Corrupt"/> were transient.</summary>
+    /// <summary>Undoes <see cref="Corrupt"/>, as if the faults had been transient.</summary>
     public void Heal() => _corrupt.Clear();
 
     public bool Keeps(long version) => _versions.FindLast(known => known.Version <= version).Rows is not null;
@@ -94,7 +93,7 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
         folder.Run(() => done(fails ? new IOException("The simulated disk failed to commit.") : null));
     });
 
-    /// <summary>As one process has it open; null if the file is gone.</summary>
+    /// <summary>The file as one process has it open. <c>file</c> is null if it is gone.</summary>
     internal sealed class Handle(SimulatedRows? file) : IRowFile
     {
         bool _isClosed;

@@ -4,7 +4,7 @@ using Akka.Persistence;
 
 namespace AkkaRaft.TestKit.Storage;
 
-/// <summary>Sends what Akka's SnapshotStore does, without tasks and threads.</summary>
+/// <summary>A snapshot store on a simulated disk. It replies as Akka's does, without tasks and threads.</summary>
 internal sealed class SimulatedSnapshotStore : UntypedActor
 {
     readonly SimulatedDisk _disk;

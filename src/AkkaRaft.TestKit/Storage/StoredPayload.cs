@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.TestKit.Storage;
 
-/// <summary>Bytes of the system's serializer, so that each read tests it.</summary>
+/// <summary>An event or snapshot on a simulated disk, serialized so that each read tests the serializer.</summary>
 internal readonly struct StoredPayload
 {
     readonly object? _object;
@@ -15,7 +15,7 @@ internal readonly struct StoredPayload
 
     public int Size => _bytes?.Length ?? 0;
 
-    /// <summary>Quicker, but no test of the serializer.</summary>
+    /// <summary>Keeps the object itself: quicker, but no test of the serializer.</summary>
     public static StoredPayload AsObject(object payload) => new(payload, null, 0, "");
 
     public static StoredPayload AsBytes(ActorSystem system, object payload)

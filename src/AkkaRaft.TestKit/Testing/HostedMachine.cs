@@ -7,7 +7,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.TestKit.Testing;
 
 /// <summary>
-/// A started state machine whose pipeline the test's thread drives. Only Akka can construct an actor.
+/// The state machine of a <see cref="MachineTester{T}"/>, which the test's thread drives. It is started in an
+/// ActorSystem, because only Akka can construct an actor.
 /// </summary>
 internal sealed class HostedMachine : IDisposable
 {
@@ -38,7 +39,7 @@ internal sealed class HostedMachine : IDisposable
     /// <summary>A registry of its own, so that no test relies on the types of another.</summary>
     public static PayloadTypes NewTypes() => new((ExtendedActorSystem)Shared.Value);
 
-    /// <summary>As the actor, so that a handler can use its Context.</summary>
+    /// <summary>Runs work on this thread as the actor, so that a handler can use its Context.</summary>
     public TResult Run<TResult>(Func<Replica, TResult> work)
     {
         var before = InternalCurrentActorCellKeeper.Current;

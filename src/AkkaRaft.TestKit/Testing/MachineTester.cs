@@ -196,7 +196,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
     /// <summary>
     /// Like <see cref="Restore"/>, but as an operator restores a backup: a new <see cref="GroupHistory"/> begins, and
-    /// timers and outbox messages are held.
+    /// timers and outbox messages are paused until resumed.
     /// </summary>
     /// <param name="snapshot">The backup. What was applied after it is lost.</param>
     public void RestoreBackup(MachineSnapshot snapshot)
