@@ -3,82 +3,74 @@ namespace AkkaRaft.Analyzers;
 /// <summary>The diagnostics (docs/analyzer.md). In most messages, {0} is the code and {1} its handler.</summary>
 internal static class Rules
 {
-    const string Category = "AkkaRaft";
-
-    public static readonly DiagnosticDescriptor Clock = new(
+    public static readonly DiagnosticDescriptor Clock = Error(
         "AKR001", "A command handler reads the local clock or time zone",
         "'{0}' in {1} depends on the local clock or time zone, so replicas diverge. Use Entry.Time or "
-        + "Entry.GroupClock, in UTC.",
-        Category, DiagnosticSeverity.Error, isEnabledByDefault: true);
+        + "Entry.GroupClock, in UTC.");
 
-    public static readonly DiagnosticDescriptor Randomness = new(
+    public static readonly DiagnosticDescriptor Randomness = Error(
         "AKR002", "A command handler uses local randomness",
         "'{0}' in {1} gives each replica different values. Use Entry.Random or Entry.NewGuid(); generate a secret in "
-        + "the caller and send it in the command.",
-        Category, DiagnosticSeverity.Error, isEnabledByDefault: true);
+        + "the caller and send it in the command.");
 
-    public static readonly DiagnosticDescriptor InputOutput = new(
+    public static readonly DiagnosticDescriptor InputOutput = Error(
         "AKR003", "A command handler does I/O or reads the environment",
         "'{0}' in {1} reaches outside the state machine, on every replica and again at each replay. Send inputs in "
-        + "the command, and let the caller act on the result.",
-        Category, DiagnosticSeverity.Error, isEnabledByDefault: true);
+        + "the command, and let the caller act on the result.");
 
-    public static readonly DiagnosticDescriptor Concurrency = new(
+    public static readonly DiagnosticDescriptor Concurrency = Error(
         "AKR004", "A handler is asynchronous or uses threads",
         "'{0}' in {1} is asynchronous or uses threads. A handler must finish its work synchronously; do "
-        + "asynchronous work in the caller.",
-        Category, DiagnosticSeverity.Error, isEnabledByDefault: true);
+        + "asynchronous work in the caller.");
 
-    public static readonly DiagnosticDescriptor HashOrder = new(
+    public static readonly DiagnosticDescriptor HashOrder = Warning(
         "AKR005", "A command handler depends on the order of a hash collection",
         "The order of '{0}' can differ between replicas, and {1} depends on it. Sort it by a unique key first, or "
-        + "use a table or a sorted collection.",
-        Category, DiagnosticSeverity.Warning, isEnabledByDefault: true);
+        + "use a table or a sorted collection.");
 
-    public static readonly DiagnosticDescriptor HashCode = new(
+    public static readonly DiagnosticDescriptor HashCode = Error(
         "AKR006", "A command handler uses a hash code that differs between processes",
         "'{0}' in {1} differs between processes, so replicas diverge. Use a stable hash function, such as XxHash3 or "
-        + "SHA256.",
-        Category, DiagnosticSeverity.Error, isEnabledByDefault: true);
+        + "SHA256.");
 
-    public static readonly DiagnosticDescriptor Culture = new(
+    public static readonly DiagnosticDescriptor Culture = Warning(
         "AKR007", "A command handler depends on the current culture",
         "'{0}' in {1} depends on the current culture, which can differ between replicas. Use the invariant culture "
-        + "or an ordinal comparison.",
-        Category, DiagnosticSeverity.Warning, isEnabledByDefault: true);
+        + "or an ordinal comparison.");
 
-    public static readonly DiagnosticDescriptor StateReturned = new(
+    public static readonly DiagnosticDescriptor StateReturned = Warning(
         "AKR008", "A command handler returns its state by accident",
         "An assignment has a value, so {1} sends all of '{0}' to the caller. Put the assignment in braces, or declare "
-        + "the result type if that is intended.",
-        Category, DiagnosticSeverity.Warning, isEnabledByDefault: true);
+        + "the result type if that is intended.");
 
-    public static readonly DiagnosticDescriptor StateOutsideTables = new(
+    public static readonly DiagnosticDescriptor StateOutsideTables = Warning(
         "AKR009", "A table machine keeps state outside its tables",
         "'{0}' is changed by {1}, but snapshots and rollback cover only tables and cells. Keep it in a table or a "
-        + "cell.",
-        Category, DiagnosticSeverity.Warning, isEnabledByDefault: true);
+        + "cell.");
 
-    public static readonly DiagnosticDescriptor ChangeNotStored = new(
+    public static readonly DiagnosticDescriptor ChangeNotStored = Warning(
         "AKR010", "A value from a table or cell is changed and not written back",
         "'{0}' belongs to a copy that was read from a table or cell, so the change in {1} is lost. Write the value "
-        + "back afterwards, or use Update.",
-        Category, DiagnosticSeverity.Warning, isEnabledByDefault: true);
+        + "back afterwards, or use Update.");
 
-    public static readonly DiagnosticDescriptor WriteOutsideCommand = new(
+    public static readonly DiagnosticDescriptor WriteOutsideCommand = Error(
         "AKR011", "A query or OnMessage writes to a table or cell",
         "'{0}' is written by {1}, which throws at run time because it runs on one replica only. Propose a command "
-        + "instead.",
-        Category, DiagnosticSeverity.Error, isEnabledByDefault: true);
+        + "instead.");
 
-    public static readonly DiagnosticDescriptor ResultType = new(
+    public static readonly DiagnosticDescriptor ResultType = Error(
         "AKR012", "The result type differs from the one that the command or query declares",
-        "'{0}' declares the result type '{1}', but {2}. Use the declared type, or change the declaration.",
-        Category, DiagnosticSeverity.Error, isEnabledByDefault: true);
+        "'{0}' declares the result type '{1}', but {2}. Use the declared type, or change the declaration.");
 
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
     [
         Clock, Randomness, InputOutput, Concurrency, HashOrder, HashCode, Culture, StateReturned, StateOutsideTables,
         ChangeNotStored, WriteOutsideCommand, ResultType,
     ];
+
+    static DiagnosticDescriptor Error(string id, string title, string message) =>
+        new(id, title, message, "AkkaRaft", DiagnosticSeverity.Error, isEnabledByDefault: true);
+
+    static DiagnosticDescriptor Warning(string id, string title, string message) =>
+        new(id, title, message, "AkkaRaft", DiagnosticSeverity.Warning, isEnabledByDefault: true);
 }

@@ -27,9 +27,6 @@ internal sealed class ClusterWatcher(RaftClusterGroup attached) : UntypedActor, 
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(RaftClusterGroup attached) =>
-        Akka.Actor.Props.Create(typeof(ClusterWatcher), attached).WithDeploy(Deploy.Local);
-
     NodeId Node => _group.Settings.NodeId;
 
     TimeSpan Now => _time.GetElapsedTime(0);

@@ -53,7 +53,8 @@ public sealed class RaftCluster : IExtension
                     + $"already, in actor system \"{_system.Name}\". Nothing was changed.");
             var attached = new RaftClusterGroup(group, settings);
             _groups = _groups.Add(group.Settings.GroupId, attached);
-            _system.SystemActorOf(ClusterWatcher.Props(attached), $"raft-cluster-{group.Settings.GroupId}");
+            _system.SystemActorOf(Props.Create(typeof(ClusterWatcher), attached).WithDeploy(Deploy.Local),
+                $"raft-cluster-{group.Settings.GroupId}");
             return attached;
         }
     }

@@ -6,6 +6,7 @@ using AkkaRaft.Hosting.Stopping;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting;
 
@@ -29,7 +30,7 @@ public static class RaftHostingExtensions
         if (services.All(service => service.ServiceType != typeof(HostDrain)))
         {
             SettingsCheck.AddTo(services);
-            DevelopmentDefaults.AddTo(services);
+            services.Insert(0, ServiceDescriptor.Singleton<IHostedService, DevelopmentDefaults>());
             services.AddSingleton<HostDrain>().AddHostedService(all => all.GetRequiredService<HostDrain>());
         }
 
@@ -60,7 +61,18 @@ public static class RaftHostingExtensions
     public static IServiceCollection UseInMemoryRaft(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);
-        InMemoryRaft.AddTo(services);
+        if (services.LastOrDefault(service => service.ServiceType == typeof(AkkaConfigurationBuilder))
+            is not { ImplementationFactory: { } configured } builder)
+            throw new InvalidOperationException("UseInMemoryRaft has found no ActorSystem to change. Call it after "
+                + "AddAkka.");
+        services.Remove(builder);
+        services.AddSingleton(new InMemoryRaft());
+        services.AddSingleton(all =>
+        {
+            var akka = (AkkaConfigurationBuilder)configured(all);
+            RemotingDefaults.AddInMemory(akka);
+            return akka;
+        });
         return services;
     }
 

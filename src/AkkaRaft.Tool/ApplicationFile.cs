@@ -2,6 +2,7 @@ using System.CommandLine.Parsing;
 using System.Net;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using AkkaRaft.Hosting.Reading;
 
 namespace AkkaRaft.Tool;
 
@@ -110,24 +111,19 @@ static class ApplicationFile
         var akka = new HoconObject();
         foreach (var name in names.Where(name => config.HasPath($"akka.{name}")))
             akka.Items[name] = config.GetValue($"akka.{name}");
-        var root = new HoconObject();
-        root.Items["akka"] = new HoconValue([akka]);
-        return Of(root);
+        var root = new HoconBlock();
+        root.Set(["akka"], new HoconValue([akka]));
+        return root.ToConfig();
     }
 
     static Config Outside(Config config)
     {
-        var root = new HoconObject();
         if (config.IsEmpty) return Config.Empty;
-        foreach (var (name, value) in config.Root.GetObject().Items)
-        {
-            if (name != "akka") root.Items[name] = value;
-        }
-
-        return Of(root);
+        var root = new HoconBlock();
+        foreach (var (name, value) in config.Root.GetObject().Items.Where(item => item.Key != "akka"))
+            root.Set([name], value);
+        return root.ToConfig();
     }
-
-    static Config Of(HoconObject root) => new(new HoconRoot(new HoconValue([root])));
 
     static bool IsAnyAddress(string host) =>
         IPAddress.TryParse(host, out var address)

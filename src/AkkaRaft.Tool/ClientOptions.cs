@@ -33,9 +33,8 @@ public sealed class ClientOptionSet
     readonly Option<ClusterId> _cluster;
     readonly Option<GroupId?> _group;
     readonly Option<string?> _system = CommonOptions.SystemName();
-    readonly Option<TimeSpan> _timeout;
     readonly Option<FileInfo> _config;
-    readonly Option<LogLevel> _log;
+    readonly Option<LogLevel> _log = CommonOptions.Log(LogLevel.WarningLevel);
 
     /// <summary>Creates the options.</summary>
     /// <param name="app">The program.</param>
@@ -59,7 +58,7 @@ public sealed class ClientOptionSet
         };
         _cluster = CommonOptions.Cluster(app);
         _group = CommonOptions.Group(app.Defaults.GetString("group", "default"));
-        _timeout = new Option<TimeSpan>("--timeout")
+        Timeout = new Option<TimeSpan>("--timeout")
         {
             Description = "The timeout of an operation, such as 500ms or 20s. [default: "
                 + $"{_defaultTimeout.TotalSeconds}s]",
@@ -71,11 +70,10 @@ public sealed class ClientOptionSet
                 + "settings and anything not set by an option. [default without --cluster: ./appsettings.json and the "
                 + "environment]"
             : "A HOCON file with client settings, such as hocon/tls.conf. Required if the nodes use TLS.");
-        _log = CommonOptions.Log(LogLevel.WarningLevel);
     }
 
     /// <summary>For a command that gives <c>--timeout</c> another meaning.</summary>
-    internal Option<TimeSpan> Timeout => _timeout;
+    internal Option<TimeSpan> Timeout { get; }
 
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
@@ -96,7 +94,7 @@ public sealed class ClientOptionSet
             });
         }
 
-        command.Add(_timeout);
+        command.Add(Timeout);
         command.Add(_config);
         command.Add(_log);
     }
@@ -105,8 +103,24 @@ public sealed class ClientOptionSet
     public ClientOptions Read(ParseResult result)
     {
         ArgumentNullException.ThrowIfNull(result);
-        var given = _app.ServesAnyGroup ? OfAnyGroup(result) : OfOneApplication(result);
-        return given with { ConfigFile = FileOf(result.CommandResult) };
+        var file = FileOf(result.CommandResult);
+        var (timeout, log) = (result.Or(Timeout, _defaultTimeout), result.Or(_log, LogLevel.WarningLevel));
+        if (!_app.ServesAnyGroup)
+        {
+            var peers = result.GetResult(_peers) is not null ? result.GetRequiredValue(_peers)
+                : _app.Peers?.Read(result) ?? PeerList.Default(_app.BasePort);
+            return new(peers, result.Or(_cluster, ClusterId.Parse(_app.Name)), timeout, log) { ConfigFile = file };
+        }
+
+        var given = ApplicationFile.Client(file, _app.Defaults);
+        var cluster = result.Or(_cluster, given.ClusterId);
+        return new ClientOptions(result.Or(_peers, given.ContactPoints), cluster, timeout, log)
+        {
+            ConfigFile = file,
+            Group = result.GetValue(_group) ?? given.GroupId,
+            SystemName = result.GetValue(_system) ?? (given.SystemName.Length > 0 ? given.SystemName : cluster.Value),
+            MaxPayloadSize = given.MaxPayloadSize,
+        };
     }
 
     FileInfo? FileOf(CommandResult result) =>
@@ -118,27 +132,4 @@ public sealed class ClientOptionSet
             ? "Where are its nodes? Give --peers 1=host:port,2=host:port,... or --config FILE with the application's "
                 + "own akka.raft.members."
             : null);
-
-    ClientOptions OfOneApplication(ParseResult result) => new(
-        result.GetResult(_peers) is not null ? result.GetRequiredValue(_peers)
-            : _app.Peers?.Read(result) ?? PeerList.Default(_app.BasePort),
-        result.Or(_cluster, ClusterId.Parse(_app.Name)),
-        result.Or(_timeout, _defaultTimeout),
-        result.Or(_log, LogLevel.WarningLevel));
-
-    ClientOptions OfAnyGroup(ParseResult result)
-    {
-        var given = ApplicationFile.Client(FileOf(result.CommandResult), _app.Defaults);
-        var cluster = result.Or(_cluster, given.ClusterId);
-        return new ClientOptions(
-            result.Or(_peers, given.ContactPoints),
-            cluster,
-            result.Or(_timeout, _defaultTimeout),
-            result.Or(_log, LogLevel.WarningLevel))
-        {
-            Group = result.GetValue(_group) ?? given.GroupId,
-            SystemName = result.GetValue(_system) ?? (given.SystemName.Length > 0 ? given.SystemName : cluster.Value),
-            MaxPayloadSize = given.MaxPayloadSize,
-        };
-    }
 }

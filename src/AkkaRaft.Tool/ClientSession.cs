@@ -3,16 +3,13 @@ using Akka.Actor;
 namespace AkkaRaft.Tool;
 
 /// <summary>A client for commands. Most operations return an <see cref="Outcome{T}"/> instead of throwing.</summary>
-public sealed class ClientSession : IAsyncDisposable
+/// <remarks>Disposing the session ends the client and its system.</remarks>
+public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyncDisposable
 {
     // Extra time for the client to report its own timeout.
     static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
-    readonly ActorSystem _system;
-    readonly RaftClient _client;
-
-    /// <summary>Wraps a client that exists. Disposing the session ends the client and its system.</summary>
-    public ClientSession(ActorSystem system, RaftClient client) => (_system, _client) = (system, client);
+    static readonly TimeSpan LongestRequest = TimeSpan.FromSeconds(10);
 
     /// <summary>Creates a client. Dispose it: a node logs an error for a client that just vanishes.</summary>
     /// <exception cref="RaftSettingsException">The settings are invalid.</exception>
@@ -35,21 +32,25 @@ public sealed class ClientSession : IAsyncDisposable
             .WithRequestTimeout(options.Timeout)));
     }
 
+    /// <summary>Limits the request timeout, so that the client moves on from an unreachable node early.</summary>
+    internal static ClientSession OpenForLongOperation(OperatorProgram app, ClientOptions options) =>
+        Open(app, options.Timeout < LongestRequest ? options : options with { Timeout = LongestRequest });
+
     /// <summary>
     /// Closes the client's session, which would otherwise count toward the group's limit until it expires.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        await _client.DisposeAsync();
-        await Task.WhenAny(_system.Terminate(), Task.Delay(Grace));
+        await client.DisposeAsync();
+        await Task.WhenAny(system.Terminate(), Task.Delay(Grace));
     }
 
     /// <summary>The underlying client, for long-running operations.</summary>
-    public RaftClient Client => _client;
+    public RaftClient Client => client;
 
     /// <summary>Proposes a command.</summary>
     public Task<Outcome<T>> Propose<T>(object command, TimeSpan timeout)
-        where T : class => Run(_client.ProposeDetailed<T>(command, timeout), timeout, isQuery: false);
+        where T : class => Run(client.ProposeDetailed<T>(command, timeout), timeout, isQuery: false);
 
     /// <summary>Runs a query.</summary>
     /// <param name="query">The query.</param>
@@ -57,11 +58,11 @@ public sealed class ClientSession : IAsyncDisposable
     /// <param name="read">Consistency and node; null for a linearizable read at the leader.</param>
     public Task<Outcome<T>> Query<T>(object query, TimeSpan timeout, ReadOptions? read = null)
         where T : class =>
-            Run(_client.QueryDetailed<T>(query, read ?? ReadOptions.Default, timeout), timeout, isQuery: true);
+            Run(client.QueryDetailed<T>(query, read ?? ReadOptions.Default, timeout), timeout, isQuery: true);
 
     /// <summary>Asks all nodes why there is no leader or no commit. Unreachable nodes are not an error.</summary>
     /// <param name="timeout">The time limit for each node.</param>
-    public Task<RaftDiagnosis> Diagnose(TimeSpan timeout) => _client.Diagnose(timeout);
+    public Task<RaftDiagnosis> Diagnose(TimeSpan timeout) => client.Diagnose(timeout);
 
     /// <summary>Transfers leadership; null for the most up-to-date voter.</summary>
     public Task<Outcome<LeaderInfo>> TransferLeadership(NodeId? to, TimeSpan timeout) =>
@@ -76,7 +77,7 @@ public sealed class ClientSession : IAsyncDisposable
 
         async Task<RaftResult<RaftConfiguration>> Result()
         {
-            var configuration = await calls(_client);
+            var configuration = await calls(client);
             return new RaftResult<RaftConfiguration>(configuration, configuration.Index, default);
         }
     }
@@ -85,12 +86,12 @@ public sealed class ClientSession : IAsyncDisposable
     public Task<RaftBackup> Backup(Func<RaftClient, Task<RaftBackup>> call)
     {
         ArgumentNullException.ThrowIfNull(call);
-        return call(_client);
+        return call(client);
     }
 
     async Task<RaftResult<LeaderInfo>> NewLeader(NodeId? to, TimeSpan timeout)
     {
-        var leader = await _client.TransferLeadership(to, timeout);
+        var leader = await client.TransferLeadership(to, timeout);
         return new RaftResult<LeaderInfo>(leader, default, leader.Node);
     }
 

@@ -50,6 +50,9 @@ public static class CommonOptions
         HelpName = "NAME",
     };
 
+    internal static Argument<NodeId> NodeArgument(string name = "id", string description = "The node id.") =>
+        new(name) { Description = description, CustomParser = Parsed.As(NodeId.Parse) };
+
     /// <summary><c>--log</c></summary>
     public static Option<LogLevel> Log(LogLevel unlessTold) => new("--log")
     {

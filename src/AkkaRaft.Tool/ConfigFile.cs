@@ -90,8 +90,8 @@ public static class ConfigFile
         foreach (var (key, owner) in owned)
         {
             if (config.HasPath(key))
-                throw Wrong(
-                    path, $"{key} belongs to the command line ({owner}); remove it from the file");
+                throw new HoconFileException(path,
+                    $"{key} belongs to the command line ({owner}); remove it from the file");
         }
 
         void CheckBlocks(HoconObject given, string prefix)
@@ -102,14 +102,12 @@ public static class ConfigFile
                 if (key.Contains('"', StringComparison.Ordinal) || !blocks.HasPath(key)
                     || !blocks.GetValue(key).IsObject()) continue;
                 if (!value.IsObject())
-                    throw Wrong(path, $"{key} is \"{Shown(value.ToString() ?? "")}\" there, but it is a block of "
-                        + $"settings: {key} {{ ... }}");
+                    throw new HoconFileException(path, $"{key} is \"{Shown(value.ToString() ?? "")}\" there, but it "
+                        + $"is a block of settings: {key} {{ ... }}");
                 CheckBlocks(value.GetObject(), key + ".");
             }
         }
     }
-
-    static HoconFileException Wrong(string path, string why) => new(path, why);
 
     static string Shown(string text) => ShortText.Of(string.Concat(text.Where(c => !char.IsControl(c)))).TrimEnd('.');
 }

@@ -46,8 +46,7 @@ public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLe
         catch (Exception problem)
         {
             if (log == LogLevel.DebugLevel) StderrLogger.Release();
-            StderrLogger.Say(Sentence(problem));
-            code = ExitCodes.Failure;
+            code = ExitCodes.Report(ExitCodes.Failure, Sentence(problem));
         }
 
         await Stop(system);
@@ -85,8 +84,7 @@ public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLe
 
         await Task.WhenAny(group.WhenStopped, signal);
         if (!group.WhenStopped.IsCompleted || (await group.WhenStopped).Cause is not { } cause) return ExitCodes.Done;
-        StderrLogger.Say(cause.Message);
-        return ExitCodes.Failure;
+        return ExitCodes.Report(ExitCodes.Failure, cause.Message);
     }
 
     static async Task Stop(ActorSystem? system)

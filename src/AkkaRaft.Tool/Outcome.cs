@@ -34,9 +34,7 @@ public sealed record Outcome<T>(OutcomeKind Kind, T? Result, long? Index, string
     public static Outcome<T> Unknown(string error) => new(OutcomeKind.Unknown, null, null, null, error);
 
     /// <summary>Writes the error to stderr; returns the exit code. A query never changes anything.</summary>
-    public int SayWhyNot(bool isQuery)
-    {
-        StderrLogger.Say(Error ?? "There is no result.");
-        return isQuery || Kind == OutcomeKind.Failed ? ExitCodes.NotApplied : ExitCodes.Unknown;
-    }
+    public int SayWhyNot(bool isQuery) => ExitCodes.Report(
+        isQuery || Kind == OutcomeKind.Failed ? ExitCodes.NotApplied : ExitCodes.Unknown,
+        Error ?? "There is no result.");
 }

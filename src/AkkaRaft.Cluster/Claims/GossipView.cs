@@ -58,22 +58,16 @@ internal sealed record GossipView(
     {
         var naming = peer.Roles.Where(role => role.StartsWith(settings.NodeRolePrefix, StringComparison.Ordinal))
             .Order(StringComparer.Ordinal).ToList();
-        var problem = naming.Count switch
+        var problem = naming.Count == 0
+            ? $"it has the role {settings.Role} and none that begins with {settings.NodeRolePrefix}"
+            : $"it claims several node ids, with the roles {string.Join(", ", naming)}";
+        try
         {
-            0 => $"it has the role {settings.Role} and none that begins with {settings.NodeRolePrefix}",
-            1 => "",
-            _ => $"it claims several node ids, with the roles {string.Join(", ", naming)}",
-        };
-        if (problem.Length == 0)
+            if (naming is [var role]) return (NodeId.Parse(role[settings.NodeRolePrefix.Length..]), "");
+        }
+        catch (FormatException wrong)
         {
-            try
-            {
-                return (NodeId.Parse(naming[0][settings.NodeRolePrefix.Length..]), "");
-            }
-            catch (FormatException wrong)
-            {
-                problem = $"its role {naming[0]} is not a valid node id: {wrong.Message.TrimEnd('.')}";
-            }
+            problem = $"its role {naming[0]} is not a valid node id: {wrong.Message.TrimEnd('.')}";
         }
 
         return (null, $"the cluster member at {peer.Address} is ignored: {problem}. Give it exactly one role "

@@ -109,13 +109,11 @@ internal sealed class Poller(GroupClients groups, TimeProvider time, params Raft
     {
         var clients = groups.Now().Values.ToList();
         foreach (var gone in _watches.Keys.Except(clients).ToList()) _watches.Remove(gone);
-        foreach (var client in clients)
-        {
-            if (!_watches.ContainsKey(client)) _watches.Add(client, new GroupWatch(client, time, tables));
-        }
+        foreach (var added in clients.Except(_watches.Keys).ToList())
+            _watches.Add(added, new GroupWatch(added, time, tables));
 
         var all = await Task.WhenAll(_watches.Values.Select(watch => watch.Poll())).NoContext();
-        return _before = View.After(_before, time.GetUtcNow(),
+        return _before = new View(_before, time.GetUtcNow(),
             [.. all.OrderBy(group => group.Id, StringComparer.Ordinal)]);
     }
 

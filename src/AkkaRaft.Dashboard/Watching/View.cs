@@ -13,12 +13,12 @@ internal sealed class View
     readonly Lazy<byte[]> _full;
     readonly Lazy<byte[]> _delta;
 
-    View(long number, DateTimeOffset at, IReadOnlyList<GroupData> groups, IReadOnlyList<GroupData> before)
+    public View(View? before, DateTimeOffset at, IReadOnlyList<GroupData> groups)
     {
-        (_number, At, _groups) = (number, at, groups);
+        (_number, At, _groups) = ((before?._number ?? 0) + 1, at, groups);
         _full = new(() => Json(groups));
         // Computed now, so that the previous view is not retained.
-        var delta = DeltaOf(groups, before);
+        var delta = DeltaOf(groups, before?._groups ?? []);
         _delta = new(() => Json(delta));
     }
 
@@ -27,9 +27,6 @@ internal sealed class View
     public byte[] Full => _full.Value;
 
     public byte[] Delta => _delta.Value;
-
-    public static View After(View? before, DateTimeOffset at, IReadOnlyList<GroupData> groups) =>
-        new((before?._number ?? 0) + 1, at, groups, before?._groups ?? []);
 
     /// <summary>Whether the delta is enough for a viewer that has that view.</summary>
     public bool Follows(View? seen) => seen?._number == _number - 1;

@@ -15,7 +15,7 @@ internal static class NodeChecks
     public static void Add(AkkaConfigurationBuilder akka, string group, DeclaredGroup declared,
         IReadOnlyList<DeclaredGroup> all)
     {
-        Add("live", new NodeCheck(declared, Liveness.WhyNot));
+        Add("live", new NodeCheck(declared, WhyNotLive));
         Add("ready", new NodeCheck(declared, (node, cancellation) =>
             Readiness.WhyNot(node, all.Select(other => other.Node).OfType<RaftGroup>(), cancellation))
         {
@@ -27,6 +27,16 @@ internal static class NodeChecks
 
         void Add(string kind, NodeCheck check, HealthStatus onFailure = HealthStatus.Unhealthy) =>
             akka.WithHealthCheck($"raft-{group}-{kind}", check, onFailure, ["raft", kind], Timeout);
+    }
+
+    /// <summary>Fails if the node has failed permanently, or its actors do not respond.</summary>
+    static async Task<string?> WhyNotLive(RaftGroup? node, CancellationToken cancellationToken)
+    {
+        if (node is null) return null;   // the host is about to start it
+        await node.GetProgress(cancellationToken).NoContext();
+        return node.WhenStopped.IsCompleted && (await node.WhenStopped.NoContext()).Cause is { } cause
+            ? $"Node {node.Settings.NodeId} has stopped: {cause.Message}"
+            : null;
     }
 
     static async Task<string?> WhyOperatorIsNeeded(RaftGroup? node, CancellationToken cancellationToken) =>

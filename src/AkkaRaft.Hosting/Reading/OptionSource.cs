@@ -5,17 +5,14 @@ using Microsoft.Extensions.Configuration;
 namespace AkkaRaft.Hosting.Reading;
 
 /// <summary>An application's options, from code or <c>IConfiguration</c>, converted to HOCON.</summary>
-internal sealed class OptionSource
+internal sealed class OptionSource(IReadOnlyList<OptionKey> keys, Func<string, string> pathOf)
 {
     readonly HoconBlock[] _blocks = [.. Enum.GetValues<OptionScope>().Select(_ => new HoconBlock())];
     readonly List<OptionKey> _given = [];
     readonly List<string> _errors = [];
-    readonly Func<string, string> _pathOf;
-
-    OptionSource(IReadOnlyList<OptionKey> keys, Func<string, string> pathOf) => (Keys, _pathOf) = (keys, pathOf);
 
     /// <summary>All known options.</summary>
-    public IReadOnlyList<OptionKey> Keys { get; }
+    public IReadOnlyList<OptionKey> Keys => keys;
 
     /// <summary>The options that are set.</summary>
     public IReadOnlyList<OptionKey> Given => _given;
@@ -32,7 +29,7 @@ internal sealed class OptionSource
     public string PathOf(string key) => PathOf(Keys.First(option => option.Key == key));
 
     /// <summary>The user's name for an option.</summary>
-    public string PathOf(OptionKey option) => _pathOf(option.Name);
+    public string PathOf(OptionKey option) => pathOf(option.Name);
 
     /// <summary>From code: an instance of <see cref="RaftOptions"/> or <see cref="RaftClientOptions"/>.</summary>
     public static OptionSource Of(object options, IReadOnlyList<OptionKey> keys)

@@ -18,9 +18,6 @@ internal sealed class DevelopmentDefaults : IHostedService
             GroupStarts.UseDevelopment(akka, environment);
     }
 
-    public static void AddTo(IServiceCollection services) =>
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService, DevelopmentDefaults>());
-
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;

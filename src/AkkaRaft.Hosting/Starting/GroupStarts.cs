@@ -27,13 +27,21 @@ internal static class GroupStarts
     public static AkkaConfigurationBuilder AddClient<T>(AkkaConfigurationBuilder akka, OptionSource options)
     {
         var remoting = RemotingDefaults.AddOptions(akka, options, null);
-        var declared = new DeclaredGroup(typeof(T), (config, _) => ClientSettings(config, akka, options, remoting));
+        var declared = new DeclaredGroup(typeof(T), (config, _) => ClientSettings(config));
         return Add(akka, declared, (system, _) =>
         {
-            var client = RaftClient.CreateShared(system,
-                ClientSettings(system.Settings.Config, akka, options, remoting));
+            var client = RaftClient.CreateShared(system, ClientSettings(system.Settings.Config));
             return new HostedGroup(client.Settings.GroupId, client, null);
         });
+
+        RaftClientSettings ClientSettings(Config system)
+        {
+            var hocon = new HoconSource(RemotingDefaults.HoconOf(akka), "akka.raft.client");
+            var settings = RaftClientSettings.OfSystem(system, hocon.With(options));
+            Refuse("The client refuses to start:", options.Errors, remoting,
+                hocon.Contradictions(options, RaftClientSettings.OfSystem(system, null), settings), settings.Errors());
+            return settings;
+        }
     }
 
     /// <summary>The groups with a node in this process, when all have started.</summary>
@@ -71,16 +79,6 @@ internal static class GroupStarts
             if (all[0] == declared) RemotingDefaults.Check(system);
             declared.Started(start(system, resolver));
         });
-    }
-
-    static RaftClientSettings ClientSettings(Config system, AkkaConfigurationBuilder akka, OptionSource options,
-        IReadOnlyList<string> remotingErrors)
-    {
-        var hocon = new HoconSource(RemotingDefaults.HoconOf(akka), "akka.raft.client");
-        var settings = RaftClientSettings.OfSystem(system, hocon.With(options));
-        Refuse("The client refuses to start:", options.Errors, remotingErrors,
-            hocon.Contradictions(options, RaftClientSettings.OfSystem(system, null), settings), settings.Errors());
-        return settings;
     }
 
     public static void Refuse(string refusal, params IEnumerable<IEnumerable<string>> errors)

@@ -3,20 +3,14 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AkkaRaft.Hosting.Starting;
 
 /// <summary>The injected <see cref="IRaft{T}"/>. Creating it starts nothing and does not wait for the group.</summary>
-internal class InjectedRaft<T> : IRaft<T>
+internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
 {
     static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
 
-    readonly HostedGroups _groups;
-    readonly string? _name;
-
     volatile HostedGroup? _known;
 
-    public InjectedRaft(HostedGroups groups) : this(groups, null)
-    {
-    }
-
-    protected InjectedRaft(HostedGroups groups, string? name) => (_groups, _name) = (groups, name);
+    /// <summary>The group's name; null if the type has one group.</summary>
+    protected virtual string? Name => null;
 
     public async Task<TResult> Propose<TResult>(object command, TimeSpan? timeout,
         CancellationToken cancellationToken)
@@ -69,17 +63,19 @@ internal class InjectedRaft<T> : IRaft<T>
     async ValueTask<(HostedGroup Group, TimeSpan? Left)> Started(TimeSpan? timeout, CancellationToken cancellationToken)
     {
         if (_known is { } known) return (known, timeout);
-        var began = _groups.Time.GetTimestamp();
-        var search = _groups.Find(typeof(T), _name, timeout ?? RaftClientSettings.Default.RequestTimeout,
+        var began = groups.Time.GetTimestamp();
+        var search = groups.Find(typeof(T), Name, timeout ?? RaftClientSettings.Default.RequestTimeout,
             cancellationToken);
         var hadStarted = search.IsCompletedSuccessfully;
         var group = _known = await search.NoContext();
         if (hadStarted || timeout == Timeout.InfiniteTimeSpan) return (group, timeout);
-        var left = (timeout ?? group.Client.Settings.RequestTimeout) - _groups.Time.GetElapsedTime(began);
+        var left = (timeout ?? group.Client.Settings.RequestTimeout) - groups.Time.GetElapsedTime(began);
         return (group, left > ShortestWait ? left : ShortestWait);
     }
 }
 
 /// <summary>The key of a keyed service is the name of the group.</summary>
-internal sealed class InjectedRaftOfKey<T>([ServiceKey] string name, HostedGroups groups)
-    : InjectedRaft<T>(groups, name);
+internal sealed class InjectedRaftOfKey<T>([ServiceKey] string name, HostedGroups groups) : InjectedRaft<T>(groups)
+{
+    protected override string? Name => name;
+}

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace AkkaRaft.Persistence.Client;
 
 /// <summary>
@@ -20,7 +18,9 @@ internal sealed class Lanes
     public async Task<T> Run<T>(string id, Func<Task<T>> request)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (Enter(id, done.Task) is { } previous) await previous.NoContext();
+        Task? previous;
+        lock (_lock) (previous, _last[id]) = (_last.GetValueOrDefault(id), done.Task);
+        if (previous is not null) await previous.NoContext();
         try
         {
             return await request().NoContext();
@@ -33,16 +33,6 @@ internal sealed class Lanes
             }
 
             done.SetResult();
-        }
-    }
-
-    Task? Enter(string id, Task done)
-    {
-        lock (_lock)
-        {
-            ref var last = ref CollectionsMarshal.GetValueRefOrAddDefault(_last, id, out _);
-            (var previous, last) = (last, done);
-            return previous;
         }
     }
 }

@@ -49,48 +49,34 @@ public static class BackupCommands
         }
         catch (RaftBackupException wrong)
         {
-            StderrLogger.Say(wrong.Message);
-            return ExitCodes.DataSaysNo;
+            return ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message);
         }
     }
 
     static async Task<int> Make(OperatorProgram app, ClientOptions target, string file, RaftBackupOptions options,
         bool hasTimeout)
     {
-        if (StandardOutput.Obstacle() is { } obstacle)
-        {
-            StderrLogger.Say(obstacle);
-            return ExitCodes.Failure;
-        }
+        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
         StderrLogger.Say($"writing a backup of cluster {target.Cluster} to {file}"
             + (options.From is { } node ? $", from node {node}" : "")
             + (options.Overwrite ? ", replacing any existing file" : ""));
-        // A short request timeout, so that the client moves on from an unreachable node long before the backup times
-        // out.
-        await using var session = ClientSession.Open(app, target with { Timeout = RequestTimeoutOf(target.Timeout) });
+        await using var session = ClientSession.OpenForLongOperation(app, target);
         try
         {
-            var backup = await session.Backup(
-                client => client.Backup(file, options, new Lines(), hasTimeout ? target.Timeout : null));
+            var backup = await session.Client.Backup(file, options, new Lines(), hasTimeout ? target.Timeout : null);
             return StandardOutput.WriteLine(BackupText.Line(file, backup), ExitCodes.Done);
         }
         catch (RaftException failed)
         {
-            StderrLogger.Say(failed.Message);
-            return failed is RaftBackupException { Failure: RaftBackupFailure.FileExists }
-                ? ExitCodes.DataSaysNo
-                : ExitCodes.NotApplied;
+            var exists = failed is RaftBackupException { Failure: RaftBackupFailure.FileExists };
+            return ExitCodes.Report(exists ? ExitCodes.DataSaysNo : ExitCodes.NotApplied, failed.Message);
         }
         catch (ArgumentException wrong)
         {
-            StderrLogger.Say(wrong.Message.Split(" (Parameter", 2)[0]);
-            return ExitCodes.DataSaysNo;
+            return ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message.Split(" (Parameter", 2)[0]);
         }
     }
-
-    static TimeSpan RequestTimeoutOf(TimeSpan timeout) =>
-        timeout < TimeSpan.FromSeconds(10) ? timeout : TimeSpan.FromSeconds(10);
 
     /// <summary>Prints progress at most once a second, and always for a new node and at the end.</summary>
     sealed class Lines : IProgress<RaftBackupProgress>

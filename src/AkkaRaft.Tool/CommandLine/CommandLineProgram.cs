@@ -26,11 +26,7 @@ public static class CommandLineProgram
             return ExitCodes.Usage;
         }
 
-        if (TypedArguments.FaultIn(args) is { } fault)
-        {
-            StderrLogger.Say(fault);
-            return ExitCodes.Usage;
-        }
+        if (TypedArguments.FaultIn(args) is { } fault) return ExitCodes.Report(ExitCodes.Usage, fault);
 
         var parsed = root.Parse(args[0] == "help" ? [.. args.Skip(1), "--help"] : args, Parser);
         var errors = parsed.Action is System.CommandLine.Help.HelpAction
@@ -40,8 +36,7 @@ public static class CommandLineProgram
         if (errors.Count > 0)
         {
             foreach (var line in errors.Concat(Signs.In(args, errors))) StderrLogger.Say(line);
-            StderrLogger.Say($"Try: {Path(parsed)} --help");
-            return ExitCodes.Usage;
+            return ExitCodes.Report(ExitCodes.Usage, $"Try: {Path(parsed)} --help");
         }
 
         try
@@ -50,9 +45,8 @@ public static class CommandLineProgram
         }
         catch (Exception problem)
         {
-            StderrLogger.Say(UserMessage(problem)
+            return ExitCodes.Report(ExitCodes.Failure, UserMessage(problem)
                 ?? $"{root.Name} cannot continue: {problem.GetType().Name}: {problem.Message}");
-            return ExitCodes.Failure;
         }
     }
 
@@ -64,12 +58,8 @@ public static class CommandLineProgram
     }
 
     // Finds a message that is meant for users. Akka wraps such exceptions while a system starts.
-    static string? UserMessage(Exception? problem) => problem switch
-    {
-        null => null,
-        RaftSettingsException or FormatException => problem.Message,
-        _ => UserMessage(problem.InnerException),
-    };
+    static string? UserMessage(Exception problem) =>
+        NodeConfig.Causes(problem).Find(cause => cause is RaftSettingsException or FormatException)?.Message;
 
     // The command's name, preceded by those of its parents.
     static string Path(ParseResult parsed)

@@ -25,4 +25,11 @@ public static class ExitCodes
     /// The lock was not free in time (EX_TEMPFAIL of sysexits.h). Not 1, which commands often return.
     /// </summary>
     public const int Busy = 75;
+
+    /// <summary>Writes a command's last message to stderr, and returns <paramref name="code"/>.</summary>
+    internal static int Report(int code, string message)
+    {
+        StderrLogger.Say(message);
+        return code;
+    }
 }

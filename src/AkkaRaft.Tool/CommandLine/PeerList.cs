@@ -19,13 +19,10 @@ public static class PeerList
         if (members.Count == 0)
             throw new FormatException("The list of nodes is empty. Name at least one, such as 1 or 1=10.0.0.1:4051.");
 
-        foreach (var (what, twice) in new[] { Twice(members, m => m.Id.Value), Twice(members, m => m.Address) }.Index())
-        {
-            if (twice is not null)
-                throw new FormatException($"The list of nodes has {(what == 0 ? "node" : "address")} \"{twice}\" "
-                    + "twice.");
-        }
-
+        if (Twice(members, member => member.Id.Value) is { } id)
+            throw new FormatException($"The list of nodes has node \"{id}\" twice.");
+        if (Twice(members, member => member.Address) is { } address)
+            throw new FormatException($"The list of nodes has address \"{address}\" twice.");
         return members;
     }
 

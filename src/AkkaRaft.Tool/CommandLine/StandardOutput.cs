@@ -41,34 +41,8 @@ public static partial class StandardOutput
         }
         catch (IOException broken)
         {
-            StderrLogger.Say($"The operation was done, but its result cannot be written: {broken.Message}");
-            return ExitCodes.Failure;
-        }
-    }
-
-    static void WriteAll(ReadOnlySpan<byte> bytes)
-    {
-        while (bytes.Length > 0)
-        {
-            var count = WriteTo(Descriptor, bytes, (nuint)bytes.Length);
-            if (count >= 0)
-            {
-                bytes = bytes[(int)count..];
-                continue;
-            }
-
-            switch (Marshal.GetLastPInvokeError())
-            {
-                case Interrupted:
-                    break;
-                case TryAgain:
-                    // Another process has made the shared terminal non-blocking.
-                    var output = new PollFd { Fd = Descriptor, Asked = PollOut };
-                    _ = Poll(ref output, 1, -1);
-                    break;
-                case var error:
-                    throw new IOException($"{Marshal.GetPInvokeErrorMessage(error)}.");
-            }
+            return ExitCodes.Report(ExitCodes.Failure,
+                $"The operation was done, but its result cannot be written: {broken.Message}");
         }
     }
 
@@ -102,9 +76,33 @@ public static partial class StandardOutput
             set => throw new NotSupportedException();
         }
 
-        public override void Write(ReadOnlySpan<byte> buffer) => WriteAll(buffer);
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            while (buffer.Length > 0)
+            {
+                var count = WriteTo(Descriptor, buffer, (nuint)buffer.Length);
+                if (count >= 0)
+                {
+                    buffer = buffer[(int)count..];
+                    continue;
+                }
 
-        public override void Write(byte[] buffer, int offset, int count) => WriteAll(buffer.AsSpan(offset, count));
+                switch (Marshal.GetLastPInvokeError())
+                {
+                    case Interrupted:
+                        break;
+                    case TryAgain:
+                        // Another process has made the shared terminal non-blocking.
+                        var output = new PollFd { Fd = Descriptor, Asked = PollOut };
+                        _ = Poll(ref output, 1, -1);
+                        break;
+                    case var error:
+                        throw new IOException($"{Marshal.GetPInvokeErrorMessage(error)}.");
+                }
+            }
+        }
+
+        public override void Write(byte[] buffer, int offset, int count) => Write(buffer.AsSpan(offset, count));
 
         public override void Flush()
         {

@@ -59,9 +59,7 @@ public sealed class StderrLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
     {
         ArgumentNullException.ThrowIfNull(problem);
         var text = $"{problem.GetType().Name}: {problem.Message}";
-        var depth = 0;
-        for (var cause = problem.InnerException; cause is not null && depth < MaxCauses; cause = cause.InnerException,
-            depth++)
+        foreach (var cause in NodeConfig.Causes(problem).Skip(1).Take(MaxCauses))
         {
             if (!text.Contains(cause.Message, StringComparison.Ordinal))
                 text += $", because of {cause.GetType().Name}: {cause.Message}";

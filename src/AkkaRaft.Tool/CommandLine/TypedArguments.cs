@@ -55,14 +55,7 @@ public static class TypedArguments
     static List<byte[]> WordsOf(byte[] commandLine)
     {
         var words = new List<byte[]>();
-        var rest = commandLine.AsSpan();
-        int end;
-        while ((end = rest.IndexOf((byte)0)) >= 0)
-        {
-            words.Add(rest[..end].ToArray());
-            rest = rest[(end + 1)..];
-        }
-
-        return words;
+        foreach (var word in commandLine.AsSpan().Split((byte)0)) words.Add(commandLine.AsSpan(word).ToArray());
+        return words[..^1];   // what follows the last NUL is not a word
     }
 }

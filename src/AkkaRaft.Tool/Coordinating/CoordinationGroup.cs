@@ -31,7 +31,7 @@ internal static class CoordinationGroup
     {
         if (!app.ServesAnyGroup) return [];
         app = app with { BasePort = BasePort, Defaults = ConfigurationFactory.ParseString(Defaults) };
-        return [ServeCommand.Create(app), KeyCommands.Create(app), LockCommand.Create(app)];
+        return [new ServeCommand(app).Create(), KeyCommands.Create(app), LockCommand.Create(app)];
     }
 
     /// <summary>Runs a command if the group has the right state machine, and turns errors into exit codes.</summary>

@@ -36,7 +36,7 @@ internal static class KeyCommands
             }
             catch (FormatException wrong)
             {
-                return Task.FromResult(Refuse(ExitCodes.Usage, wrong.Message));
+                return Task.FromResult(ExitCodes.Report(ExitCodes.Usage, wrong.Message));
             }
 
             return CoordinationGroup.Run(app, options.Read(result), async client =>
@@ -47,22 +47,16 @@ internal static class KeyCommands
                 }
                 catch (QuotaExceededException full)
                 {
-                    return Refuse(ExitCodes.NotApplied, $"The store uses {full.Quota.UsedBytes} of its "
+                    return ExitCodes.Report(ExitCodes.NotApplied, $"The store uses {full.Quota.UsedBytes} of its "
                         + $"{full.Quota.LimitBytes} bytes, and this value does not fit. Nothing was changed. Delete "
                         + $"keys, or raise the limit: {app.Name} kv quota --set BYTES.");
                 }
                 catch (IOException broken)
                 {
-                    return Refuse(ExitCodes.Failure, $"The result cannot be written: {broken.Message}");
+                    return ExitCodes.Report(ExitCodes.Failure, $"The result cannot be written: {broken.Message}");
                 }
             });
         });
         return verb;
-    }
-
-    public static int Refuse(int code, string why)
-    {
-        StderrLogger.Say(why);
-        return code;
     }
 }

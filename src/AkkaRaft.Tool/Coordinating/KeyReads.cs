@@ -16,7 +16,7 @@ internal static class KeyReads
         {
             var name = result.GetRequiredValue(key);
             if (await keys.Get(name) is not { } entry)
-                return KeyCommands.Refuse(ExitCodes.DataSaysNo, $"There is no key {KeyText.Quoted(name)}.");
+                return ExitCodes.Report(ExitCodes.DataSaysNo, $"There is no key {KeyText.Quoted(name)}.");
             if (asJson) return StandardOutput.WriteLine(KeyText.Entry(entry, keyOnly: false, asJson), ExitCodes.Done);
             await using var output = StandardOutput.Open();
             await output.WriteAsync(entry.Value);
@@ -124,7 +124,7 @@ internal static class KeyReads
             }
             catch (RevisionCompactedException)
             {
-                return KeyCommands.Refuse(ExitCodes.DataSaysNo, $"The changes after revision {revision} are not "
+                return ExitCodes.Report(ExitCodes.DataSaysNo, $"The changes after revision {revision} are not "
                     + "available: they were compacted, or the revision is from before a restore or of another group. "
                     + "Read the keys again: watch with --present instead of --after, or with an empty --resume.");
             }

@@ -82,9 +82,9 @@ internal static class LockCommand
         catch (RaftException unavailable)
         {
             // Whatever the request's outcome is, the command has not run.
-            StderrLogger.Say($"The lock {KeyText.Quoted(name)} was not acquired, and the command was not run. "
+            return ExitCodes.Report(ExitCodes.NotApplied,
+                $"The lock {KeyText.Quoted(name)} was not acquired, and the command was not run. "
                 + unavailable.Message);
-            return ExitCodes.NotApplied;
         }
     }
 
@@ -110,8 +110,8 @@ internal static class LockCommand
             // The queued request expires with its lease.
         }
 
-        StderrLogger.Say($"The lock {KeyText.Quoted(name)} was not acquired, and the command was not run.{holder}");
-        return code;
+        return ExitCodes.Report(code,
+            $"The lock {KeyText.Quoted(name)} was not acquired, and the command was not run.{holder}");
     }
 
     static async Task<int> RunHolding(RaftLock held, SupervisedProcess command, ProcessStartInfo start)
@@ -128,14 +128,14 @@ internal static class LockCommand
         {
             var why = Directory.Exists(start.FileName) ? "It is a folder"
                 : new Win32Exception(failed.NativeErrorCode).Message;
-            StderrLogger.Say($"The command {KeyText.Quoted(start.FileName)} cannot be started: {why}. For shell "
+            return ExitCodes.Report(CannotStart,
+                $"The command {KeyText.Quoted(start.FileName)} cannot be started: {why}. For shell "
                 + "syntax, use sh -c 'COMMAND'.");
-            return CannotStart;
         }
 
-        StderrLogger.Say($"The lock {KeyText.Quoted(held.Name)} was lost, because its lease was not renewed in time. "
+        return ExitCodes.Report(ExitCodes.Unknown,
+            $"The lock {KeyText.Quoted(held.Name)} was lost, because its lease was not renewed in time. "
             + "The command was killed if it still ran, and may have done a part of its work. Check the group with "
             + "explain, or use a longer --lease.");
-        return ExitCodes.Unknown;
     }
 }

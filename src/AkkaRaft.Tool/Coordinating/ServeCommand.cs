@@ -7,11 +7,10 @@ using AkkaRaft.Coordination;
 namespace AkkaRaft.Tool;
 
 /// <summary><c>serve</c>: runs a node of a coordination group.</summary>
-internal sealed class ServeCommand
+internal sealed class ServeCommand(OperatorProgram app)
 {
     const string Tcp = "akka.remote.dot-netty.tcp";
 
-    readonly OperatorProgram _app;
     readonly Option<NodeId?> _id = new("--id")
     {
         Description = "This node's id. [default: akka.raft.node-id of --config, else that of the only member]",
@@ -44,38 +43,28 @@ internal sealed class ServeCommand
 
     readonly Option<string?> _system = CommonOptions.SystemName();
     readonly Option<LogLevel> _log = CommonOptions.Log(LogLevel.InfoLevel);
-    readonly Option<IReadOnlyList<RaftMember>> _peers;
-    readonly Option<string?> _data;
-    readonly Option<ClusterId> _cluster;
-    readonly Option<GroupId?> _group;
+    readonly Option<string?> _data = CommonOptions.Data(app);
+    readonly Option<ClusterId> _cluster = CommonOptions.Cluster(app);
+    readonly Option<GroupId?> _group = CommonOptions.Group(app.Defaults.GetString("group"));
 
-    ServeCommand(OperatorProgram app)
+    readonly Option<IReadOnlyList<RaftMember>> _peers = new("--peers")
     {
-        _app = app;
-        _peers = new Option<IReadOnlyList<RaftMember>>("--peers")
-        {
-            Description = "All initial members, including this node, identical on every node: 1=host:port,2=host:port,"
-                + $"... or 1,2,3 for the ports {app.BasePort} + id of this machine. [default: akka.raft.members of "
-                + $"--config, else {app.Defaults.GetStringList("members")[0]}]",
-            HelpName = "LIST", CustomParser = Parsed.As(text => PeerList.Parse([text], app.BasePort)),
-        };
-        _data = CommonOptions.Data(app);
+        Description = "All initial members, including this node, identical on every node: 1=host:port,2=host:port,"
+            + $"... or 1,2,3 for the ports {app.BasePort} + id of this machine. [default: akka.raft.members of "
+            + $"--config, else {app.Defaults.GetStringList("members")[0]}]",
+        HelpName = "LIST", CustomParser = Parsed.As(text => PeerList.Parse([text], app.BasePort)),
+    };
+
+    public Command Create()
+    {
         _data.Description = $"{_data.Description!.TrimEnd(']')}, else ./{app.Name}-data/<id>]";
-        _cluster = CommonOptions.Cluster(app);
-        _group = CommonOptions.Group(app.Defaults.GetString("group"));
-    }
-
-    public static Command Create(OperatorProgram app)
-    {
-        var serve = new ServeCommand(app);
         var command = new Command("serve",
             "Runs a node of a coordination group, for kv and lock, until SIGTERM or SIGINT. Without options it is a "
             + "single node on loopback. Prints \"ready\" to stderr once it is active.")
         {
-            serve._id, serve._peers, serve._data, serve._listen, serve._join, serve._address, serve._cluster,
-            serve._group, serve._system, serve._config, serve._log,
+            _id, _peers, _data, _listen, _join, _address, _cluster, _group, _system, _config, _log,
         };
-        command.SetAction((result, _) => serve.Run(result));
+        command.SetAction((result, _) => Run(result));
         return command;
     }
 
@@ -94,8 +83,7 @@ internal sealed class ServeCommand
         }
         catch (FormatException wrong)
         {
-            StderrLogger.Say(wrong.Message);
-            return ExitCodes.Usage;
+            return ExitCodes.Report(ExitCodes.Usage, wrong.Message);
         }
 
         var listen = result.GetValue(_listen) ?? new HostPort(
@@ -105,11 +93,9 @@ internal sealed class ServeCommand
             ?? (raft.GetString("client.system-name", "") is { Length: > 0 } named ? named : node.ClusterId.Value);
         if (systemName is not [not ('-' or '_'), ..]
             || !systemName.All(sign => char.IsAsciiLetterOrDigit(sign) || sign is '-' or '_'))
-        {
-            StderrLogger.Say($"\"{systemName}\" cannot be the name of an ActorSystem, which has letters, digits, and "
+            return ExitCodes.Report(ExitCodes.Usage,
+                $"\"{systemName}\" cannot be the name of an ActorSystem, which has letters, digits, and "
                 + "then also - and _. Choose another cluster name, or give the same --system to nodes and clients.");
-            return ExitCodes.Usage;
-        }
 
         return await new NodeHost(node.NodeId, listen, file, log).Run(
             systemName,
@@ -120,7 +106,7 @@ internal sealed class ServeCommand
 
     RaftSettings Identified(ParseResult result, Config raft)
     {
-        var node = RaftSettings.Create(raft.IsEmpty ? _app.Defaults : raft.WithFallback(_app.Defaults));
+        var node = RaftSettings.Create(raft.IsEmpty ? app.Defaults : raft.WithFallback(app.Defaults));
         var hasPeers = result.GetResult(_peers) is not null;
         if (result.GetValue(_join))
         {
@@ -142,7 +128,7 @@ internal sealed class ServeCommand
         var hasStorage = node.DataDir.Length > 0 || node.JournalPluginId.Length > 0;
         return node.WithNodeId(id).WithClusterId(result.Or(_cluster, node.ClusterId))
             .WithGroupId(result.GetValue(_group) ?? node.GroupId)
-            .WithDataDir(result.GetValue(_data) ?? (hasStorage ? node.DataDir : $"./{_app.Name}-data/{id}"));
+            .WithDataDir(result.GetValue(_data) ?? (hasStorage ? node.DataDir : $"./{app.Name}-data/{id}"));
     }
 
     static HostPort AddressOf(RaftSettings node, Config given)
@@ -169,7 +155,7 @@ internal sealed class ServeCommand
         var node = group.Settings;
         var peers = node.Members.Where(member => member.Id != node.NodeId)
             .Append(new RaftMember(node.NodeId, $"{address}")).OrderBy(member => member.Id);
-        StderrLogger.Say($"To inspect it: {_app.Name} status --cluster {node.ClusterId} --group {node.GroupId} "
+        StderrLogger.Say($"To inspect it: {app.Name} status --cluster {node.ClusterId} --group {node.GroupId} "
             + $"--peers {ShellWord.Of(string.Join(',', peers))}"
             + (systemName == node.ClusterId.Value ? "" : $" --system {systemName}"));
     }

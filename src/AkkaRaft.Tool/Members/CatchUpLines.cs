@@ -6,7 +6,6 @@ public sealed class CatchUpLines(Action<string> say) : IProgress<RaftMemberProgr
 {
     static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
-    readonly TimeProvider _time = TimeProvider.System;
     (RaftMemberProgress Progress, long At)? _last;
 
     /// <inheritdoc />
@@ -14,8 +13,8 @@ public sealed class CatchUpLines(Action<string> say) : IProgress<RaftMemberProgr
     {
         ArgumentNullException.ThrowIfNull(value);
         if (_last is { } last && last.Progress.Role == value.Role
-            && (last.Progress == value || _time.GetElapsedTime(last.At) < Pace)) return;
-        _last = (value, _time.GetTimestamp());
+            && (last.Progress == value || TimeProvider.System.GetElapsedTime(last.At) < Pace)) return;
+        _last = (value, TimeProvider.System.GetTimestamp());
         say(MembersText.Progress(value));
     }
 }

@@ -14,27 +14,17 @@ public static class MembersCommands
     public static Command Create(OperatorProgram app)
     {
         ArgumentNullException.ThrowIfNull(app);
-        var options = new ClientOptionSet(app, DefaultTimeout);
-        var json = JsonOption();
-        var command = new Command("members",
-            "Lists the members: address, role, storage id, and replication progress as known to the leader.") { json };
-        options.AddTo(command);
-        command.SetAction((result, _) => Run(app, options.Read(result), result.GetValue(json), "",
-            (client, target) => client.GetConfiguration(target.Timeout)));
+        var command = Verb(app, "members",
+            "Lists the members: address, role, storage id, and replication progress as known to the leader.", [], [],
+            (_, target, json) => Run(app, target, json, "", client => client.GetConfiguration(target.Timeout)));
         command.Add(Add(app));
         command.Add(Promote(app));
-        command.Add(OfNode(app, "demote", "Demotes a voter to a learner, which receives the log but cannot vote.",
-            "makes voter {0} a learner", (client, node, timeout) => client.DemoteMember(node, timeout)));
+        command.Add(Demote(app));
         command.Add(Remove(app));
         command.Add(Move(app));
         command.Add(Replace(app));
         return command;
     }
-
-    static Option<bool> JsonOption() => new("--json") { Description = "Print one line of JSON." };
-
-    static Argument<NodeId> NodeArgument(string name, string description) =>
-        new(name) { Description = description, CustomParser = Parsed.As(NodeId.Parse) };
 
     static Argument<RaftMember> MemberArgument(string name, string description) =>
         new(name) { Description = description, CustomParser = Parsed.As(RaftMember.Parse) };
@@ -53,13 +43,13 @@ public static class MembersCommands
         var learner = new Option<bool>("--learner")
             { Description = "Keep the node a learner: it receives the log, but does not vote." };
         var wait = WaitOption();
-        return Changing(app, "add", "Adds a node as a learner, and promotes it to a voter once it has caught up.",
+        return Verb(app, "add", "Adds a node as a learner, and promotes it to a voter once it has caught up.",
             [member], [learner, wait], (result, target, json) =>
         {
             var (added, stays) = (result.GetRequiredValue(member), result.GetValue(learner));
             return Run(app, target, json,
                 $"adds node {added}{(stays ? " as a learner" : ", which votes as soon as it has caught up")}",
-                async (client, _) =>
+                async client =>
             {
                 if ((await client.GetConfiguration(target.Timeout))
                     .Find(added.Id) is { Role: RaftMemberRole.Voter, Storage: { } storage })
@@ -76,24 +66,36 @@ public static class MembersCommands
 
     static Command Promote(OperatorProgram app)
     {
-        var node = NodeArgument("id", "The node id.");
+        var node = CommonOptions.NodeArgument();
         var force = new Option<bool>("--force")
         {
             Description = "Proceed even if the node, or a majority of the new voters, is unreachable. Nothing commits "
                 + "until they respond.",
         };
-        return Changing(app, "promote",
+        return Verb(app, "promote",
             "Promotes a learner to a voter immediately.", [node], [force], (result, target, json) =>
         {
             var id = result.GetRequiredValue(node);
             return Run(app, target, json, $"makes learner {id} a voter",
-                (client, _) => client.PromoteMember(id, result.GetValue(force), target.Timeout));
+                client => client.PromoteMember(id, result.GetValue(force), target.Timeout));
+        });
+    }
+
+    static Command Demote(OperatorProgram app)
+    {
+        var node = CommonOptions.NodeArgument();
+        return Verb(app, "demote", "Demotes a voter to a learner, which receives the log but cannot vote.",
+            [node], [], (result, target, json) =>
+        {
+            var id = result.GetRequiredValue(node);
+            return Run(app, target, json, $"makes voter {id} a learner",
+                client => client.DemoteMember(id, target.Timeout));
         });
     }
 
     static Command Remove(OperatorProgram app)
     {
-        var node = NodeArgument("id", "The node id.");
+        var node = CommonOptions.NodeArgument();
         var more = new Argument<NodeId[]>("more")
         {
             Description = "Additional nodes, removed one at a time.",
@@ -105,14 +107,14 @@ public static class MembersCommands
             Description = "Proceed even if a majority of the remaining voters is unreachable. Nothing commits until it "
                 + "responds.",
         };
-        return Changing(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed. "
+        return Verb(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed. "
             + "With auto-join and without --group, it is removed from every group of its process.",
             [node, more], [force], async (result, target, json) =>
         {
             NodeId[] gone = [result.GetRequiredValue(node), .. result.GetValue(more) ?? []];
             var plan = $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}";
             IReadOnlyList<GroupId> others = [];
-            var exitCode = await Run(app, target, json, plan, async (client, _) =>
+            var exitCode = await Run(app, target, json, plan, async client =>
             {
                 // A group that kept a stopped node as a voter would lose its majority at the next restart.
                 if (app.ServesAnyGroup && result.GetResult("--group") is null)
@@ -121,7 +123,7 @@ public static class MembersCommands
                     others = (await client.GetStatus(leader.Node, target.Timeout)).Bootstrap.OtherGroups;
                 }
 
-                return await RemoveAll(client, target);
+                return await RemoveAll(client);
             });
             foreach (var group in others)
             {
@@ -132,13 +134,13 @@ public static class MembersCommands
 
             return exitCode;
 
-            async Task<RaftConfiguration> RemoveAll(RaftClient client, ClientOptions options)
+            async Task<RaftConfiguration> RemoveAll(RaftClient client)
             {
-                var before = await client.GetConfiguration(options.Timeout);
+                var before = await client.GetConfiguration(target.Timeout);
                 foreach (var id in gone.Where(id => before.Find(id) is null))
                     StderrLogger.Say($"Node {id} is not a member, so it is not removed. Check its name below.");
-                foreach (var id in gone[..^1]) await client.RemoveMember(id, result.GetValue(force), options.Timeout);
-                return await client.RemoveMember(gone[^1], result.GetValue(force), options.Timeout);
+                foreach (var id in gone[..^1]) await client.RemoveMember(id, result.GetValue(force), target.Timeout);
+                return await client.RemoveMember(gone[^1], result.GetValue(force), target.Timeout);
             }
         });
     }
@@ -147,29 +149,29 @@ public static class MembersCommands
     {
         var member = MemberArgument("member",
             "The node and its new address, as ID=HOST:PORT. It may already be running there.");
-        return Changing(app, "move", "Changes a node's address. It keeps its role and data.",
+        return Verb(app, "move", "Changes a node's address. It keeps its role and data.",
             [member], [], (result, target, json) =>
         {
             var moved = result.GetRequiredValue(member);
             return Run(app, target, json, $"moves node {moved.Id} to {moved.Address}",
-                (client, _) => client.MoveMember(moved, target.Timeout));
+                client => client.MoveMember(moved, target.Timeout));
         });
     }
 
     static Command Replace(OperatorProgram app)
     {
-        var old = NodeArgument("old", "The node to remove.");
+        var old = CommonOptions.NodeArgument("old", "The node to remove.");
         var member = MemberArgument("member",
             $"The new node, as ID=HOST:PORT, with a different id. It must already be running with {app.Joining}.");
         var wait = WaitOption();
-        return Changing(app, "replace",
+        return Verb(app, "replace",
             "Replaces a node: adds the new one, waits until it is a voter, then removes the old one. If interrupted, "
             + "run it again to resume.",
             [old, member], [wait], (result, target, json) =>
         {
             var (gone, by) = (result.GetRequiredValue(old), result.GetRequiredValue(member));
             return Run(app, target, json, $"adds node {by}, waits until it votes, and removes node {gone}",
-                (client, _) => Replace(client, gone, by, target.Timeout, result.Or(wait, LongestCatchUp)));
+                client => Replace(client, gone, by, target.Timeout, result.Or(wait, LongestCatchUp)));
         });
     }
 
@@ -191,24 +193,12 @@ public static class MembersCommands
         }
     }
 
-    static Command OfNode(OperatorProgram app, string name, string description, string plan,
-        Func<RaftClient, NodeId, TimeSpan, Task<RaftConfiguration>> change)
-    {
-        var node = NodeArgument("id", "The node id.");
-        return Changing(app, name, description, [node], [], (result, target, json) =>
-        {
-            var id = result.GetRequiredValue(node);
-            return Run(app, target, json, string.Format(System.Globalization.CultureInfo.InvariantCulture, plan, id),
-                (client, _) => change(client, id, target.Timeout));
-        });
-    }
-
-    static Command Changing(
+    static Command Verb(
         OperatorProgram app, string name, string description, IEnumerable<Argument> arguments, IEnumerable<Option> own,
         Func<ParseResult, ClientOptions, bool, Task<int>> run)
     {
         var options = new ClientOptionSet(app, DefaultTimeout);
-        var json = JsonOption();
+        var json = StatusCommands.JsonOption();
         var command = new Command(name, description);
         foreach (var argument in arguments) command.Add(argument);
         foreach (var option in own) command.Add(option);
@@ -219,19 +209,15 @@ public static class MembersCommands
     }
 
     static async Task<int> Run(OperatorProgram app, ClientOptions target, bool asJson, string plan,
-        Func<RaftClient, ClientOptions, Task<RaftConfiguration>> change)
+        Func<RaftClient, Task<RaftConfiguration>> change)
     {
-        if (StandardOutput.Obstacle() is { } obstacle)
-        {
-            StderrLogger.Say(obstacle);
-            return ExitCodes.Failure;
-        }
+        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
         if (plan.Length > 0) StderrLogger.Say(plan);
         await using var session = ClientSession.Open(app, target);
         try
         {
-            var outcome = await session.Members(client => change(client, target));
+            var outcome = await session.Members(change);
             if (outcome.Result is not { } configuration)
             {
                 var code = outcome.SayWhyNot(isQuery: plan.Length == 0);
@@ -247,8 +233,7 @@ public static class MembersCommands
         }
         catch (ArgumentException wrong)
         {
-            StderrLogger.Say(wrong.Message.Split(" (Parameter", 2)[0]);
-            return ExitCodes.DataSaysNo;
+            return ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message.Split(" (Parameter", 2)[0]);
         }
     }
 }

@@ -11,9 +11,6 @@ internal static class ReplicaCommands
     public static readonly JsonSerializerOptions Readable =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The timeout for one reply, and for finding the leader.</summary>
-    static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
-
     public static IEnumerable<Command> Create(OperatorProgram app) => [Verify(app), Resync(app)];
 
     public static JsonObject? JsonOf(RaftDivergence? found) => found is null ? null : new JsonObject
@@ -41,8 +38,7 @@ internal static class ReplicaCommands
     static Command Resync(OperatorProgram app)
     {
         var options = new ClientOptionSet(app, RaftClient.DefaultBackupTimeout);
-        var node = new Argument<NodeId>("id")
-            { Description = "The node with the incorrect state.", CustomParser = Parsed.As(NodeId.Parse) };
+        var node = CommonOptions.NodeArgument("id", "The node with the incorrect state.");
         var from = new Option<NodeId>("--from")
         {
             Description = "The node with the correct state.", HelpName = "ID", Required = true,
@@ -74,8 +70,8 @@ internal static class ReplicaCommands
             catch (RaftException unverified)
             {
                 // The resync itself has succeeded, so the exit code must not suggest otherwise.
-                StderrLogger.Say($"The replicas were not verified afterwards: {unverified.Message}");
-                return ExitCodes.Done;
+                return ExitCodes.Report(ExitCodes.Done,
+                    $"The replicas were not verified afterwards: {unverified.Message}");
             }
         }));
         return command;
@@ -85,15 +81,9 @@ internal static class ReplicaCommands
     public static async Task<int> Run(OperatorProgram app, ClientOptions target,
         Func<RaftClient, TimeSpan, Task<int>> run)
     {
-        if (StandardOutput.Obstacle() is { } obstacle)
-        {
-            StderrLogger.Say(obstacle);
-            return ExitCodes.Failure;
-        }
+        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
-        await using var session =
-            ClientSession.Open(app, target with
-                { Timeout = target.Timeout < RequestTimeout ? target.Timeout : RequestTimeout });
+        await using var session = ClientSession.OpenForLongOperation(app, target);
         try
         {
             await session.Client.FindLeader();
@@ -106,8 +96,7 @@ internal static class ReplicaCommands
         }
         catch (ArgumentException wrong)
         {
-            StderrLogger.Say(wrong.Message.Split(" (Parameter", 2)[0]);
-            return ExitCodes.NotApplied;
+            return ExitCodes.Report(ExitCodes.NotApplied, wrong.Message.Split(" (Parameter", 2)[0]);
         }
     }
 

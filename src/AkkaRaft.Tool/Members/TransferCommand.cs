@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace AkkaRaft.Tool;
@@ -8,8 +6,6 @@ namespace AkkaRaft.Tool;
 /// <summary><c>transfer [ID]</c>: transfers leadership and prints the new leader.</summary>
 public static class TransferCommand
 {
-    static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <summary>Creates the command.</summary>
     public static Command Create(OperatorProgram app)
     {
@@ -34,11 +30,7 @@ public static class TransferCommand
 
     static async Task<int> Run(OperatorProgram app, ClientOptions target, NodeId? to)
     {
-        if (StandardOutput.Obstacle() is { } obstacle)
-        {
-            StderrLogger.Say(obstacle);
-            return ExitCodes.Failure;
-        }
+        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
         StderrLogger.Say(Plan(to));
         await using var session = ClientSession.Open(app, target);
@@ -46,6 +38,6 @@ public static class TransferCommand
         if (outcome.Result is not { } leader) return outcome.SayWhyNot(isQuery: false);
         var json = new JsonObject
             { ["leader"] = leader.Node.Value, ["address"] = leader.Address, ["term"] = leader.Term.Value };
-        return StandardOutput.WriteLine(json.ToJsonString(Readable), ExitCodes.Done);
+        return StandardOutput.WriteLine(json.ToJsonString(ReplicaCommands.Readable), ExitCodes.Done);
     }
 }

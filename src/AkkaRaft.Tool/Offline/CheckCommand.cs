@@ -30,8 +30,7 @@ public static class CheckCommand
         }
         catch (RaftStorageException refused)
         {
-            StderrLogger.Say(refused.Message);
-            return ExitCodes.NotApplied;
+            return ExitCodes.Report(ExitCodes.NotApplied, refused.Message);
         }
 
         Console.WriteLine(Of(log));

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 
 namespace AkkaRaft.Tool;
@@ -7,8 +6,6 @@ namespace AkkaRaft.Tool;
 /// <summary><c>log</c> and <c>state</c>: print what a stopped node's folder or a backup holds.</summary>
 internal sealed class InspectCommands
 {
-    static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     readonly Argument<string> _path = new("path")
     {
         Description = "The data folder of a stopped process (akka.raft.data-dir), or a backup file.",
@@ -104,13 +101,11 @@ internal sealed class InspectCommands
         }
         catch (Exception refused) when (refused is RaftStorageException or RaftBackupException or ArgumentException)
         {
-            StderrLogger.Say(refused.Message);
-            return ExitCodes.NotApplied;
+            return ExitCodes.Report(ExitCodes.NotApplied, refused.Message);
         }
         catch (IOException closed)
         {
-            StderrLogger.Say($"The output is incomplete: {closed.Message}");
-            return ExitCodes.Failure;
+            return ExitCodes.Report(ExitCodes.Failure, $"The output is incomplete: {closed.Message}");
         }
     }
 
@@ -136,5 +131,5 @@ internal sealed class InspectCommands
     static string JsonOf(RaftStoredRow row) =>
         $"{{\"table\":{Quoted(row.Table)},\"key\":{row.Key},\"type\":{Quoted(row.Type)},\"value\":{row.Value}}}";
 
-    static string Quoted(string? text) => JsonSerializer.Serialize(text, Readable);
+    static string Quoted(string? text) => JsonSerializer.Serialize(text, ReplicaCommands.Readable);
 }

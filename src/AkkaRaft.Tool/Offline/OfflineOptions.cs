@@ -18,11 +18,7 @@ public sealed record OfflineOptions(NodeId Node, ClusterId? Cluster, string? Dat
 public sealed class OfflineOptionSet
 {
     readonly OperatorProgram _app;
-    readonly Argument<NodeId> _id = new("id")
-    {
-        Description = "The node id.", CustomParser = Parsed.As(NodeId.Parse),
-    };
-
+    readonly Argument<NodeId> _id = CommonOptions.NodeArgument();
     readonly Option<string?> _data;
     readonly Option<FileInfo> _config;
     readonly Option<ClusterId> _cluster;

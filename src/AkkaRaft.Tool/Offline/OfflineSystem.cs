@@ -46,8 +46,7 @@ public static class OfflineSystem
         }
         catch (Exception problem)
         {
-            StderrLogger.Say(NodeConfig.Sentence(problem, options.ConfigFile));
-            return ExitCodes.NotApplied;
+            return ExitCodes.Report(ExitCodes.NotApplied, NodeConfig.Sentence(problem, options.ConfigFile));
         }
         finally
         {

@@ -18,8 +18,7 @@ public static class RecoverCommand
             Description = "The surviving nodes, including this one, such as 2,3. The others rejoin with empty data "
                 + "folders.",
             HelpName = "ID,...",
-            CustomParser = Parsed.As<IReadOnlyList<NodeId>?>(text => [.. text.Split(',', StringSplitOptions.TrimEntries)
-                .Select(NodeId.Parse)]),
+            CustomParser = Parsed.As(ParseIds),
         };
         var addresses = new Option<string[]>("--addresses")
         {
@@ -51,23 +50,18 @@ public static class RecoverCommand
         command.Add(write);
         command.Validators.Add(result =>
         {
+            var hasSurvivors = result.GetResult(survivors) is not null;
+            var hasAddresses = result.GetResult(addresses) is not null;
             if (result.GetValue(lostRows))
             {
-                if (result.GetResult(survivors) is not null || result.GetResult(addresses) is not null)
+                if (hasSurvivors || hasAddresses)
                     result.AddError("--lost-rows recovers all nodes together, so it allows neither --survivors "
                         + "nor --addresses.");
-                return;
             }
-
-            if (result.GetResult(addresses) is not null)
-            {
-                if (result.GetResult(survivors) is not null)
-                    result.AddError("--addresses and --survivors cannot be combined: a node that has moved is not "
-                        + "lost. Change the addresses first.");
-                return;
-            }
-
-            if (result.GetValue(write) && result.GetResult(survivors) is null && Console.IsInputRedirected)
+            else if (hasAddresses && hasSurvivors)
+                result.AddError("--addresses and --survivors cannot be combined: a node that has moved is not "
+                    + "lost. Change the addresses first.");
+            else if (!hasAddresses && result.GetValue(write) && !hasSurvivors && Console.IsInputRedirected)
                 result.AddError("--write needs --survivors: list all surviving nodes.");
         });
         command.SetAction((result, _) => OfflineSystem.Run(app, options.Read(result), async (system, settings) =>
@@ -89,33 +83,23 @@ public static class RecoverCommand
         Console.WriteLine(OfflineText.Of(before));
         if (before.Configuration is { RecoveryMark: not 0 } now && before.LastEntry.Index == now.Index
             && now.Voters.All(voter => voter.Id == before.Node))
-        {
-            StderrLogger.Say("This node was already recovered, and has not led since: start it. Nothing was changed. "
+            return ExitCodes.Report(ExitCodes.Done,
+                "This node was already recovered, and has not led since: start it. Nothing was changed. "
                 + "Another recovery would exclude the nodes that have joined it meanwhile.");
-            return ExitCodes.Done;
-        }
 
         survivors ??= Asked(before);
         if (survivors is null)
-        {
-            StderrLogger.Say("Nothing was changed. Run this on each survivor, choose the one with the latest "
+            return ExitCodes.Report(ExitCodes.Done,
+                "Nothing was changed. Run this on each survivor, choose the one with the latest "
                 + "last entry, and list all survivors there: --survivors ID,...");
-            return ExitCodes.Done;
-        }
 
         Console.WriteLine(OfflineText.Plan(before, node.Plan(survivors)));
         if (!write)
-        {
-            StderrLogger.Say("Nothing was changed. To proceed, stop the lost nodes permanently and run this again with "
-                + "--write.");
-            return ExitCodes.Done;
-        }
+            return ExitCodes.Report(ExitCodes.Done,
+                "Nothing was changed. To proceed, stop the lost nodes permanently and run this again with --write.");
 
         if (!Console.IsInputRedirected && Answer("Type the cluster's name to continue: ") != before.Cluster.Value)
-        {
-            StderrLogger.Say("Nothing was changed.");
-            return ExitCodes.NotApplied;
-        }
+            return ExitCodes.Report(ExitCodes.NotApplied, "Nothing was changed.");
 
         var after = await node.Recover(survivors);
         StderrLogger.Say($"Done. Start node {after.Node} as before: it leads at once. Empty the folders of the other "
@@ -129,15 +113,11 @@ public static class RecoverCommand
         await using var group = await RaftOfflineGroup.Open(system, settings);
         Console.WriteLine(OfflineText.Losses(group));
         if (!write)
-        {
-            StderrLogger.Say("Nothing was changed. To proceed, stop all nodes, and run this again with "
-                + "--write.");
-            return ExitCodes.Done;
-        }
+            return ExitCodes.Report(ExitCodes.Done,
+                "Nothing was changed. To proceed, stop all nodes, and run this again with --write.");
 
         await group.BringBack();
-        StderrLogger.Say("Done. Start all nodes as before.");
-        return ExitCodes.Done;
+        return ExitCodes.Report(ExitCodes.Done, "Done. Start all nodes as before.");
     }
 
     static int ChangeAddresses(OperatorProgram app, RaftOfflineNode node, IReadOnlyList<RaftMember> members, bool write)
@@ -147,17 +127,16 @@ public static class RecoverCommand
             var before = node.Report;
             Console.WriteLine(OfflineText.Of(before));
             Console.WriteLine($"afterwards: {OfflineText.Moves(before, node.PlanAddresses(members))}");
-            StderrLogger.Say("Nothing was changed. To proceed, run this again with --write, on each member.");
-            return ExitCodes.Done;
+            return ExitCodes.Report(ExitCodes.Done,
+                "Nothing was changed. To proceed, run this again with --write, on each member.");
         }
 
         Console.WriteLine(OfflineText.Of(node.ChangeAddresses(members)));
-        StderrLogger.Say("Done. When it is done on each member, start them with the "
+        return ExitCodes.Report(ExitCodes.Done, "Done. When it is done on each member, start them with the "
             + (app.ServesAnyGroup
                 ? "settings that they had, and the new address in akka.remote.dot-netty.tcp (public-hostname and "
                     + "public-port, else hostname and port)."
                 : "arguments that they had, and --address with the new one."));
-        return ExitCodes.Done;
     }
 
     static IReadOnlyList<NodeId>? Asked(RaftOfflineReport before)
@@ -165,10 +144,11 @@ public static class RecoverCommand
         if (Console.IsInputRedirected) return null;
         var answer = Answer($"Which nodes are left, {before.Node} included (such as {before.Node}; nothing to leave "
             + "all as it is)? ");
-        return string.IsNullOrWhiteSpace(answer)
-            ? null
-            : [.. answer.Split(',', StringSplitOptions.TrimEntries).Select(NodeId.Parse)];
+        return string.IsNullOrWhiteSpace(answer) ? null : ParseIds(answer);
     }
+
+    static IReadOnlyList<NodeId> ParseIds(string text) =>
+        [.. text.Split(',', StringSplitOptions.TrimEntries).Select(NodeId.Parse)];
 
     static string? Answer(string question)
     {

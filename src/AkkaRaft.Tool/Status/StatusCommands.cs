@@ -47,11 +47,7 @@ public static class StatusCommands
         Func<RaftDiagnosis, (string Text, int Code)> show)
     {
         ArgumentNullException.ThrowIfNull(options);
-        if (StandardOutput.Obstacle() is { } obstacle)
-        {
-            StderrLogger.Say(obstacle);
-            return ExitCodes.Failure;
-        }
+        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
         await using var session = ClientSession.Open(app, options);
         var diagnosis = await session.Diagnose(options.Timeout);

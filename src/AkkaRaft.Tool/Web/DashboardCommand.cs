@@ -1,17 +1,22 @@
 using System.CommandLine;
+using System.Net;
 
 namespace AkkaRaft.Tool;
 
 /// <summary><c>dashboard</c>: serves the dashboard until SIGINT or SIGTERM.</summary>
 public static class DashboardCommand
 {
-    const int HighestPort = 65_535;
-
     /// <summary>Creates the command.</summary>
     public static Command Create(OperatorProgram app)
     {
         var options = new ClientOptionSet(app);
-        var port = PortOption();
+        var port = new Option<int>("--port")
+            { Description = "The dashboard's local port. [default: any free port]", HelpName = "PORT" };
+        port.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int>() is < 0 or > IPEndPoint.MaxPort)
+                result.AddError($"--port must be 1 to {IPEndPoint.MaxPort}.");
+        });
         var command = new Command("dashboard",
             "Serves a dashboard on this machine until Ctrl-C: leader, unhealthy nodes, recent events, write rate and "
             + "latency. It works without a leader. Anyone with its URL can transfer leadership.")
@@ -21,26 +26,9 @@ public static class DashboardCommand
         return command;
     }
 
-    /// <summary><c>--port</c></summary>
-    static Option<int> PortOption()
-    {
-        var port = new Option<int>("--port")
-            { Description = "The dashboard's local port. [default: any free port]", HelpName = "PORT" };
-        port.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int>() is < 0 or > HighestPort)
-                result.AddError($"--port must be 1 to {HighestPort}.");
-        });
-        return port;
-    }
-
     static async Task<int> Run(OperatorProgram app, ClientOptions target, int port)
     {
-        if (StandardOutput.Obstacle() is { } obstacle)
-        {
-            StderrLogger.Say(obstacle);
-            return ExitCodes.Failure;
-        }
+        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
         using var signal = new EndSignal();
         await using var session = ClientSession.Open(app, target);
@@ -54,8 +42,8 @@ public static class DashboardCommand
         }
         catch (IOException taken)
         {
-            StderrLogger.Say($"The page cannot be served: {taken.Message.TrimEnd('.')}. Choose another --port.");
-            return ExitCodes.Failure;
+            return ExitCodes.Report(ExitCodes.Failure,
+                $"The page cannot be served: {taken.Message.TrimEnd('.')}. Choose another --port.");
         }
     }
 }

@@ -44,14 +44,13 @@ public sealed class LocalPage : IAsyncDisposable
 
     internal static async Task<LocalPage> Start(RaftClient client, int port, Action<RaftDashboardOptions> configure)
     {
-        if (port != 0) return await Serve(client, port, configure);
         for (var tried = 1; ; tried++)
         {
             try
             {
-                return await Serve(client, FreePort(), configure);
+                return await Serve(client, port != 0 ? port : FreePort(), configure);
             }
-            catch (IOException) when (tried < Tries)
+            catch (IOException) when (port == 0 && tried < Tries)
             {
                 // Another process has bound the port first; try another.
             }

@@ -10,9 +10,9 @@ public sealed class ViewTests
     [Fact]
     public void A_viewer_with_the_previous_view_gets_only_the_delta()
     {
-        var first = View.After(null, s_start, [Group("a", seconds: 3, "x"), Group("b", seconds: 3, "x")]);
+        var first = new View(null, s_start, [Group("a", seconds: 3, "x"), Group("b", seconds: 3, "x")]);
 
-        var second = View.After(first, s_start, [Group("a", seconds: 4, "x"), Group("b", seconds: 4, "x", "y"),
+        var second = new View(first, s_start, [Group("a", seconds: 4, "x"), Group("b", seconds: 4, "x", "y"),
             Group("c", seconds: 4, "x")]);
 
         second.Follows(first).ShouldBeTrue();
@@ -23,8 +23,8 @@ public sealed class ViewTests
     [Fact]
     public void A_viewer_that_missed_a_view_needs_the_full_one()
     {
-        var first = View.After(null, s_start, []);
-        var third = View.After(View.After(first, s_start, []), s_start, []);
+        var first = new View(null, s_start, []);
+        var third = new View(new View(first, s_start, []), s_start, []);
 
         (first.Follows(null), third.Follows(first), third.Follows(null)).ShouldBe((false, false, false));
     }
