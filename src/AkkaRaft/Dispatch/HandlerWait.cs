@@ -20,7 +20,7 @@ internal sealed class HandlerWait
         _begun = TimeProvider.System.GetTimestamp();
     }
 
-    /// <summary>Must follow every <see cref="Begin"/>, also if a handler throws.</summary>
+    /// <summary>Ends the wait. Must follow every <see cref="Begin"/>, even if a handler throws.</summary>
     public void End()
     {
         _quick = TimeProvider.System.GetElapsedTime(_begun) < Quick ? Math.Min(_quick + 1, QuickInARow) : 0;

@@ -14,7 +14,7 @@ internal sealed class WorkerPool : ExecutorService
 {
     static readonly TimeSpan WatchdogInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>How often the source is polled while there is work.</summary>
+    /// <summary>How often the source (<see cref="IWorkSource"/>) is polled while there is work.</summary>
     static readonly TimeSpan PollInterval = TimeSpan.FromMicroseconds(200);
 
     /// <summary>How long work or the source must have waited before threads are added.</summary>
@@ -56,7 +56,7 @@ internal sealed class WorkerPool : ExecutorService
     bool _isStandbyActive;
 
     /// <summary>
-    /// <paramref name="patience"/>: how long work waits before another thread is woken; zero wakes one at once.
+    /// Starts the threads. Work waits for <paramref name="patience"/> before another is woken; zero wakes one at once.
     /// </summary>
     public WorkerPool(string id, int threads, TimeSpan patience)
         : base(id)
@@ -289,7 +289,7 @@ internal sealed class WorkerPool : ExecutorService
         return _busy + _waking < Environment.ProcessorCount && Elapsed(_work.Peek().Since, now) >= _patience;
     }
 
-    // Also true if no thread is awake.
+    // Whether every running thread has spent _stuckAfter on its current item. Also true if no thread is awake.
     bool AreAllStuck(long now)
     {
         if (_waking > 0) return false;

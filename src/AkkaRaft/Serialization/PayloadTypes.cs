@@ -114,7 +114,7 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
         lock (_registering) Install(_registered.With(types, IsBoundByUser));
     }
 
-    /// <summary>An independent registry of what the application itself has registered until now.</summary>
+    /// <summary>An independent registry of the types that the application has registered explicitly.</summary>
     internal PayloadTypes ExplicitOnly()
     {
         lock (_registering) return new PayloadTypes(this, _registered.Only(_explicit));
@@ -171,9 +171,7 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
         new($"the type \"{typeName}\" is not registered. {HowToRegister("it")}. A command or query is registered by "
             + "its handler in the state machine's constructor");
 
-    /// <summary>
-    /// The error for writing a type that is not <see cref="Compatible"/> with AkkaRaft's own serializers.
-    /// </summary>
+    /// <summary>The error for writing a type that is not in <see cref="Compatible"/>.</summary>
     internal SerializationException Refusal(Type type)
     {
         if (Data.Admits(type)) return TooEarly(type);

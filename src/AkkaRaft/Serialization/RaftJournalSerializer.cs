@@ -55,7 +55,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         }
     }
 
-    /// <summary>Writes the mutable and the constant part separately. Concatenated, they parse as one message.</summary>
+    /// <summary>Writes the second copy of term and vote, in two parts that parse as one message if joined.</summary>
     public static (byte[] State, byte[] Identity) Write(VoteCopy copy) => (
         new Proto.VoteCopy { Version = Formats.SelfRepair, State = (Proto.TermChanged)Write(copy.State) }.ToByteArray(),
         new Proto.VoteCopy

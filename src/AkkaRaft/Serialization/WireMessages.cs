@@ -82,7 +82,7 @@ internal static class WireMessages
         ?? throw new SerializationException($"raft.proto has no message for a {message.GetType().FullName}. This is a "
         + "bug in AkkaRaft.");
 
-    /// <summary>Never throws, because Akka.Remote would close the connection.</summary>
+    /// <summary>Parses a message. Never throws, because Akka.Remote would close the connection.</summary>
     public static IRaftWireMessage Read(string manifest, byte[] bytes)
     {
         try

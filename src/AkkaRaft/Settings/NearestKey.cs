@@ -3,7 +3,7 @@ namespace AkkaRaft.Settings;
 /// <summary>Suggests the key that a mistyped one probably means.</summary>
 internal static class NearestKey
 {
-    /// <summary>A question with the key; empty if none is similar.</summary>
+    /// <summary>A sentence such as " Is data-dir meant?" for an error; empty if no key is similar.</summary>
     public static string Hint(string mistyped, IEnumerable<string> known)
     {
         var nearest = known.Select(key => (Key: key, Distance: Distance(mistyped, key)))

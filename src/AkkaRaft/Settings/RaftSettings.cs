@@ -41,7 +41,7 @@ public sealed class RaftSettings
     /// <inheritdoc cref="GroupId" />
     public RaftSettings WithGroupId(GroupId value) => With(SettingKeys.GroupId, value);
 
-    /// <summary>This node's stable name. Required; with <see cref="AutoJoin"/> the default is the host name.</summary>
+    /// <summary>This node's stable id. Required; with <see cref="AutoJoin"/> the default is the host name.</summary>
     public NodeId NodeId =>
         Get(SettingKeys.NodeId) is { Value: null } && AutoJoin ? LocalMember.NodeIdOfHost : Get(SettingKeys.NodeId);
 
@@ -71,7 +71,7 @@ public sealed class RaftSettings
     public RaftSettings WithAutoJoin(bool value) => With(SettingKeys.AutoJoin, value);
 
     /// <summary>
-    /// How long a member must be unreachable before a new storage of its name replaces it. Default 10 s.
+    /// How long a member must be unreachable before a node with its id and a new disk replaces it. Default 10 s.
     /// </summary>
     public TimeSpan ReplaceAfter => Get(SettingKeys.ReplaceAfter);
 
@@ -139,8 +139,8 @@ public sealed class RaftSettings
     public RaftSettings WithTableStore(RaftTableStore value) => With(SettingKeys.TableStore, value);
 
     /// <summary>
-    /// A state machine whose handler has not returned for this long is reported as stalled. A leader hands over after
-    /// twice this time. Default 5 s.
+    /// A state machine whose handler has not returned for this long is reported as stalled. A leader transfers
+    /// leadership after twice this time. Default 5 s.
     /// </summary>
     public TimeSpan StallTimeout => Get(SettingKeys.StallTimeout);
 
@@ -167,7 +167,7 @@ public sealed class RaftSettings
     /// <inheritdoc cref="OutboxMaxMessages" />
     public RaftSettings WithOutboxMaxMessages(int value) => With(SettingKeys.OutboxMaxMessages, value);
 
-    /// <summary>The same limit in bytes. Default 64 MiB.</summary>
+    /// <summary>The bytes of undelivered messages at which the leader refuses commands. Default 64 MiB.</summary>
     public long OutboxMaxBytes => Get(SettingKeys.OutboxMaxBytes);
 
     /// <inheritdoc cref="OutboxMaxBytes" />

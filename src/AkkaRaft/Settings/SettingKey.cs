@@ -18,7 +18,7 @@ internal abstract class SettingKey(int index, string name, string key)
 
     public abstract object? Read(SettingsReader reader);
 
-    /// <summary>Null if the value is within bounds; otherwise the value as in HOCON, and the bounds.</summary>
+    /// <summary>Checks the bounds. Returns null, or an error with the value as in HOCON and the bounds.</summary>
     public abstract string? Check(object? value);
 
     public override string ToString() => key;

@@ -58,7 +58,7 @@ internal sealed class SettingsReader(
     public int Count(string key) => Read(key, "an integer, such as 1000", (config, k) =>
         int.Parse(config.GetString(k, ""), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
 
-    /// <summary><see cref="int.MaxValue"/> for "unlimited".</summary>
+    /// <summary>Reads a count; "unlimited" gives <see cref="int.MaxValue"/>.</summary>
     public int Limit(string key) =>
         Read(key, "an integer, such as 5, or unlimited",
             (config, k) => config.GetString(k, "") is var text && text == "unlimited"
@@ -89,7 +89,7 @@ internal sealed class SettingsReader(
         : text is ['[', .., ']'] ? [.. HoconFile.Parse($"list = {text}").GetStringList("list")]
         : throw new FormatException());
 
-    /// <summary>The parser throws a <see cref="FormatException"/> whose message says what is allowed.</summary>
+    /// <summary>Reads and parses a text. A <see cref="FormatException"/> becomes the key's error.</summary>
     public T Parsed<T>(string key, Func<string, T> parse, T otherwise)
     {
         var text = Text(key);
@@ -144,7 +144,7 @@ internal sealed class SettingsReader(
             RefuseLoop(loop.Path, loop.Written);
     }
 
-    /// <summary>Only warns, for a block that this node does not use.</summary>
+    /// <summary>Warns of unknown keys in a block that this node does not use.</summary>
     public void WarnOfUnknownKeys(HoconValue block, string path)
     {
         foreach (var (key, value) in block.GetObject().Items)

@@ -16,7 +16,7 @@ internal sealed class ContactDiscovery(ActorSystem system, ServiceDiscovery meth
     /// <summary>Selects the port, for discovery methods that know several ports of a service.</summary>
     const string PortName = "raft";
 
-    /// <summary>Without it, DNS is asked for addresses, not for the SRV records that have the ports.</summary>
+    /// <summary>Without a protocol, DNS is asked for addresses, not for the SRV records with the ports.</summary>
     const string ProtocolName = "tcp";
 
     const string MethodKey = "akka.discovery.method";
@@ -28,9 +28,7 @@ internal sealed class ContactDiscovery(ActorSystem system, ServiceDiscovery meth
     Task _last = Task.CompletedTask;
     TimeSpan _nextAt;
 
-    /// <summary>
-    /// Null if <paramref name="service"/> is empty. Errors name the setting by <paramref name="key"/>.
-    /// </summary>
+    /// <summary>Creates the lookup; null if the service is empty. Errors name the setting by its key.</summary>
     /// <exception cref="RaftSettingsException">The system has no usable discovery method.</exception>
     public static ContactDiscovery? Of(ActorSystem system, string service, string key)
     {

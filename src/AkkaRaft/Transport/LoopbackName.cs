@@ -7,14 +7,14 @@ using AkkaRaft.Settings;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// Debian and Ubuntu map a machine's own name to 127.0.1.1. A node that listens at that name is then unreachable for
-/// other machines, which resolve it to another address. An extension, so that many groups share one lookup.
+/// Warns if the node listens at a name that resolves to loopback here, so that other machines cannot reach it. Debian
+/// and Ubuntu map a machine's own name to 127.0.1.1. An extension, so that many groups share one lookup.
 /// </summary>
 internal sealed class LoopbackName(Config config, Func<string, AddressFamily, IPAddress[]> lookUp) : IExtension
 {
     const string Tcp = SocketSettings.Section;
 
-    /// <summary>Null unless the bind host is a name other than localhost that resolves only to loopback.</summary>
+    /// <summary>The warning, if the bind host is a name, not localhost, that resolves only to loopback.</summary>
     public string? Warning { get; } = WarningOf(config, lookUp);
 
     public static LoopbackName Of(ActorSystem system) => system.WithExtension<LoopbackName, LoopbackNameProvider>();

@@ -29,7 +29,7 @@ internal static class NodePath
         remote.Quarantine(new Address(ProtocolOf(system), system.Name, address[..colon], port), null);
     }
 
-    /// <summary>Without a UID, so that the reference survives a restart of the other ActorSystem.</summary>
+    /// <summary>Resolves the remote actor without a UID, so that the reference survives its restart.</summary>
     public static ICanTell ResolveHeartbeats(ExtendedActorSystem system, string address) =>
         system.Provider.ResolveActorRef($"{ProtocolOf(system)}://{system.Name}@{address}/system/{HeartbeatsName}");
 

@@ -23,7 +23,7 @@ internal static class RemotingChecks
     static readonly TimeSpan LongestGate = TimeSpan.FromSeconds(1);
     static readonly TimeSpan LongestQuarantine = TimeSpan.FromMinutes(1);
 
-    /// <summary>Returns warnings.</summary>
+    /// <summary>Checks the system's remoting against a node's settings, and returns the warnings.</summary>
     /// <exception cref="RaftSettingsException">Lists all errors, each with key and value.</exception>
     public static IReadOnlyList<string> Check(ExtendedActorSystem system, RaftSettings settings)
     {

@@ -10,7 +10,7 @@ internal static class UnusedTlsWarning
 
     public static string? Warning(Config config) => Warning(config, Environment.GetEnvironmentVariable);
 
-    /// <summary>The warning names keys but no values, because one of them is a password.</summary>
+    /// <summary>The warning, or null. It names keys but no values, because one of them is a password.</summary>
     public static string? Warning(Config config, Func<string, string?> variable)
     {
         string[] given =

@@ -4,7 +4,7 @@ using System.Runtime.Serialization;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A constructor that can supply values for members that older data lacks.</summary>
+/// <summary>A payload type's constructor, called to supply values for members that older data lacks.</summary>
 internal sealed class ContractConstructor
 {
     const int NoMember = -1;
@@ -55,7 +55,7 @@ internal sealed class ContractConstructor
 
     public bool CanBeCalled(bool[] given) => Missing(given) is null;
 
-    /// <summary>A member without which the constructor cannot be called, or null.</summary>
+    /// <summary>The index of a member that the constructor needs and the data lacks, or null.</summary>
     public int? Missing(bool[] given)
     {
         for (var i = 0; i < _members.Length; i++)
@@ -113,7 +113,7 @@ internal sealed class ContractConstructor
     static bool IsCopying(ConstructorInfo constructor, Type type) =>
         constructor.GetParameters() is [var only] && only.ParameterType == type;
 
-    // Returns null if no stored member matches the parameter.
+    // The index of the parameter's member; NoMember for an optional parameter without one; else null.
     static int? MemberFor(ParameterInfo parameter, IReadOnlyList<ContractMember> members)
     {
         for (var i = members.Count - 1; i >= 0; i--)

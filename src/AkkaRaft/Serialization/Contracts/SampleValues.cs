@@ -5,7 +5,7 @@ namespace AkkaRaft.Serialization;
 /// <summary>Sample arguments, for testing whether a constructor can be called.</summary>
 internal static class SampleValues
 {
-    /// <summary>Such as "1", 1 or an empty list; null for abstract types.</summary>
+    /// <summary>A value of the type, such as "1", 1 or an empty list; null for abstract types.</summary>
     public static object? Of(Type type)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;

@@ -12,7 +12,7 @@ internal sealed record SerializationCallbacks(
     static readonly SerializationCallbacks None = new(null, null, null, null);
     static readonly object Context = default(StreamingContext);
 
-    /// <summary>Null if the type has none.</summary>
+    /// <summary>Finds the type's callbacks; null if it has none.</summary>
     public static SerializationCallbacks? Of(Type type)
     {
         var callbacks = new SerializationCallbacks(
@@ -25,7 +25,7 @@ internal sealed record SerializationCallbacks(
         return callbacks == None ? null : callbacks;
     }
 
-    /// <summary>Returns the value, because a callback may modify a struct.</summary>
+    /// <summary>Runs the callback, if any. Returns the value, because a callback may modify a struct.</summary>
     public static T Run<T>(Action<object>? callback, T value)
     {
         if (callback is null) return value;

@@ -31,7 +31,7 @@ internal sealed class TypeContract
 
     public Type Type { get; }
 
-    /// <summary>In the order in which they are written.</summary>
+    /// <summary>The serialized fields, in the order in which they are written.</summary>
     public IReadOnlyList<ContractMember> Members { get; }
 
     public IReadOnlyCollection<string> Removed => _removed;
@@ -63,7 +63,7 @@ internal sealed class TypeContract
         return Make(values, given);
     }
 
-    /// <summary>The values have the order and the types of <see cref="Members"/>.</summary>
+    /// <summary>Creates an object from the given values, in the order of <see cref="Members"/>.</summary>
     public object Make(object?[] values, bool[] given, Action<object>? beforeMembers = null)
     {
         var isComplete = !given.AsSpan().Contains(false);
@@ -136,7 +136,7 @@ internal sealed class TypeContract
             }
             catch (Exception)
             {
-                // Fall through to the next attempt.
+                // Try again with sample values, and finally look for a parameter's default.
             }
         }
 

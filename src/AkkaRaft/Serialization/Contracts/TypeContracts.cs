@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Caches the contract of each type. Registries without changes and converters share one instance.</summary>
+/// <summary>Caches each type's <see cref="TypeContract"/>, for one set of renames and converters.</summary>
 internal sealed class TypeContracts(TypeChanges changes, PayloadConverters converters)
 {
     public static readonly TypeContracts Shared = new(TypeChanges.InSourceOnly, PayloadConverters.BuiltIn);
@@ -22,7 +22,7 @@ internal sealed class TypeContracts(TypeChanges changes, PayloadConverters conve
     public string NameOf(Type type) =>
         _names.GetOrAdd(type, static (type, changes) => TypeNames.WithFormer(type, changes), Changes);
 
-    /// <summary>Cached, since each state check needs it, and it calls the type's constructors.</summary>
+    /// <summary>The type's <see cref="TypeShape"/>. Cached: it calls constructors, and is needed often.</summary>
     public ImmutableSortedSet<string> ShapeOf(Type type) => _shapes.GetOrAdd(type, TypeShape.Of, this);
 
     public TypeContracts With(Type type, string? member, Attribute[] changes)

@@ -12,7 +12,7 @@ internal sealed class TypeShape(ImmutableSortedSet<string> entries)
     const char Typed = ':';
     const string NotScalar = "*";
 
-    /// <summary>Data must have one member of each list.</summary>
+    /// <summary>The required members, each as a list of its names. Data must have one name of each list.</summary>
     public IReadOnlyList<string[]> Needs { get; } =
         [.. entries.Where(demand => demand.EndsWith(Needed)).Select(demand => demand[..^1].Split(Or))];
 

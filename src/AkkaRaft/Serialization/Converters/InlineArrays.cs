@@ -23,7 +23,7 @@ internal static class InlineArrays
             ? Converter.Of(typeof(Elements<,>), type, first.FieldType) with { MayUseFields = true }
             : null;
 
-    /// <summary>Null for other types.</summary>
+    /// <summary>The converter of an inline array or fixed buffer; null for other types.</summary>
     public static IElements? ElementsOf(Type type) =>
         Find(type) is { } converter ? (IElements?)Activator.CreateInstance(converter.Class) : null;
 

@@ -14,7 +14,7 @@ internal static class StandardConverters
 
     static readonly FrozenDictionary<string, Type> ByName = ByType.Keys.ToFrozenDictionary(TypeNames.Comparable);
 
-    /// <summary>Ignores the type's arguments.</summary>
+    /// <summary>Whether the type has a standard converter. Its type arguments are not checked.</summary>
     public static bool Has(Type type) => !type.IsGenericTypeDefinition && ByType.ContainsKey(type.Definition());
 
     public static Converter? Find(Type type) => ByType.GetValueOrDefault(type.Definition())?.ClosedFor(type);

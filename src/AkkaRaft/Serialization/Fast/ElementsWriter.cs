@@ -14,18 +14,18 @@ internal static class ElementsWriter
 
     delegate void Writer<in T>(ref BackwardWriter writer, T element);
 
-    /// <summary>The entries are the message's last field.</summary>
+    /// <summary>Serializes the head, followed by the entries as the message's last field.</summary>
     public static byte[] Write(IMessage head, int field, EntryId previous, IReadOnlyList<LogEntry> entries) =>
         entries.Count == 0 ? head.ToByteArray() : WritePooled(head, field, previous, entries).Take();
 
-    /// <summary>Returns the pooled buffer instead of a copy.</summary>
+    /// <summary>Serializes the head and the entries, and returns the pooled buffer instead of a copy.</summary>
     public static PooledBytes WritePooled(IMessage head, int field, EntryId previous, IReadOnlyList<LogEntry> entries)
     {
         EntryFormat.CheckOrder(previous, entries);
         return Write(head, field, entries, static entry => entry.Size, EntryFormat.Write);
     }
 
-    /// <summary>The requests are written between the batch's other fields, in field number order.</summary>
+    /// <summary>Serializes a batch, with the requests between its other fields, in field number order.</summary>
     public static byte[] Write(Proto.ClientRequestBatch batch, IReadOnlyList<ClientRequest> requests)
     {
         var before = new Proto.ClientRequestBatch

@@ -4,7 +4,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A buffer laid out as a serialized row. It is filled in place, which saves copying a megabyte.</summary>
+/// <summary>A buffer for one stored chunk (row) of a snapshot, serialized in place to save a 1 MiB copy.</summary>
 internal sealed class SnapshotRow
 {
     const int TagBytes = 1;

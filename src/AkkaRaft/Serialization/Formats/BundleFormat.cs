@@ -2,9 +2,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>
-/// Maps bundles to and from Protobuf. A bundled message has the same bytes and manifest as on its own.
-/// </summary>
+/// <summary>Maps bundles of messages for one process to and from Protobuf. Each keeps its usual bytes.</summary>
 internal static class BundleFormat
 {
     public const string Manifest = "MB";
@@ -12,7 +10,7 @@ internal static class BundleFormat
     /// <summary>An upper bound for both actor paths, the header and the fixed fields of one message.</summary>
     const int Overhead = 1024;
 
-    /// <summary>An upper bound of the size. Null for infrequent kinds of messages, which are not bundled.</summary>
+    /// <summary>An upper bound of a message's size. Null for infrequent kinds, which are not bundled.</summary>
     public static int? MostBytesOf(object message) => Overhead + message switch
     {
         PeerMessage { Message: AppendEntries append } => append.Entries.Sum(entry => entry.Size),
@@ -41,9 +39,7 @@ internal static class BundleFormat
         return written;
     }
 
-    /// <summary>
-    /// An unreadable message does not affect the others: its receiver gets an <see cref="UnreadableMessage"/>.
-    /// </summary>
+    /// <summary>Unpacks a bundle. Only an unreadable part becomes an <see cref="UnreadableMessage"/>.</summary>
     public static MessageBundle Read(Proto.MessageBundle bundle) =>
         new([.. bundle.Messages.Select(one => one.Manifest == Manifest
             ? throw WireChecks.Bad("it has a bundle inside a bundle")

@@ -21,7 +21,7 @@ internal static class ClientFormat
     const uint ReplyRetryAfter = (Proto.ClientReply.RetryAfterMsFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplySession = (Proto.ClientReply.SessionFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
 
-    /// <summary>Without the requests: <see cref="ElementsWriter"/> adds them.</summary>
+    /// <summary>Maps a batch without its requests, which <see cref="ElementsWriter"/> adds.</summary>
     public static Proto.ClientRequestBatch Write(ProposeBatch m)
     {
         var written = WriteBatch(m.Cluster, m.Group, m.HighestFormat);
@@ -29,7 +29,7 @@ internal static class ClientFormat
         return written;
     }
 
-    /// <summary>Without the requests: <see cref="ElementsWriter"/> adds them.</summary>
+    /// <summary>Maps a batch without its requests, which <see cref="ElementsWriter"/> adds.</summary>
     public static Proto.ClientRequestBatch Write(QueryBatch m)
     {
         var written = WriteBatch(m.Cluster, m.Group, m.HighestFormat);
@@ -37,7 +37,7 @@ internal static class ClientFormat
         return written;
     }
 
-    /// <summary>Without the replies: <see cref="ElementsWriter"/> adds them.</summary>
+    /// <summary>Maps a batch without its replies, which <see cref="ElementsWriter"/> adds.</summary>
     public static Proto.ClientReplyBatch Write(ClientReplyBatch m) => new()
     {
         Version = WireChecks.FormatVersion,

@@ -150,11 +150,11 @@ internal static class EntryFormat
         new(WireChecks.Node(member.Id), WireChecks.Address(member.Address))
             { Storage = Storage(member.Storage), PromoteWhenCaughtUp = member.Promote };
 
-    /// <summary>An unknown storage is written as the empty string.</summary>
+    /// <summary>Writes a storage id; an unknown one as the empty string.</summary>
     public static string Storage(StorageId? storage) =>
         storage is { } known ? WireChecks.Storage(known.Value).Value : "";
 
-    /// <summary>Null if empty.</summary>
+    /// <summary>Reads a storage id; null for the empty string.</summary>
     public static StorageId? Storage(string storage) => storage.Length == 0 ? null : WireChecks.Storage(storage);
 
     /// <summary>Writes one element of a repeated field. A command needs no allocation.</summary>
@@ -198,7 +198,7 @@ internal static class EntryFormat
         writer.SInt64(PayloadSerializer, payload.SerializerId);
     }
 
-    /// <summary>For every entry except commands.</summary>
+    /// <summary>Maps any entry except a command, which is written without the generated code.</summary>
     public static Proto.Entry Write(LogEntry entry)
     {
         var written = new Proto.Entry
@@ -323,7 +323,7 @@ internal static class EntryFormat
             : throw WireChecks.Bad($"there is no version {capabilities.Version} of a state machine"),
     };
 
-    /// <summary>Empty for 0.</summary>
+    /// <summary>Writes a random seed as 16 bytes, or as none if it is 0.</summary>
     public static ByteString Write(UInt128 seed)
     {
         Span<byte> bytes = stackalloc byte[16];

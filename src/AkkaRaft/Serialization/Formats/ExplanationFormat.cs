@@ -1,6 +1,6 @@
 namespace AkkaRaft.Serialization;
 
-/// <summary>Maps an explanation to and from Protobuf, in a way that release 0.2 can read.</summary>
+/// <summary>Maps a node's reply to <c>akkaraft explain</c> to and from Protobuf, readably for release 0.2.</summary>
 /// <remarks>That release rejects an unknown election obstacle. Obstacles added since are therefore sent in a field of
 /// their own, and the old field says <see cref="RaftElectionObstacle.NotAVoter"/>.</remarks>
 internal static class ExplanationFormat

@@ -2,7 +2,7 @@ using Data = AkkaRaft.Serialization.Proto.JoinProbe.Types.Data;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Maps the probe of auto-join to and from Protobuf.</summary>
+/// <summary>Maps the probe, by which auto-join nodes learn each other's state, to and from Protobuf.</summary>
 internal static class JoinFormat
 {
     public static Proto.JoinProbe Write(JoinProbe probe) => new()

@@ -122,7 +122,7 @@ internal static class PeerFormat
     public static CoalescedHeartbeat Read(Proto.CoalescedHeartbeat m) =>
         new(WireChecks.Address(m.From), m.Start, WireChecks.Clock(m.SentAt), m.Quiescent);
 
-    // Without the entries: ElementsWriter adds them.
+    // Maps the message without its entries, which ElementsWriter adds.
     static Proto.AppendEntries Write(AppendEntries m)
     {
         CheckTerm(m);

@@ -15,7 +15,7 @@ internal static class ReadFormat
     public static ReadIndexReply Read(Proto.ReadIndexReply m, NodeId from) =>
         new(from, WireChecks.Term(m.Term), WireChecks.Round(m.Request), WireChecks.Index(m.Index, "index"));
 
-    /// <summary>A linearizable read at the leader needs no fields, as in the first release.</summary>
+    /// <summary>Sets the batch's consistency fields. A linearizable read at the leader needs none.</summary>
     public static void Write(QueryOptions terms, Proto.ClientRequestBatch batch)
     {
         batch.Consistency = WireEnum<ReadConsistency, Proto.ReadConsistency>.Write(terms.Consistency,

@@ -113,7 +113,7 @@ internal static class SessionFormat
     public static SessionGrant Read(Proto.SessionGrant grant) =>
         new(Timeout(grant.TimeoutMs), AtLeastOne(grant.MaxResults, "max results"));
 
-    /// <summary>A batch without a session keeps the older format.</summary>
+    /// <summary>Sets the batch's session fields. A batch without a session keeps the older version.</summary>
     public static void Write(ProposeBatch batch, Proto.ClientRequestBatch written)
     {
         Check(batch);

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Maps snapshot messages and the rows of the snapshot store to and from Protobuf.</summary>
+/// <summary>Maps snapshot messages, and the store's directory and chunks (rows), to and from Protobuf.</summary>
 internal static class SnapshotFormat
 {
     public static Proto.InstallSnapshot Write(InstallSnapshot m)
@@ -129,7 +129,7 @@ internal static class SnapshotFormat
         Crc32 = chunk.Crc32,
     };
 
-    /// <summary>Does not copy the row's bytes, which may be a megabyte.</summary>
+    /// <summary>Parses a stored chunk without copying its bytes, which may be a megabyte.</summary>
     public static StoredRow ReadChunk(byte[] bytes)
     {
         var parts = MessageParts.Of(bytes, Proto.StoredRow.DataFieldNumber);

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Serialization;
 
-/// <summary>Maps the results and row ranges of state checks to and from Protobuf.</summary>
+/// <summary>Maps the results and row ranges of state checks, which compare replicas, to and from Protobuf.</summary>
 internal static class StateCheckFormat
 {
     public static Proto.StateCheckStatus Write(RaftStateCheckStatus status) => new()

@@ -19,7 +19,7 @@ internal static class TraceFormat
         target[^1] = (byte)span.TraceFlags;
     }
 
-    /// <summary>A corrupt context is treated as absent, so that no command fails because of its trace.</summary>
+    /// <summary>Reads the span. A corrupt one counts as absent, so that no command fails because of it.</summary>
     public static ActivityContext Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length != Size) return default;

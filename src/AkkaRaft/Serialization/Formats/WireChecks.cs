@@ -39,10 +39,10 @@ internal static class WireChecks
         return new LogMoment((int)format, Clock(clock));
     }
 
-    /// <summary>The first format is written as an absent field.</summary>
+    /// <summary>Encodes a format number. The first format is written as 0, an absent field.</summary>
     public static uint WriteFormatNumber(int format) => format == Formats.First ? 0 : (uint)format;
 
-    /// <summary>No upper limit: the sender may be a later release.</summary>
+    /// <summary>Decodes a format number. There is no upper limit: the sender may be a later release.</summary>
     public static int ReadFormatNumber(uint format) => (int)Math.Clamp(format, Formats.First, int.MaxValue);
 
     public static long Count(long count) => count >= 0 ? count : throw Bad($"its count {count} is negative");
@@ -64,7 +64,7 @@ internal static class WireChecks
         : throw Bad($"its election priority {value} is not between {Consensus.ElectionPriority.Lowest} and "
         + $"{Consensus.ElectionPriority.Highest}");
 
-    /// <summary>Whole milliseconds, at least 1.</summary>
+    /// <summary>Converts a wait to whole milliseconds, at least 1.</summary>
     public static uint Milliseconds(TimeSpan wait) => wait > TimeSpan.Zero && wait <= TimeSpan.FromDays(1)
         ? (uint)Math.Max(1, wait.TotalMilliseconds)
         : throw Bad($"a wait of {wait} is not between 1 ms and 1 day");

@@ -2,7 +2,7 @@ using System.Collections.ObjectModel;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Creates the JSON forms of <see cref="PlainTypes.Containers"/>. Called by reflection.</summary>
+/// <summary>Creates the <see cref="JsonForm"/> (converter) of each .NET collection. Called by reflection.</summary>
 internal static class CollectionForms
 {
     public static JsonForm Array<T>(JsonForms forms) =>

@@ -32,7 +32,7 @@ internal sealed class IdentityReader
     /// <summary>Whether an object was referenced before it was complete.</summary>
     public bool HasCycle { get; private set; }
 
-    /// <summary>Null if the bytes have no shared objects.</summary>
+    /// <summary>Creates the reader for a payload; null if it has no shared objects.</summary>
     public static IdentityReader? Of(ReadOnlyMemory<byte> bytes) =>
         bytes.Span.StartsWith("{\"graph\":"u8) ? new IdentityReader(bytes) : null;
 

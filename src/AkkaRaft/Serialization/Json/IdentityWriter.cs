@@ -3,8 +3,10 @@ using System.Runtime.InteropServices;
 namespace AkkaRaft.Serialization;
 
 /// <summary>Writes an object that is reachable twice only once: {"graph":[{"@":0},{"@":0}],"shared":[...]}.</summary>
-/// <remarks>The first pass finds such objects. If there are none, its bytes are the result. Shared objects are written
-/// in a table, not at their first reference, because a later version of the types may skip that member.</remarks>
+/// <remarks>
+/// This takes two passes. The first finds such objects. If there are none, its bytes are the result. Shared objects are
+/// written in a table, not at their first reference, because a later version of the types may skip that member.
+/// </remarks>
 internal sealed class IdentityWriter(Mutability mutability)
 {
     const int SeenOnce = -2;
@@ -13,7 +15,7 @@ internal sealed class IdentityWriter(Mutability mutability)
     // SeenOnce, SeenTwice or, in the second pass, the object's index in the table.
     readonly Dictionary<object, int> _objects = new(ReferenceEqualityComparer.Instance);
 
-    // Null while the object is being written.
+    // The JSON of each shared object; null while it is being written.
     readonly List<byte[]?> _table = [];
 
     public bool HasShared { get; private set; }
@@ -22,7 +24,7 @@ internal sealed class IdentityWriter(Mutability mutability)
 
     public bool IsSecondPass { get; private set; }
 
-    /// <summary>The second pass.</summary>
+    /// <summary>The second pass: writes the root, and then the table of shared objects.</summary>
     public void WriteGraph(JsonOutput output, JsonForm form, object root)
     {
         IsSecondPass = true;
@@ -43,7 +45,7 @@ internal sealed class IdentityWriter(Mutability mutability)
         else output.Writer.WriteNullValue();
     }
 
-    /// <summary>In the first pass each call counts as a reference to the object.</summary>
+    /// <summary>Whether the object is reachable twice. In the first pass each call counts as a reference.</summary>
     public bool IsShared(object value)
     {
         if (!mutability.HasIdentity(value)) return false;

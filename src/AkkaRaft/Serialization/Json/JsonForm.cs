@@ -7,7 +7,7 @@ internal abstract class JsonForm
 {
     public abstract void WriteObject(JsonOutput output, object? value);
 
-    /// <summary>Leaves the reader at the value's last token.</summary>
+    /// <summary>Reads the value at the current token, and leaves the reader at its last token.</summary>
     public abstract object? ReadObject(ref Utf8JsonReader reader, JsonInput input);
 }
 

@@ -40,11 +40,11 @@ internal sealed class JsonForms(TypeContracts contracts)
     public static JsonForms Of(TypeContracts contracts) =>
         ByContracts.GetValue(contracts, static contracts => new JsonForms(contracts));
 
-    /// <summary>For objects of exactly this type.</summary>
+    /// <summary>The form for objects of exactly this type.</summary>
     public JsonForm Exact(Type type) =>
         _exact.TryGetValue(type, out var form) ? form : _exact.GetOrAdd(type, NewExact(type));
 
-    /// <summary>For a member or element that is declared as this type.</summary>
+    /// <summary>The form for a member or element declared as this type, which may hold null or a subtype.</summary>
     public JsonForm<T> Declared<T>() => (JsonForm<T>)Declared(typeof(T));
 
     JsonForm NewDeclared(Type type) =>

@@ -25,8 +25,8 @@ internal sealed class JsonInput
     public PayloadTypes Types { get; private set; } = null!;
 
     /// <summary>
-    /// True only for <see cref="ExtendedJson"/>: replicas of every release must read a payload identically, and older
-    /// ones run no callbacks.
+    /// Whether serialization callbacks run. Only for <see cref="ExtendedJson"/>: replicas of every release must read a
+    /// payload identically, and older ones run no callbacks.
     /// </summary>
     public bool RunsCallbacks { get; private set; }
 
@@ -36,7 +36,7 @@ internal sealed class JsonInput
     /// </summary>
     public bool IsState { get; private set; }
 
-    /// <summary>Null if the payload has no shared objects.</summary>
+    /// <summary>Resolves references to shared objects; null if the payload has none.</summary>
     public IdentityReader? Identities { get; private set; }
 
     public static DecodedPayload Read(JsonForm form, Type type, ReadOnlyMemory<byte> bytes, PayloadTypes types,

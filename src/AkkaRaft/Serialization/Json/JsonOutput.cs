@@ -39,8 +39,8 @@ internal sealed class JsonOutput
     public IdentityWriter? Identities => _writing.Identities;
 
     /// <summary>
-    /// False where the bytes must equal those of release 0.3, whose nodes compare canonical bytes and decide the
-    /// outcome of commands.
+    /// Whether flags without a name for 0 write that value as a number. False where the bytes must equal those of
+    /// release 0.3, whose nodes compare canonical bytes and decide the outcome of commands.
     /// </summary>
     public bool WritesZeroFlagsAsNumber => !IsCanonical && (_writing.Format.IsLossless || Identities is not null);
 

@@ -5,15 +5,15 @@ namespace AkkaRaft.Serialization;
 /// <param name="Format">The format that every reader reads.</param>
 internal readonly record struct JsonWriting(PayloadTypes Types, PayloadFormat Format)
 {
-    /// <summary>Null if all readers have this node's types.</summary>
+    /// <summary>The readers' versions of the types; null if all have this node's.</summary>
     public JsonReaders? Readers { get; init; }
 
-    /// <summary>The bytes are only hashed, so they omit everything that may differ between equal values.</summary>
+    /// <summary>The bytes are hashed to compare replicas, so they omit all that equal values may differ in.</summary>
     public bool IsCanonical { get; init; }
 
     /// <summary>A sequence with members of its own is rejected, instead of being written as a list.</summary>
     public bool IsLossless { get; init; }
 
-    /// <summary>Null if an object that is reachable twice is written twice.</summary>
+    /// <summary>Tracks shared objects; null if an object that is reachable twice is written twice.</summary>
     public IdentityWriter? Identities { get; init; }
 }

@@ -82,7 +82,7 @@ internal sealed class KeyedForm<TCollection, T>(
     }
 }
 
-/// <summary>Wraps a key and its value in an array. Otherwise a dictionary would look like a list.</summary>
+/// <summary>The JSON of a dictionary entry, [key,value]. Unwrapped, a dictionary would look like a list.</summary>
 internal sealed class EntryForm<TKey, TValue>(JsonForm<TKey> key, JsonForm<TValue> value)
     : JsonForm<KeyValuePair<TKey, TValue>>
 {

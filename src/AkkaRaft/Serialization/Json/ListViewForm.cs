@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A collection that wraps a list. If a state holds that list too, the view is restored as a view.</summary>
+/// <summary>The JSON of a wrapper around a list. If the state holds that list too, both still share it.</summary>
 internal sealed class ListViewForm<TView, T>(JsonForms forms, Func<IList<T>, TView> wrap) : JsonForm<TView>
     where TView : class, IEnumerable<T>
 {

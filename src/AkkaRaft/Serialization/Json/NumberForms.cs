@@ -42,7 +42,7 @@ internal sealed class IntegerForm<T> : JsonForm<T> where T : IBinaryInteger<T>
     }
 }
 
-/// <summary>Integers that are too large for the methods of Utf8JsonReader.</summary>
+/// <summary>The JSON of integers that are too large for the methods of Utf8JsonReader.</summary>
 internal sealed class WideIntegerForm<T> : JsonForm<T> where T : IBinaryInteger<T>
 {
     public override void Write(JsonOutput output, T value) =>
@@ -57,7 +57,7 @@ internal sealed class WideIntegerForm<T> : JsonForm<T> where T : IBinaryInteger<
             : throw new TypeMismatchException(ref reader, typeof(T));
 }
 
-/// <summary>Writes the shortest text that round-trips. NaN and the infinities are strings.</summary>
+/// <summary>The JSON of floats: the shortest text that round-trips. NaN and the infinities are strings.</summary>
 internal sealed class FloatForm<T>(int safeDigits) : JsonForm<T> where T : struct, IBinaryFloatingPointIeee754<T>
 {
     const int MaxTextLength = 40;
@@ -92,7 +92,7 @@ internal sealed class FloatForm<T>(int safeDigits) : JsonForm<T> where T : struc
     }
 }
 
-/// <summary>Keeps the scale, as in 1.50, and the sign of a zero.</summary>
+/// <summary>The JSON of a decimal. It keeps the scale, as in 1.50, and the sign of a zero.</summary>
 internal sealed class DecimalForm : JsonForm<decimal>
 {
     /// <summary>The longest text that is guaranteed to parse without rounding.</summary>

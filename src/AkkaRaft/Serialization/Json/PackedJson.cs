@@ -20,7 +20,7 @@ internal static class PackedJson
     // A corrupt length must not exhaust the memory.
     const int MaxJsonLength = 256 * 1024 * 1024;
 
-    /// <summary>The same instance if it is packed already, or is not JSON.</summary>
+    /// <summary>Compresses a payload. Returns the same instance if it is packed already, or is not JSON.</summary>
     public static Payload Pack(Payload json)
     {
         if (json.SerializerId != JsonPayloadSerializer.Id || json.Bytes.Span is [0, ..]) return json;
@@ -31,7 +31,7 @@ internal static class PackedJson
             : throw new InvalidOperationException("Brotli needed more space than its own upper bound.");
     }
 
-    /// <summary>The JSON in the bytes of a marked payload, packed or not.</summary>
+    /// <summary>Returns the JSON in a payload's bytes, decompressed if they are packed.</summary>
     public static ReadOnlyMemory<byte> Unpack(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < HeaderLength || bytes.Span[0] != 0) return bytes;

@@ -11,7 +11,7 @@ internal readonly record struct StandIn(object Value, Type Type)
     static readonly Type[] Keyed =
         [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>)];
 
-    /// <summary>For the type that the compiler generates for "IReadOnlyList{int} list = [1, 2]"; else null.</summary>
+    /// <summary>The stand-in for the compiler-generated type of a collection expression; else null.</summary>
     /// <remarks>Unlike the other stand-ins, this one does not need <see cref="ExtendedJson"/>.</remarks>
     public static StandIn? OfCollectionExpression(object value, Type declared)
     {

@@ -57,7 +57,7 @@ internal sealed class DateTimeOffsetForm : JsonForm<DateTimeOffset>
             : throw new TypeMismatchException(ref reader, typeof(DateTimeOffset));
 }
 
-/// <summary>Types with a short text that does not depend on the culture.</summary>
+/// <summary>The JSON of a type that is written as a short, culture-independent string.</summary>
 internal sealed class TextForm<T>(Func<T, string> write, TextForm<T>.Parsing parse) : JsonForm<T>
 {
     public delegate bool Parsing(string text, out T value);

@@ -6,7 +6,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Creates the readers of the collections that Hyperion writes.</summary>
+/// <summary>Creates the readers of collections in data that Hyperion, the old serializer, wrote.</summary>
 internal static class HyperionContainers
 {
     // Hyperion writes these by their elements, other containers by their fields.
@@ -97,12 +97,13 @@ internal static class HyperionContainers
         new HyperionEntries<TKey, TValue>(items => items.ToImmutableSortedDictionary());
 }
 
+/// <summary>Reads the elements of one collection type, and builds the collection.</summary>
 internal abstract class HyperionContainer : HyperionTarget
 {
     public override object Read(ref HyperionReader reader, HyperionManifest manifest) =>
         Read(ref reader, reader.Count(manifest.Rank, HyperionTag.None), HyperionTag.None);
 
-    /// <summary>The tag applies to all elements, unless it is <see cref="HyperionTag.None"/>.</summary>
+    /// <summary>Reads the elements. All have this tag, unless it is <see cref="HyperionTag.None"/>.</summary>
     public abstract object Read(ref HyperionReader reader, int count, byte tag);
 }
 

@@ -1,12 +1,12 @@
 namespace AkkaRaft.Serialization;
 
-/// <summary>Reads an enum value, which Hyperion stores as the enum's name and a number.</summary>
+/// <summary>Reads an enum value, which Hyperion, the old serializer, stores as a type name and a number.</summary>
 internal sealed class HyperionEnum(Type stored, Type wanted) : HyperionTarget
 {
     public override object Read(ref HyperionReader reader, HyperionManifest manifest) =>
         reader.Fit(reader.Fit(reader.Read(typeof(object)), stored), wanted)!;
 
-    /// <summary>Also converts enums: by name to another enum, by number to and from numbers.</summary>
+    /// <summary>Converts without loss: numbers, enums to enums by name, and enums to and from numbers.</summary>
     public static bool TryConvert(object? value, Type wanted, out object? converted)
     {
         if (ValueConversion.TryConvert(value, wanted, out converted)) return true;

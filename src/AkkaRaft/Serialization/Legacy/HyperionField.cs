@@ -4,7 +4,8 @@ using System.Runtime.Serialization;
 namespace AkkaRaft.Serialization;
 
 /// <summary>
-/// Where the value of a stored field goes. If there is neither a member nor an unlisted field, it is ignored.
+/// Maps a field in data that Hyperion, the old serializer, wrote to a member of the current type. If there is neither a
+/// member nor an unlisted field, it is ignored.
 /// </summary>
 /// <param name="Member">The member's index in the contract.</param>
 /// <param name="FormerEnum">The former enum type that an attribute declares. Other types can be inferred from the

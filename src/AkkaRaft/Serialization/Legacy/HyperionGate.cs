@@ -6,7 +6,7 @@ using Hyperion.ValueSerializers;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Restricts Hyperion to writing admitted types. <see cref="HyperionReader"/> does the reading.</summary>
+/// <summary>Restricts Hyperion, the serializer of formats 1 and 2, to writing registered and plain types.</summary>
 internal sealed class HyperionGate(IAdmittedTypes types) : ValueSerializerFactory
 {
     public override bool CanSerialize(Hyperion.Serializer serializer, Type type) => IsOurs(type);

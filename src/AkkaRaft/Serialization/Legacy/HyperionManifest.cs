@@ -28,7 +28,7 @@ internal sealed class HyperionManifest
 
     public string? Definition { get; }
 
-    /// <summary>In the order of their values. Meaningless for a container.</summary>
+    /// <summary>The field names, in the order of their values. Meaningless for a container.</summary>
     public string[] Fields { get; }
 
     /// <summary>The number of lengths before a container's elements; 0 for objects with fields.</summary>

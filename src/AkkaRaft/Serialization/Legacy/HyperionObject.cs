@@ -4,7 +4,8 @@ using System.Runtime.Serialization;
 namespace AkkaRaft.Serialization;
 
 /// <summary>
-/// Reads an object with fields. Stored values are assigned to members by their current or former names.
+/// Reads an object that Hyperion, the old serializer, wrote by its fields. Stored values are assigned to members by
+/// their current or former names.
 /// </summary>
 internal sealed class HyperionObject(HyperionField[] fields, TypeContract contract, bool isApplicationType)
     : HyperionTarget

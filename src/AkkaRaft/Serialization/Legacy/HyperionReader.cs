@@ -22,7 +22,7 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
 
     public readonly bool IsAtEnd => _at == _bytes.Length;
 
-    /// <summary>The former enum may be in the data without being registered.</summary>
+    /// <summary>Reads the next value. <paramref name="former"/>, an enum it had, need not be registered.</summary>
     public object? Read(Type wanted, Type? former = null)
     {
         var tag = Byte();
@@ -47,9 +47,7 @@ internal ref struct HyperionReader(ReadOnlySpan<byte> bytes, HyperionTypes types
     public object? Element(Type wanted, byte tag) =>
         tag == HyperionTag.None ? Read(wanted) : Fit(Plain(tag), wanted);
 
-    /// <summary>
-    /// Reads a key and its value. Dictionary stores them as DictionaryEntry, other types as KeyValuePair.
-    /// </summary>
+    /// <summary>Reads a key and its value, stored as a DictionaryEntry or a KeyValuePair.</summary>
     public (object? Key, object? Value) Entry(Type key, Type value)
     {
         var tag = Byte();

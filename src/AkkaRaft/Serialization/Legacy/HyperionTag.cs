@@ -2,7 +2,7 @@ using System.Runtime.Serialization;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>The byte that precedes each value and identifies its type.</summary>
+/// <summary>The byte that precedes each value in the data of Hyperion, the old serializer: its type.</summary>
 internal static class HyperionTag
 {
     public const byte Null = 0;

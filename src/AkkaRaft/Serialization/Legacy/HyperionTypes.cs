@@ -25,7 +25,7 @@ internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet co
         return read;
     }
 
-    /// <summary>Null if the value cannot be read as the wanted type.</summary>
+    /// <summary>The reader for values of this manifest; null if they cannot be read as the wanted type.</summary>
     public HyperionTarget? TargetOf(HyperionManifest manifest, Type wanted, Type? former)
     {
         if (manifest.Targets.TryGetValue(wanted, out var known)) return known;

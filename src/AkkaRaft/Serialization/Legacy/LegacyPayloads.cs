@@ -2,7 +2,7 @@ using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Converts payloads from and to older formats.</summary>
+/// <summary>Converts payloads between JSON and Hyperion, for groups and clients in older formats.</summary>
 internal static class LegacyPayloads
 {
     /// <summary>Implements <see cref="IPayloadCodec.Rewrite"/> for AkkaRaft's own serializers.</summary>

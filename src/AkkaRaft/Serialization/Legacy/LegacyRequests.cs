@@ -2,11 +2,10 @@ using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Encodes the requests that need Hyperion, or that fit the size limit only because they would with it.
-/// </summary>
+/// <summary>Encodes requests for groups that may need Hyperion, and those too large as plain JSON.</summary>
 internal static class LegacyRequests
 {
-    /// <summary>For a client that does not know yet whether the group reads JSON.</summary>
+    /// <summary>Encodes a request while the client does not know whether the group reads JSON.</summary>
     public static EncodedRequest ForAnyFormat(IPayloadCodec codec, object body, PayloadFormat known, int maxSize)
     {
         Payload json;
@@ -33,8 +32,8 @@ internal static class LegacyRequests
     }
 
     /// <summary>
-    /// For a request whose JSON exceeds the size limit. JSON needs more space than Hyperion for bytes and numbers, so
-    /// a request that fits with Hyperion is still accepted.
+    /// Encodes a request whose JSON exceeds the size limit. JSON needs more space than Hyperion for bytes and numbers,
+    /// so a request that fits with Hyperion is still accepted.
     /// </summary>
     public static EncodedRequest Oversized(
         IPayloadCodec codec, object body, Payload json, PayloadFormat known, int maxSize)

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Serialization;
 
-/// <summary>What the payloads of a group's format (<see cref="Formats"/>) can hold.</summary>
-/// <remarks>Every property is true for <see cref="Current"/>. Code that tests one serves groups or clients that are
-/// still in an older format, and whose bytes and errors must stay those of the release that introduced it.</remarks>
+/// <summary>Which payload features a format version (<see cref="Formats"/>) supports.</summary>
+/// <remarks>Every property is true for <see cref="Current"/>. They are tested only for groups or clients that still use
+/// an older format, which must get the same bytes and errors as from the release that introduced it.</remarks>
 internal readonly record struct PayloadFormat(int Number)
 {
     public static PayloadFormat Current => new(Formats.Newest);
@@ -18,8 +18,8 @@ internal readonly record struct PayloadFormat(int Number)
     public bool IsExtended => Number >= FirstExtended.Number;
 
     /// <summary>
-    /// Unpaired surrogates and unnamed zero flags survive a round trip, and a stored sequence is rejected if it would
-    /// lose members of its own.
+    /// Strings with unpaired surrogates, and flags enums whose value 0 has no name, survive a round trip. A collection
+    /// class with public members of its own is rejected, since storing it as a list would lose them.
     /// </summary>
     public bool IsLossless => Number >= Formats.Containment;
 }

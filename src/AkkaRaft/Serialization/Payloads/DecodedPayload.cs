@@ -8,4 +8,5 @@ namespace AkkaRaft.Serialization;
 internal readonly record struct DecodedPayload(object Value, bool IsOfOtherVersion = false,
     IReadOnlyList<UnknownMember>? Unknown = null);
 
+/// <summary>A member in stored data that this node's version of the type does not have.</summary>
 internal readonly record struct UnknownMember(string Type, string Name);

@@ -6,7 +6,7 @@ internal interface IPayloadCodec
     /// <summary>Registers types that this process uses itself.</summary>
     void Admit(IEnumerable<Type> types);
 
-    /// <summary>The codec for those types that every replica can store under this agreement.</summary>
+    /// <summary>The codec for the types that all members have, as an agreement entry in the log records.</summary>
     IPayloadCodec Under(Capabilities? agreed) => this;
 
     /// <summary>Whether the group has agreed on the type, or on its elements, but this codec cannot write it.</summary>

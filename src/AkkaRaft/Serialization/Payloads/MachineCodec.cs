@@ -1,6 +1,6 @@
 namespace AkkaRaft.Serialization;
 
-/// <summary>The codec of one node, whose types are fixed at its start.</summary>
+/// <summary>The payload codec of one node's state machine. Its types are fixed when the node starts.</summary>
 /// <remarks>
 /// <para>The registry of a process grows with each type that a client sends or asks for, and with each additional
 /// group. It must therefore not decide which commands a leader accepts, what a node advertises to its peers, or what a

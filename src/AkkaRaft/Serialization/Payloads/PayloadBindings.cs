@@ -9,7 +9,7 @@ namespace AkkaRaft.Serialization;
 /// explicitly.</remarks>
 internal sealed class PayloadBindings(ExtendedActorSystem system)
 {
-    /// <summary>The application's serializer, or null.</summary>
+    /// <summary>The serializer that the application binds to the type, or null.</summary>
     public Serializer? BoundTo(Type type)
     {
         // Read once: Akka rebuilds it whenever an extension injects its configuration.

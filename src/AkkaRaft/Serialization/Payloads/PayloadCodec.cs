@@ -162,7 +162,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> roots) =>
         ShapesOf(roots, isExtended: true);
 
-    /// <summary>Unless extended, the shapes are those that release 0.2 computes for the same types.</summary>
+    /// <summary>Describes the types (<see cref="TypeShape"/>); unless extended, as release 0.2 does.</summary>
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(
         IEnumerable<Type> roots, bool isExtended)
     {

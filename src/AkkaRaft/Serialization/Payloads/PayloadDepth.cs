@@ -7,7 +7,7 @@ namespace AkkaRaft.Serialization;
 /// </remarks>
 internal static class PayloadDepth
 {
-    /// <summary>Includes the outermost object.</summary>
+    /// <summary>The greatest depth, including the outermost object.</summary>
     public const int Max = 100;
 
     public static SerializationException Exceeded() =>

@@ -23,7 +23,7 @@ internal static class PayloadText
     public static string TypeOf(Payload payload) => PlainValue(payload) is { } plain ? plain.GetType().ToString()
         : TypeNames.Parse(TypeNames.CurrentIn(payload.Manifest)) is { } name ? Short(name) : payload.Manifest;
 
-    /// <summary>The bytes of an unknown serializer are shown in base64.</summary>
+    /// <summary>Renders the payload. The bytes of an unknown serializer are shown in base64.</summary>
     public static string Of(Payload? payload, bool raw)
     {
         if (payload is null) return "null";

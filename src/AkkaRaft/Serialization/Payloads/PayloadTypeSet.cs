@@ -10,10 +10,10 @@ internal sealed class PayloadTypeSet
 {
     const int MaxCached = 1000;
 
-    // Includes former names, and the definitions of generic types.
+    // The types by name. Includes former names, and the definitions of generic types.
     readonly FrozenDictionary<string, Type> _named;
 
-    // Caches only the spelling that this library writes, because there are infinitely many others.
+    // Caches Find, only for the spelling that this library writes, because there are infinitely many others.
     readonly ConcurrentDictionary<string, Type> _found = new();
 
     readonly bool _hasStandardConverters;

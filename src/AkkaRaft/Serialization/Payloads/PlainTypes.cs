@@ -16,7 +16,7 @@ internal static class PlainTypes
         typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan), typeof(Version),
     }.ToFrozenSet();
 
-    /// <summary>Plain data if their arguments are. Hyperion restores them without comparers.</summary>
+    /// <summary>Plain data if their type arguments are. Hyperion, the old serializer, drops their comparers.</summary>
     public static readonly FrozenSet<Type> Containers = new[]
     {
         typeof(Nullable<>), typeof(KeyValuePair<,>),
@@ -51,7 +51,7 @@ internal static class PlainTypes
     public static bool IsContainerInterface(Type type) =>
         type.IsConstructedGenericType && ContainerInterfaces.Contains(type.GetGenericTypeDefinition());
 
-    /// <summary>Ignores the type's arguments.</summary>
+    /// <summary>Checks only the type itself, not its type arguments or element type.</summary>
     public static bool IsPlain(Type type) =>
         type.IsArray || Values.Contains(type) || IsContainer(type) || IsContainerInterface(type)
         || StandardConverters.Has(type);

@@ -13,7 +13,7 @@ internal static class TypeExtensions
         for (var next = type; next is not null; next = next.BaseType) yield return next;
     }
 
-    /// <summary>Null if the number of arguments is wrong, or one violates a constraint.</summary>
+    /// <summary>Closes a generic type; null if the arguments' number is wrong or a constraint is violated.</summary>
     public static Type? ClosedOrNull(this Type definition, Type[] arguments)
     {
         try

@@ -43,7 +43,7 @@ internal static class TypeNames
     public static string Comparable(TypeName type) =>
         $"{WithoutAssembly(type)}, {ComparableAssembly(type.AssemblyName?.Name)}";
 
-    /// <summary>A name without an assembly means the given one.</summary>
+    /// <summary>Normalizes a name for comparison. A name without an assembly gets the given one.</summary>
     public static string Comparable(string written, Assembly assembly)
     {
         if (Parse(written) is not { } parsed) return written;

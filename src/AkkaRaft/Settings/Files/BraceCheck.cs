@@ -1,6 +1,6 @@
 namespace AkkaRaft.Settings.Files;
 
-/// <summary>Guesses from the indentation where a brace is missing or superfluous.</summary>
+/// <summary>Warns of unbalanced braces in a HOCON file, and guesses their place from the indentation.</summary>
 internal sealed class BraceCheck(Action<string> warn)
 {
     readonly Stack<(int Line, int Indent, string Name)> _open = new();
@@ -10,7 +10,7 @@ internal sealed class BraceCheck(Action<string> warn)
     public void Open(int line, int lineIndent, IReadOnlyList<string> path) =>
         _open.Push((line, lineIndent, path.Count == 0 ? "" : path[^1] + " "));
 
-    /// <summary>The indentation is null unless the brace is the first on its line.</summary>
+    /// <summary>Records a closing brace. The indentation is null unless the brace is first on its line.</summary>
     public void Close(int line, int? indent)
     {
         var opened = _open.Pop();
@@ -27,7 +27,7 @@ internal sealed class BraceCheck(Action<string> warn)
         warn($"line {line}: }} closes nothing{hint}");
     }
 
-    /// <summary>The file ends inside a block.</summary>
+    /// <summary>Reports that the file ends inside a block.</summary>
     public void Missing()
     {
         var opened = _open.Pop();

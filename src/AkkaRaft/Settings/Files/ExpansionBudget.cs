@@ -4,8 +4,8 @@ using Akka.Configuration.Hocon;
 namespace AkkaRaft.Settings.Files;
 
 /// <summary>
-/// Bounds the time, memory and stack that substitutions take: thirty lines that each double the one before would
-/// otherwise expand to gigabytes.
+/// Bounds the time, memory and stack that HOCON's <c>${...}</c> substitutions take: thirty lines that each double the
+/// one before would otherwise expand to gigabytes.
 /// </summary>
 internal sealed class ExpansionBudget
 {

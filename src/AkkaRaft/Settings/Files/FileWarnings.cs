@@ -3,7 +3,7 @@ using Akka.Configuration.Hocon;
 
 namespace AkkaRaft.Settings.Files;
 
-/// <summary>Keeps warnings in the configuration until its actor system has a log.</summary>
+/// <summary>Stores the warnings about a HOCON file in its Config, until an actor system can log them.</summary>
 internal static class FileWarnings
 {
     const string Key = "akkaraft-file-warnings";

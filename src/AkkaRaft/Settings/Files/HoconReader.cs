@@ -56,7 +56,7 @@ internal sealed class HoconReader(string path, string text, IReadOnlyList<string
         _in.Take();
     }
 
-    // Up to a closing brace or the end.
+    // Reads settings up to a closing brace or the end of the file.
     void ReadSettings(HoconObject into, IReadOnlyList<string> path)
     {
         while (true)

@@ -157,7 +157,7 @@ internal sealed class HoconResolver(HoconValue root, Func<string, string?> envir
     static bool IsSpace(IHoconElement element) =>
         element is HoconLiteral { Value.Length: > 0 } text && string.IsNullOrWhiteSpace(text.Value);
 
-    // Changes neither: both may be used elsewhere.
+    // Merges two blocks into a new one. It changes neither, because both may be used elsewhere.
     HoconObject Over(HoconObject under, HoconObject over)
     {
         _budget.Spend(under.Items.Count + over.Items.Count, _last);

@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// Delivers the messages of a bundle. It has no mailbox: a message that Akka.Remote delivers after the bundle would
-/// overtake those that waited in one.
+/// Delivers the messages that a remote <see cref="Bundler"/> combined. It has no mailbox: a message that Akka.Remote
+/// delivers after the bundle would overtake those that waited in one.
 /// </summary>
 internal sealed class BundleReceiver(IActorRefProvider provider) : MinimalActorRef
 {

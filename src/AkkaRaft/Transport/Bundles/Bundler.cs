@@ -16,7 +16,7 @@ namespace AkkaRaft.Transport;
 internal sealed class Bundler : IExtension, IRunnable
 {
     /// <summary>
-    /// Below the smallest frame that Akka.Remote allows: the receiver's limit may be lower than ours.
+    /// A bundle's size limit. It is below Akka.Remote's smallest frame: the receiver's limit may be lower than ours.
     /// </summary>
     const int MaxBytes = 30_000;
 
@@ -36,10 +36,10 @@ internal sealed class Bundler : IExtension, IRunnable
         BundleReceiver.Register(_provider);
     }
 
-    /// <summary>From the first call on, the system also receives bundles.</summary>
+    /// <summary>The system's bundler. From the first call on, the system also receives bundles.</summary>
     public static Bundler Of(ActorSystem system) => system.WithExtension<Bundler, Provider>();
 
-    /// <summary><paramref name="highestFormat"/> is the newest format that the receiver is known to read.</summary>
+    /// <summary>Sends a message, bundled only if the receiver's highest known format has bundles.</summary>
     public void Tell(ICanTell to, object message, IActorRef? sender, int highestFormat)
     {
         if (to is not RemoteActorRef remote)

@@ -41,7 +41,7 @@ internal sealed class Epoll : IDisposable
     /// <summary>Reports the socket's current readiness again.</summary>
     public void Rearm(SafeHandle socket, long id) => Control(Modify, socket, id);
 
-    /// <summary>Not needed for a socket that is being closed.</summary>
+    /// <summary>Stops watching a socket. Not needed for one that is being closed.</summary>
     public void Unwatch(SafeHandle socket) => Control(Remove, socket, id: WakeId);
 
     /// <summary>Registers another epoll instance here, at first inactive.</summary>
@@ -72,7 +72,7 @@ internal sealed class Epoll : IDisposable
         }
     }
 
-    /// <summary>A waiting thread must be woken first.</summary>
+    /// <summary>Closes the instance. A waiting thread must be woken first.</summary>
     public void Dispose() => _files.Dispose();
 
     static byte[] EventOf(long id, uint events = AnyChange)

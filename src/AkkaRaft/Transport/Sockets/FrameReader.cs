@@ -11,7 +11,7 @@ internal sealed class FrameReader(int largest, bool bigEndian)
 {
     public const int HeadBytes = sizeof(int);
 
-    /// <summary>Akka.Remote compares a message with the limit before it wraps it.</summary>
+    /// <summary>How far a frame may exceed the limit: Akka.Remote checks a message before it wraps it.</summary>
     const int WrapperBytes = 16;
 
     /// <summary>
@@ -22,7 +22,7 @@ internal sealed class FrameReader(int largest, bool bigEndian)
     readonly byte[] _head = new byte[HeadBytes];
     int _headLength;
 
-    // Null between two payloads.
+    // The partly received payload; null between two payloads.
     byte[]? _payload;
     int _payloadLength;
     int _announced;

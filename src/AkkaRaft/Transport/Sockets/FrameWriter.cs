@@ -12,7 +12,7 @@ internal sealed class FrameWriter(bool bigEndian)
 
     public ReadOnlySpan<byte> Frames => _buffer.AsSpan(0, _length);
 
-    /// <summary>Always true for the first frame.</summary>
+    /// <summary>Whether the buffer has room for such a payload. Always true for the first frame.</summary>
     public bool Fits(int payload) =>
         _buffer is null || FrameReader.HeadBytes + payload <= _buffer.Length - _length;
 

@@ -17,7 +17,7 @@ internal sealed class MisnamedSystems : ExtensionIdProvider<MisnamedSystems>, IE
 
     public override MisnamedSystems CreateExtension(ExtendedActorSystem system) => new();
 
-    /// <summary>The real name; null if it is the dialed one, or is not known.</summary>
+    /// <summary>The peer's real system name; null if it is the dialed one, or is not known.</summary>
     public string? NameAt(Func<Address, bool> isDialed) =>
         _open.FirstOrDefault(found => isDialed(found.Value.Dialed)).Value.Name;
 

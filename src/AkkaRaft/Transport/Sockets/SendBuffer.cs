@@ -3,7 +3,7 @@ namespace AkkaRaft.Transport;
 /// <summary>A queue of the bytes that a socket has not accepted yet.</summary>
 internal sealed class SendBuffer
 {
-    /// <summary>Below the threshold of the large object heap.</summary>
+    /// <summary>The size of each array: below the threshold of the large object heap.</summary>
     const int ChunkBytes = 64 * 1024;
 
     readonly Queue<byte[]> _chunks = new();

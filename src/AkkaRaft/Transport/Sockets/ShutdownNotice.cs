@@ -22,7 +22,7 @@ internal sealed class ShutdownNotice(ActorSystem system)
         if (written.Span is [0x12, 0x02, 0x08, 0x02 or 0x04 or 0x05]) _isSent = true;
     }
 
-    /// <summary>Call it before closing. The handle must carry Akka's protocol, not that of an adapter.</summary>
+    /// <summary>Sends the notice before a close. The handle must carry Akka's protocol, not an adapter's.</summary>
     public void SendIfDue(AssociationHandle handle)
     {
         if (!_isSent && IsShuttingDown) handle.Write(ShuttingDown);

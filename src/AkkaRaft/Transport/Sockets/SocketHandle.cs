@@ -89,8 +89,7 @@ internal sealed class SocketHandle : AssociationHandle
     string Stalled => $"it has taken nothing for {SocketSettings.Section}.{SocketSettings.StalledKey} = "
         + $"{SettingText.Of(Settings.StalledAfter)}.";
 
-    /// <summary>False if the connection is closed or its buffer is full: Akka.Remote then keeps the message and
-    /// retries.</summary>
+    /// <summary>Sends a frame. False if the connection is closed or full: Akka.Remote then retries.</summary>
     public override bool Write(ByteString payload)
     {
         _shutdownNotice.Observe(payload);
@@ -203,7 +202,7 @@ internal sealed class SocketHandle : AssociationHandle
         lock (_gate) return _unsent.Next;
     }
 
-    /// <summary>The first bytes of <see cref="NextUnsent"/> are sent.</summary>
+    /// <summary>Records that the first bytes of <see cref="NextUnsent"/> were sent.</summary>
     /// <returns>The next bytes to send. If there are none, the next write starts sending again.</returns>
     public ReadOnlyMemory<byte> Sent(int count)
     {

@@ -42,7 +42,7 @@ internal sealed record SocketSettings
 
     public required string PublicHost { get; init; }
 
-    /// <summary>0: the port at which it listens.</summary>
+    /// <summary>The port that peers connect to; 0 for the listening port.</summary>
     public required int PublicPort { get; init; }
 
     /// <summary>The address family to which names are resolved.</summary>
@@ -57,10 +57,10 @@ internal sealed record SocketSettings
 
     public required int MaxFrame { get; init; }
 
-    /// <summary>0: the operating system's default.</summary>
+    /// <summary>The socket's send buffer in bytes; 0 for the operating system's default.</summary>
     public required int SendBuffer { get; init; }
 
-    /// <summary>0: the operating system's default.</summary>
+    /// <summary>The socket's receive buffer in bytes; 0 for the operating system's default.</summary>
     public required int ReceiveBuffer { get; init; }
 
     public required int Backlog { get; init; }

@@ -27,7 +27,7 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
         }
     }
 
-    /// <summary>The certificate must name <paramref name="host"/>, this system's public host.</summary>
+    /// <summary>Loads the files. The certificate must name <paramref name="host"/>, the public host.</summary>
     /// <exception cref="RaftSettingsException">Peers would refuse the certificate.</exception>
     public static CertificateFiles Open(TlsSettings settings, string host, ILoggingAdapter log, TimeProvider time)
     {

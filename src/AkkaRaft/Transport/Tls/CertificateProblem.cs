@@ -11,7 +11,7 @@ internal static class CertificateProblem
     const int ShownNames = 8;
 
     /// <summary>
-    /// Null if the certificate is accepted. <paramref name="host"/> is null for an incoming connection.
+    /// Why the certificate is rejected, or null. <paramref name="host"/> is null for an incoming connection.
     /// </summary>
     public static string? Of(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, string? host,
         DateTimeOffset now, string authority) => certificate switch
@@ -51,7 +51,7 @@ internal static class CertificateProblem
             + (isOfUsage ? $" {CertificateUsage.Advice}" : "");
     }
 
-    /// <summary>Null unless the chain passes through a configured authority, yet ends at no trusted root.</summary>
+    /// <summary>Explains a chain that reaches a configured authority but no trusted root; else null.</summary>
     public static string? OfMissingRoot(X509Certificate2 certificate, X509Chain chain, string authority)
     {
         var links = chain.ChainElements.Select(element => element.Certificate).ToList();
@@ -90,7 +90,7 @@ internal static class CertificateProblem
         return address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
     }
 
-    /// <summary>In the syntax of OpenSSL's configuration.</summary>
+    /// <summary>The host as a subjectAltName, in the syntax of OpenSSL's configuration.</summary>
     public static string AltNameOf(string host) => AsAddress(host) is { } address ? $"IP:{address}" : $"DNS:{host}";
 
     public static IEnumerable<string> DnsNames(X509Certificate2 certificate) =>

@@ -5,10 +5,10 @@ namespace AkkaRaft.Transport;
 /// <summary>The extended key usages that a handshake checks.</summary>
 internal static class CertificateUsage
 {
-    /// <summary>To accept a connection.</summary>
+    /// <summary>The usage needed to accept a connection.</summary>
     public static readonly Oid Server = new("1.3.6.1.5.5.7.3.1", "serverAuth");
 
-    /// <summary>To open one.</summary>
+    /// <summary>The usage needed to open a connection.</summary>
     public static readonly Oid Client = new("1.3.6.1.5.5.7.3.2", "clientAuth");
 
     public const string Advice = "Opening a connection needs the extended key usage clientAuth, accepting one needs "

@@ -8,7 +8,7 @@ namespace AkkaRaft.Transport;
 /// <summary>Presents the frames of an Akka.Remote association as the stream that TLS runs over.</summary>
 internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) : Stream, IHandleEventListener
 {
-    /// <summary>Akka.Remote's smallest allowed frame has 32,000 bytes.</summary>
+    /// <summary>Fits any peer's frame limit, which Akka.Remote requires to be at least 32,000 bytes.</summary>
     const int LargestFrame = 30_000;
 
     /// <summary>Limits the memory that an unauthenticated peer can use.</summary>
@@ -21,7 +21,7 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     long _receivedInHandshake;
     volatile bool _authenticated;
 
-    /// <summary>Null if the association is open, or this side ended it.</summary>
+    /// <summary>The event that ended the association; null if it is open, or this side ended it.</summary>
     public Disassociated? End { get; private set; }
 
     /// <summary>Why the association ended, for error messages.</summary>

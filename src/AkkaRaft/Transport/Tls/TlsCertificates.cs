@@ -69,7 +69,7 @@ internal sealed class TlsCertificates(
         }
     }
 
-    /// <summary>Null if the certificate and its whole chain allow these usages.</summary>
+    /// <summary>The error if the certificate or its chain does not allow one of these usages; else null.</summary>
     public string? MissingUsage(TlsSettings settings, DateTimeOffset now, params Oid[] usages)
     {
         foreach (var usage in usages)

@@ -57,7 +57,7 @@ internal sealed record TlsSettings(
         return errors.Count == 0 ? read : throw new RaftSettingsException(Refusal, errors);
     }
 
-    /// <summary>An environment variable for each key: all nodes can share one file, without a password in it.</summary>
+    /// <summary>The environment variable that overrides a key, so that a shared file needs no password.</summary>
     public static string VariableOf(string key) => "AKKARAFT_TLS_" + NameOf(key).Replace('-', '_').ToUpperInvariant();
 
     static string NameOf(string key) => key[(Section.Length + 1)..];

@@ -18,7 +18,7 @@ namespace AkkaRaft.Transport;
 /// </summary>
 internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEventListener
 {
-    /// <summary>As in <c>akka.tls.tcp://</c>.</summary>
+    /// <summary>This adapter's part of an address, as in <c>akka.tls.tcp://</c>.</summary>
     public const string Scheme = "tls";
 
     /// <summary>The most DNS lookups for one certificate.</summary>
@@ -50,7 +50,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
     CertificateFiles Files => _files ?? throw new InvalidOperationException("The transport does not listen yet.");
 
-    /// <summary>Null for a system without TLS.</summary>
+    /// <summary>The system's certificate files; null for a system without TLS.</summary>
     public static CertificateFiles? FilesOf(ActorSystem system) =>
         Opened.TryGetValue(system, out var files) ? files : null;
 
@@ -64,7 +64,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         }
         catch (RaftSettingsException refusal)
         {
-            // If this threw, Akka.Remote would wait for its time-out.
+            // If this threw, Akka.Remote would wait for its timeout.
             return Task.FromException<(Address, TaskCompletionSource<IAssociationEventListener>)>(refusal);
         }
     }
@@ -118,7 +118,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         }
     }
 
-    /// <summary><paramref name="calledHost"/> is null for an incoming connection.</summary>
+    /// <summary>Runs the handshake. <paramref name="calledHost"/> is null for an incoming connection.</summary>
     /// <exception cref="InvalidAssociationException">One side refuses the other, or the connection has
     /// ended.</exception>
     async Task<TlsHandle> Secure(AssociationHandle below, string peer, string? calledHost)
