@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaRaft.AspNetCore;
 
-/// <summary>See <see cref="RaftApplicationExtensions.UseRaft"/>.</summary>
+/// <summary>The middleware of <c>UseRaft</c>: maps Raft failures to responses, and drains clients.</summary>
 internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILogger<RaftMiddleware> log)
 {
     public async Task InvokeAsync(HttpContext context)

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace AkkaRaft.AspNetCore;
 
 /// <summary>
-/// Ends the endless parts of one request when the drain time is over: an event stream or web socket through
-/// <c>RequestAborted</c>, and change feeds through their own token. The web server, and with it the node, would
+/// Ends the endless parts of one request when a stopping host's drain time is over: an event stream or web socket
+/// through <c>RequestAborted</c>, and change feeds through their own token. The web server, and with it the node, would
 /// otherwise wait for the request until the shutdown timeout.
 /// </summary>
 internal sealed class StreamDrain : IAsyncDisposable
@@ -20,7 +20,7 @@ internal sealed class StreamDrain : IAsyncDisposable
     bool _isDisposed;
     volatile bool _readsFeed;
 
-    /// <summary>Must precede the endpoint, so the kind of response is not known yet.</summary>
+    /// <summary>Create it before the endpoint runs, when the kind of response is not known yet.</summary>
     public StreamDrain(HttpContext context, CancellationToken drained)
     {
         (_context, _client, _drained) = (context, context.RequestAborted, drained);

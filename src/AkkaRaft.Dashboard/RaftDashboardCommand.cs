@@ -1,6 +1,6 @@
 namespace AkkaRaft.Dashboard;
 
-/// <summary>A button of the page.</summary>
+/// <summary>A button that the application adds to the dashboard, with the action that it runs.</summary>
 /// <param name="name">Unique among the commands.</param>
 /// <param name="label">The button's text.</param>
 /// <param name="run">Runs the command, and returns a description of the result. The message of an exception is shown.

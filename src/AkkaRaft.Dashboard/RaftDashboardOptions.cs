@@ -1,6 +1,6 @@
 namespace AkkaRaft.Dashboard;
 
-/// <summary>Who may see the page and act on it, and what it shows.</summary>
+/// <summary>Who may see the dashboard and act on it, and what it shows.</summary>
 public sealed class RaftDashboardOptions
 {
     /// <summary>The authorization policy that viewers must meet. Null: only browsers on this machine see the

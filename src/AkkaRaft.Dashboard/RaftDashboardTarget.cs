@@ -1,6 +1,6 @@
 namespace AkkaRaft.Dashboard;
 
-/// <summary>Where a button of the page was pressed.</summary>
+/// <summary>The group and node for which a <see cref="RaftDashboardCommand"/> was invoked.</summary>
 /// <param name="Cluster">The group's cluster.</param>
 /// <param name="Group">The group.</param>
 public sealed record RaftDashboardTarget(ClusterId Cluster, GroupId Group)

@@ -1,8 +1,7 @@
 namespace AkkaRaft.Hosting;
 
 /// <summary>A Raft group, to be injected into services, endpoints and actors.</summary>
-/// <remarks>
-/// <para>It can be used at once: an operation waits for the start of the group within its time-out.</para>
+/// <remarks><para>It can be used at once: an operation waits for the start of the group within its timeout.</para>
 /// <para>Where one type identifies several groups, <c>[FromKeyedServices("eu")]</c> names the group.</para>
 /// </remarks>
 /// <typeparam name="T">The type that <c>WithRaft</c> or <c>WithRaftClient</c> was called with.</typeparam>

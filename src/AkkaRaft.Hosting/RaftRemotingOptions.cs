@@ -7,10 +7,10 @@ public abstract class RaftRemotingOptions
     {
     }
 
-    /// <summary>The host by which others reach this process. For a node the default is that of its member.</summary>
+    /// <summary>The host at which others reach this process. A node defaults to its member address.</summary>
     public string? Host { get; set; }
 
-    /// <summary>The port by which others reach this process. For a node the default is that of its member.</summary>
+    /// <summary>The port at which others reach this process. A node defaults to its member address.</summary>
     public int? Port { get; set; }
 
     /// <summary>Where the process listens, such as <c>0.0.0.0</c>. Default <see cref="Host"/>.</summary>

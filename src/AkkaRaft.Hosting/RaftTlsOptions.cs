@@ -18,7 +18,7 @@ public sealed class RaftTlsOptions
     /// <summary>Whether a peer's certificate must name the address that it connects from. Default true.</summary>
     public bool? CheckClientHost { get; set; }
 
-    /// <summary>The longest handshake. Default 10 s.</summary>
+    /// <summary>The timeout of a TLS handshake. Default 10 s.</summary>
     public TimeSpan? HandshakeTimeout { get; set; }
 
     /// <summary>How long before its expiry the certificate causes a warning. Default 14 days.</summary>

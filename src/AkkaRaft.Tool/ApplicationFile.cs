@@ -65,7 +65,7 @@ static class ApplicationFile
         return raft.IsEmpty ? RaftClientSettings.Default : RaftClientSettings.Create(raft);
     }
 
-    /// <summary>Null if the file names no node.</summary>
+    /// <summary>The node id that the file sets; null if it sets none.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>
     public static NodeId? Node(FileInfo? file) =>
         file is not null && ConfigFile.ReadAny(file).GetConfig("akka.raft") is { IsEmpty: false } raft

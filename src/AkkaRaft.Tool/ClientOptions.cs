@@ -4,27 +4,27 @@ using Akka.Event;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>A client's command line.</summary>
+/// <summary>The parsed options of a command that connects to a running group.</summary>
 /// <param name="Peers">The nodes.</param>
 /// <param name="Cluster">The cluster's name.</param>
-/// <param name="Timeout">For each operation.</param>
+/// <param name="Timeout">The timeout of each operation.</param>
 /// <param name="Log">The log level.</param>
 public sealed record ClientOptions(IReadOnlyList<RaftMember> Peers, ClusterId Cluster, TimeSpan Timeout, LogLevel Log)
 {
-    /// <summary>HOCON over the program's own; the command line wins. Null for none.</summary>
+    /// <summary>The file of <c>--config</c>, or null. Command-line options override it.</summary>
     public FileInfo? ConfigFile { get; init; }
 
     /// <summary>The group; null for the default one.</summary>
     public GroupId? Group { get; init; }
 
-    /// <summary>The nodes' ActorSystem; null for the program's name.</summary>
+    /// <summary>The name of the nodes' ActorSystem; null for the program's name.</summary>
     public string? SystemName { get; init; }
 
     /// <summary>The size limit of a request that is sent in fragments; 0 disables fragments.</summary>
     internal int MaxPayloadSize { get; init; }
 }
 
-/// <summary>The options of all client commands.</summary>
+/// <summary>Defines the options of all client commands, and reads them as <see cref="ClientOptions"/>.</summary>
 public sealed class ClientOptionSet
 {
     readonly OperatorProgram _app;
@@ -72,7 +72,7 @@ public sealed class ClientOptionSet
             : "A HOCON file with client settings, such as hocon/tls.conf. Required if the nodes use TLS.");
     }
 
-    /// <summary>For a command that gives <c>--timeout</c> another meaning.</summary>
+    /// <summary>The <c>--timeout</c> option, exposed for a command that gives it another meaning.</summary>
     internal Option<TimeSpan> Timeout { get; }
 
     /// <summary>Adds the options to a command.</summary>

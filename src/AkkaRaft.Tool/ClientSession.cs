@@ -2,8 +2,8 @@ using Akka.Actor;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>A client for commands. Most operations return an <see cref="Outcome{T}"/> instead of throwing.</summary>
-/// <remarks>Disposing the session ends the client and its system.</remarks>
+/// <summary>A tool command's connection to a group. Most operations return an <see cref="Outcome{T}"/>.</summary>
+/// <remarks>An outcome replaces an exception. Disposing the session ends the client and its system.</remarks>
 public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyncDisposable
 {
     // Extra time for the client to report its own timeout.
@@ -32,7 +32,7 @@ public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyn
             .WithRequestTimeout(options.Timeout)));
     }
 
-    /// <summary>Limits the request timeout, so that the client moves on from an unreachable node early.</summary>
+    /// <summary>Opens a client with a capped request timeout, so that it leaves unreachable nodes early.</summary>
     internal static ClientSession OpenForLongOperation(OperatorProgram app, ClientOptions options) =>
         Open(app, options.Timeout < LongestRequest ? options : options with { Timeout = LongestRequest });
 

@@ -3,7 +3,7 @@ using Akka.Event;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>Options of several commands.</summary>
+/// <summary>Creates the command-line options that several commands share.</summary>
 public static class CommonOptions
 {
     /// <summary><c>--data</c></summary>

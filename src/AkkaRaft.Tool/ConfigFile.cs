@@ -4,13 +4,13 @@ using Akka.Configuration.Hocon;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>The file of <c>--config</c>. It must not set what the command line sets.</summary>
+/// <summary>Reads the file of <c>--config</c>, which must not set what the command line sets.</summary>
 public static class ConfigFile
 {
     /// <summary>The setting that selects Akka.Remote's transport.</summary>
     internal const string TransportKey = "akka.remote.dot-netty.tcp.transport-class";
 
-    /// <summary>Akka.Remote's default.</summary>
+    /// <summary>Akka.Remote's default transport.</summary>
     internal const string AkkasTransport = "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote";
 
     // The keys that only the command line may set, each with its option.
@@ -50,7 +50,7 @@ public static class ConfigFile
         return theirs.WithFallback(OwnTls(theirs)).WithFallback(ours);
     }
 
-    /// <summary>Akka.Remote's own TLS needs its own transport.</summary>
+    /// <summary>Selects DotNetty if the file enables Akka.Remote's own TLS, which needs that transport.</summary>
     internal static Config OwnTls(Config file) => file.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false)
         ? ConfigurationFactory.ParseString($"{TransportKey} = \"{AkkasTransport}\"")
         : Config.Empty;
@@ -61,7 +61,7 @@ public static class ConfigFile
     /// <exception cref="FormatException">The file is unusable.</exception>
     public static Config Read(string path, Config blocks) => Read(path, blocks, Owned);
 
-    /// <summary>An application's file may set all keys.</summary>
+    /// <summary>Reads an application's HOCON or appsettings.json, which may set any key.</summary>
     /// <exception cref="FormatException">The file is unusable.</exception>
     internal static Config ReadAny(FileInfo file) =>
         ServiceSettings.Is(file) ? ServiceSettings.Read(file) : Read(file.ToString(), Defaults(), []);

@@ -18,7 +18,7 @@ public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLe
     // The process exits within 5 s, even if the disk hangs.
     static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(4);
 
-    /// <summary>Returns 0 after a signal, <see cref="ExitCodes.Failure"/> after an error.</summary>
+    /// <summary>Runs the node; returns 0 after a signal, <see cref="ExitCodes.Failure"/> after an error.</summary>
     /// <param name="systemName">The name of the ActorSystem.</param>
     /// <param name="config">Reads its configuration.</param>
     /// <param name="startNode">Starts the node in it.</param>

@@ -9,7 +9,7 @@ namespace AkkaRaft.Tool;
 /// <param name="BasePort">Node n has this port + n by default; 0: each node needs its address.</param>
 public record OperatorProgram(string Name, int BasePort)
 {
-    /// <summary>Whether it serves any group of any application.</summary>
+    /// <summary>True for <c>akkaraft</c>, which works on any group; false for an application's program.</summary>
     public bool ServesAnyGroup { get; init; }
 
     /// <summary>The default nodes; null for 1, 2 and 3 on this machine.</summary>
@@ -24,7 +24,7 @@ public record OperatorProgram(string Name, int BasePort)
     internal string Joining => ServesAnyGroup ? "akka.raft.join = on and members = []" : "--join";
 }
 
-/// <summary>The default nodes.</summary>
+/// <summary>How a program finds the nodes if <c>--peers</c> is not given.</summary>
 /// <param name="Description">For the help.</param>
-/// <param name="Read">Finds them.</param>
+/// <param name="Read">Finds the nodes.</param>
 public sealed record PeersUnlessTold(string Description, Func<ParseResult, IReadOnlyList<RaftMember>> Read);

@@ -9,7 +9,7 @@ public enum OutcomeKind
     /// <summary>Definitely not applied.</summary>
     Failed,
 
-    /// <summary>It may have been applied, or may still be.</summary>
+    /// <summary>The operation may have been applied, or may still be.</summary>
     Unknown,
 }
 
@@ -30,7 +30,7 @@ public sealed record Outcome<T>(OutcomeKind Kind, T? Result, long? Index, string
     /// <summary>Definitely not applied.</summary>
     public static Outcome<T> Failed(string error) => new(OutcomeKind.Failed, null, null, null, error);
 
-    /// <summary>It may have been applied.</summary>
+    /// <summary>The operation may have been applied.</summary>
     public static Outcome<T> Unknown(string error) => new(OutcomeKind.Unknown, null, null, null, error);
 
     /// <summary>Writes the error to stderr; returns the exit code. A query never changes anything.</summary>

@@ -3,10 +3,10 @@ using Akka.Event;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>The configuration of the programs' ActorSystems.</summary>
+/// <summary>Builds the base HOCON of the tool's ActorSystems: logging and remoting.</summary>
 public static class ProgramHocon
 {
-    /// <summary>For a node.</summary>
+    /// <summary>The configuration of a process that runs a node.</summary>
     /// <param name="canonical">Its address for others, from the list of nodes.</param>
     /// <param name="listen">The address where it listens.</param>
     /// <param name="log">The log level.</param>
@@ -20,7 +20,7 @@ public static class ProgramHocon
         }
         """);
 
-    /// <summary>For a client.</summary>
+    /// <summary>The configuration of a client, on a free port.</summary>
     /// <param name="host">This machine's address as the nodes see it.</param>
     /// <param name="log">The log level.</param>
     public static Config Client(string host, LogLevel log) => Parse(log,
@@ -31,7 +31,7 @@ public static class ProgramHocon
         }
         """);
 
-    /// <summary>For offline work, without remoting.</summary>
+    /// <summary>The configuration for work on a stopped node's data, without remoting.</summary>
     /// <param name="log">The log level.</param>
     public static Config Offline(LogLevel log) =>
         ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(Parse(log, ""));

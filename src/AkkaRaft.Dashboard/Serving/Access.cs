@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaRaft.Dashboard.Serving;
 
-/// <summary>Who may see the page, and who may act on it.</summary>
+/// <summary>Authorizes dashboard requests: who may see the page, and who may use its buttons.</summary>
 internal sealed class Access
 {
     readonly RaftDashboardOptions _options;
@@ -43,7 +43,7 @@ internal sealed class Access
         return false;
     }
 
-    /// <summary>Null if the viewer may act.</summary>
+    /// <summary>Why the viewer may not use the page's buttons; null if it may.</summary>
     public async Task<string?> WhyNotAct(HttpContext context)
     {
         if (_options.ActPolicy is null)

@@ -36,7 +36,7 @@ internal sealed class ActTokens(IServiceProvider services)
         }
     }
 
-    /// <summary>Empty for an anonymous user.</summary>
+    /// <summary>A text that identifies the user, for tokens and the log. Empty if anonymous.</summary>
     public static string UserOf(ClaimsPrincipal user) => string.Join('\n',
         user.Identities.Where(identity => identity.IsAuthenticated).Select(identity =>
         {

@@ -66,7 +66,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         }
     }
 
-    /// <summary>Null if the request was refused, and answered.</summary>
+    /// <summary>Resolves the group and node of a request. Null if it has sent an error response.</summary>
     async Task<(RaftClient Client, RaftDashboardTarget Target)?> TargetOf(HttpContext context, string group,
         string? node)
     {
@@ -88,7 +88,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         }
     }
 
-    /// <summary>Null if the request was refused, and answered.</summary>
+    /// <summary>Authorizes the request and parses its body. Null if it has sent an error response.</summary>
     async Task<T?> Read<T>(HttpContext context) where T : class
     {
         if (await access.WhyNotAct(context).NoContext() is { } why)

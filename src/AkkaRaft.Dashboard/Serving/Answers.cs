@@ -30,7 +30,7 @@ internal static class Answers
     public static Task Json<T>(HttpContext context, T value) => Write(context, MediaTypeNames.Application.Json,
         JsonSerializer.SerializeToUtf8Bytes(value, JsonSerializerOptions.Web));
 
-    /// <summary>Plain text for people, problem details for the page's script.</summary>
+    /// <summary>Writes an error: plain text for people, problem details for the page's script.</summary>
     public static Task Refuse(HttpContext context, int status, string why)
     {
         context.Response.StatusCode = status;

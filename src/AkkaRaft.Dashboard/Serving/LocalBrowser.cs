@@ -16,7 +16,7 @@ internal static class LocalBrowser
     // ASP.NET Core itself replaces X-Forwarded-For by X-Original-For once it has read it.
     static readonly string[] ProxyHeaders = ["Forwarded", "Via", "X-Real-IP", "X-Forwarded-", "X-Original-"];
 
-    /// <summary>Null if the request is from a local browser.</summary>
+    /// <summary>The message that refuses the request; null if it comes from a local browser.</summary>
     public static string? WhyNot(HttpContext context, string option)
     {
         var forwarded = context.Request.Headers.Keys.FirstOrDefault(name =>

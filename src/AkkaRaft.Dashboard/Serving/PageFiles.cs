@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace AkkaRaft.Dashboard.Serving;
 
-/// <summary>The files of the folder Page, from the assembly.</summary>
+/// <summary>Serves the dashboard's static files, which the assembly embeds from the folder Page.</summary>
 internal static class PageFiles
 {
     const string Prefix = "AkkaRaft.Dashboard.Page.";
@@ -14,7 +14,7 @@ internal static class PageFiles
         .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
         .ToDictionary(name => name[Prefix.Length..], Read);
 
-    /// <summary>All but the page itself.</summary>
+    /// <summary>The names of all files except the HTML page.</summary>
     public static IEnumerable<string> Names => All.Keys.Where(name => name != Html);
 
     /// <summary>The page, with the base path of its other files.</summary>

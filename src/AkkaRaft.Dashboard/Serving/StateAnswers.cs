@@ -9,7 +9,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Dashboard.Serving;
 
-/// <summary>The state as JSON: once, or each second until the viewer disconnects or the host stops.</summary>
+/// <summary>Serves the groups' state as JSON: once, or as an event stream with an update each second.</summary>
 internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOptions options,
     IServiceProvider services)
 {

@@ -6,7 +6,7 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
 {
     public bool IsWell { get; init; }
 
-    /// <summary>Null if nobody answers, if only the leader does not, or if there are two clusters.</summary>
+    /// <summary>Whether writes commit. Null if no node or only followers answer, or with two clusters.</summary>
     public bool? CanWrite { get; init; }
 
     public string? Leader { get; init; }
@@ -27,10 +27,10 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
 
     public IReadOnlyList<NodeData> Nodes { get; init; } = [];
 
-    /// <summary>Null in a stream: the same as before.</summary>
+    /// <summary>Recent events of the nodes. In a stream, null means unchanged.</summary>
     public IReadOnlyList<EventData>? Events { get; init; } = [];
 
-    /// <summary>In a stream only what is new.</summary>
+    /// <summary>The points of the traffic charts. In a stream, only the new ones.</summary>
     public IReadOnlyList<TrafficData> Traffic { get; init; } = [];
 
     public IReadOnlyList<TableData> Tables { get; init; } = [];
@@ -42,7 +42,7 @@ internal sealed record TableData(string Title, IReadOnlyList<string> Columns)
 
     public bool HasMore { get; init; }
 
-    /// <summary>Null if the rows were never read.</summary>
+    /// <summary>When the rows were last read; null if never.</summary>
     public DateTime? ReadAt { get; init; }
 
     /// <summary>Why the last attempt failed; the rows are then older.</summary>
@@ -65,15 +65,15 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
 
     public long? Applied { get; init; }
 
-    /// <summary>Entries that the leader has committed and it has not stored.</summary>
+    /// <summary>The number of committed entries that this node has not stored.</summary>
     public long? Lag { get; init; }
 
-    /// <summary>Since the leader last heard from it; without a leader, since any node did.</summary>
+    /// <summary>Time since the leader, or without a leader any node, last heard from this node.</summary>
     public double? HeardAgoMs { get; init; }
 
     public string? Release { get; init; }
 
-    /// <summary>The newest version of its state machine.</summary>
+    /// <summary>The newest state machine version that the node supports.</summary>
     public int? MachineVersion { get; init; }
 
     public int? Format { get; init; }
@@ -84,7 +84,7 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
 
     public SnapshotData? Snapshot { get; init; }
 
-    /// <summary>Its pending entries and reads.</summary>
+    /// <summary>The number of the node's pending proposals, unapplied entries and reads.</summary>
     public long? Pending { get; init; }
 
     public string? WhyStopped { get; init; }
@@ -92,7 +92,7 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
     /// <summary>For a silent node: why it had stopped, or how its storage failed, in its last answer.</summary>
     public string? LastFailure { get; init; }
 
-    /// <summary>Null unless it has found corrupt data, or repairs some.</summary>
+    /// <summary>The state of the node's storage repair; null if it has found no corrupt data.</summary>
     public RepairData? Repair { get; init; }
 }
 
@@ -104,7 +104,7 @@ internal sealed record SnapshotData(long? Last, long Bytes, string? Trouble);
 
 internal sealed record EventData(DateTime At, string Node, string Kind, string Text)
 {
-    /// <summary>Only where the node has found a leader.</summary>
+    /// <summary>The new leader, if the event is that the node has found one.</summary>
     public string? Leader { get; init; }
 
     public long? Term { get; init; }

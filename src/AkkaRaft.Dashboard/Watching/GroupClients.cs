@@ -1,8 +1,8 @@
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>
-/// The groups of the page. Each has its own client, which still works when the application's is at its limits.
-/// Thread-safe.
+/// The dashboard's own client of each group that it shows, which still works when the application's client is at its
+/// limits. Thread-safe.
 /// </summary>
 internal sealed class GroupClients(Func<IEnumerable<RaftClient>> groups)
 {

@@ -55,7 +55,7 @@ internal static class GroupReport
                 : "";
     }
 
-    /// <summary>Clients may reach nodes that this page does not.</summary>
+    /// <summary>The view if no node answers. The state is unknown: clients may still reach nodes.</summary>
     static GroupData OfUnreachable(GroupData data, RaftDiagnosis report) => data with
     {
         Verdict = "The dashboard cannot reach any node. The group's state is unknown.",

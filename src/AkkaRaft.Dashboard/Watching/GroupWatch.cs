@@ -2,7 +2,7 @@ using AkkaRaft.Model;
 
 namespace AkkaRaft.Dashboard.Watching;
 
-/// <summary>Polls the nodes of one group, and keeps its history.</summary>
+/// <summary>Polls the nodes of one group for the dashboard, and keeps its recent events and traffic.</summary>
 internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerable<RaftDashboardTable> tables)
 {
     // A node that takes longer is shown as silent.

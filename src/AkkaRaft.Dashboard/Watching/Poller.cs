@@ -1,7 +1,7 @@
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>
-/// Polls all nodes once a second, for all viewers together. Without viewers it is quiescent, except to
+/// Polls all nodes once a second, for all viewers together. Without viewers it is idle, except to
 /// <see cref="KeepHistory"/>. Thread-safe.
 /// </summary>
 internal sealed class Poller(GroupClients groups, TimeProvider time, params RaftDashboardTable[] tables)
@@ -11,7 +11,7 @@ internal sealed class Poller(GroupClients groups, TimeProvider time, params Raft
     // A viewer of the live page asks again as soon as it has an answer.
     static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(5);
 
-    // Below the longest step of TrafficHistory.
+    // Shorter than TrafficHistory.LongestStep, so that the charts have no gaps.
     static readonly TimeSpan BackgroundInterval = TimeSpan.FromSeconds(10);
 
     readonly Lock _changing = new();

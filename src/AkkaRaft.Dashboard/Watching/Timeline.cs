@@ -1,6 +1,6 @@
 namespace AkkaRaft.Dashboard.Watching;
 
-/// <summary>The events of all nodes. It keeps those of a node that is gone or was restarted.</summary>
+/// <summary>Merges the nodes' recent events for the dashboard, and keeps those of lost or restarted nodes.</summary>
 internal sealed class Timeline
 {
     const int MaxEvents = 200;

@@ -4,8 +4,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Hosting.Backups;
 
 /// <summary>
-/// One group's scheduled backups, <c>CLUSTER+GROUP+TIME+INDEX.backup</c>. No id has a plus sign, so clusters and groups
-/// can share a folder. A file gets that name only when it is verified.
+/// The files of one group's scheduled backups, <c>CLUSTER+GROUP+TIME+INDEX.backup</c>. No id has a plus sign, so
+/// clusters and groups can share a folder. A file gets that name only when it is verified.
 /// </summary>
 internal sealed partial class BackupFolder(string path, ClusterId cluster, GroupId group)
 {
@@ -51,7 +51,7 @@ internal sealed partial class BackupFolder(string path, ClusterId cluster, Group
         return before < 0 ? null : files[before].Path;
     }
 
-    // The index is null unless the file is verified.
+    // Lists this group's backup files. The index is null unless the file is verified.
     IEnumerable<(string Path, DateTimeOffset Time, long? Index)> Files(DateTimeOffset now)
     {
         foreach (var file in Directory.Exists(path) ? Directory.GetFiles(path) : [])

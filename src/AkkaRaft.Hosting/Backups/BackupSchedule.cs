@@ -12,7 +12,7 @@ internal sealed record BackupSchedule(string Folder, CronExpression Times, int K
     const string ScheduleKey = "backup.schedule";
     const string KeepKey = "backup.keep";
 
-    /// <summary>Null if no backups are configured, or if it has added to <paramref name="errors"/>.</summary>
+    /// <summary>Reads the schedule. Null if none is configured, or if errors were added to the list.</summary>
     public static BackupSchedule? Read(OptionSource options, RaftSettings node, List<string> errors)
     {
         var given = options.ValuesOf(OptionScope.Host);

@@ -16,7 +16,7 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupSchedule schedule,
     readonly BackupFolder _folder = new(schedule.Folder, group.Settings.ClusterId, group.Settings.GroupId);
     readonly DateTimeOffset _started = time.GetUtcNow();
 
-    /// <summary>Ends with the node.</summary>
+    /// <summary>Runs the schedule until the node stops.</summary>
     public async Task Run()
     {
         using var stop = new CancellationTokenSource();

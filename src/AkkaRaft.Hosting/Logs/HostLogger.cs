@@ -9,7 +9,7 @@ using LogLevel = Akka.Event.LogLevel;
 namespace AkkaRaft.Hosting.Logs;
 
 /// <summary>
-/// Passes Akka's log to the host. Akka.Hosting's own logger has one category for all, so that no filter can tell
+/// Passes Akka's log to the host. Akka.Hosting's own logger has one category for all, so no filter can distinguish
 /// Akka.Remote from a node, and repeats level, time and thread in each message.
 /// </summary>
 internal sealed class HostLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
@@ -39,7 +39,7 @@ internal sealed class HostLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
             logger.Log(level, default, PropertiesOf(logged), logged.Cause, (_, _) => $"[{SourceOf(logged)}] {text}");
     }
 
-    // The path tells groups and actors apart; the address before it is the same in every line.
+    // The path distinguishes groups and actors; the address before it is the same in every line.
     static string SourceOf(LogEvent logged) =>
         logged.LogSource.StartsWith("akka", StringComparison.Ordinal)
         && logged.LogSource.Split('/', 4) is [_, "", _, var path] ? $"/{path}" : logged.LogSource;
@@ -56,7 +56,7 @@ internal sealed class HostLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
         }
     }
 
-    // Under Akka.Hosting's names, which its processor for OpenTelemetry reads.
+    // The structured properties, under the names that Akka.Hosting's OpenTelemetry processor reads.
     static List<KeyValuePair<string, object>> PropertiesOf(LogEvent logged)
     {
         List<KeyValuePair<string, object>> all = [new("LogSource", logged.LogSource)];

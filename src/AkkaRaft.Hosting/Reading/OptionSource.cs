@@ -31,7 +31,7 @@ internal sealed class OptionSource(IReadOnlyList<OptionKey> keys, Func<string, s
     /// <summary>The user's name for an option.</summary>
     public string PathOf(OptionKey option) => pathOf(option.Name);
 
-    /// <summary>From code: an instance of <see cref="RaftOptions"/> or <see cref="RaftClientOptions"/>.</summary>
+    /// <summary>Reads an instance of <see cref="RaftOptions"/> or <see cref="RaftClientOptions"/>.</summary>
     public static OptionSource Of(object options, IReadOnlyList<OptionKey> keys)
     {
         var source = new OptionSource(keys, name => $"{options.GetType().Name}.{name.Replace(':', '.')}");
@@ -45,7 +45,7 @@ internal sealed class OptionSource(IReadOnlyList<OptionKey> keys, Func<string, s
         return source;
     }
 
-    /// <summary>From appsettings.json, environment variables and all else that <c>IConfiguration</c> reads.</summary>
+    /// <summary>Reads a section of <c>IConfiguration</c>, such as one of appsettings.json.</summary>
     public static OptionSource Of(IConfigurationSection section, IReadOnlyList<OptionKey> keys)
     {
         var source = new OptionSource(keys, name => $"{section.Path}:{name}");

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>Groups of one node, for development and for tests.</summary>
+/// <summary>Turns a node's settings into those of a single-node group, for development and tests.</summary>
 internal static class SingleNode
 {
     public const string Id = "1";
@@ -12,7 +12,7 @@ internal static class SingleNode
     public static bool IsWanted(RaftSettings settings) =>
         settings is { NodeId.Value: null, Members.Count: 0, Join: false, AutoJoin: false };
 
-    /// <summary>Fills in what the settings lack.</summary>
+    /// <summary>Makes the node a durable single-node group, with a default data folder.</summary>
     public static RaftSettings ForDevelopment(RaftSettings settings, string system, string address, string folder) =>
         Alone(settings, system, address)
             .WithDataDir(settings.DataDir.Length > 0 ? settings.DataDir : Path.Combine(folder, DataDir));

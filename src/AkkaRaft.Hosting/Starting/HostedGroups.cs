@@ -6,19 +6,19 @@ namespace AkkaRaft.Hosting.Starting;
 /// <summary>A started group; <paramref name="Node"/> is null if it runs in other processes only.</summary>
 internal sealed record HostedGroup(GroupId Id, RaftClient Client, RaftGroup? Node);
 
-/// <summary>One call of <c>WithRaft</c> or <c>WithRaftClient</c>.</summary>
+/// <summary>A group that <c>WithRaft</c> or <c>WithRaftClient</c> declared, and that starts later.</summary>
 internal sealed class DeclaredGroup(Type type, Action<Config, Func<Type, object?>> validate)
 {
     readonly TaskCompletionSource<HostedGroup> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Type Type => type;
 
-    /// <summary>Null for a client.</summary>
+    /// <summary>Applies the Development environment's defaults to the node. Null for a client.</summary>
     public Action<IHostEnvironment>? UseDevelopment { get; init; }
 
     public Task<HostedGroup> WhenStarted => _started.Task;
 
-    /// <summary>Null for a client, and until it has started.</summary>
+    /// <summary>This process's node. Null for a client, and until the node has started.</summary>
     public RaftGroup? Node => WhenStarted.IsCompletedSuccessfully ? WhenStarted.Result.Node : null;
 
     /// <exception cref="RaftSettingsException">The group cannot start with this configuration.</exception>
@@ -36,7 +36,7 @@ internal sealed class HostedGroups(TimeProvider time)
     public TimeProvider Time => time;
 
     /// <summary>
-    /// Takes all groups at once, so that a type with several never resolves to the first one started.
+    /// Registers all groups at once, so that a type with several never resolves to the first one started.
     /// </summary>
     public void Declare(IReadOnlyList<DeclaredGroup> all) => _declared.TrySetResult(all);
 

@@ -59,7 +59,7 @@ internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
             + "process: WithRaftClient connects it to nodes elsewhere. Use GetClient.", group.Id, []);
     }
 
-    /// <summary>The group, and what is left of the time-out.</summary>
+    /// <summary>Waits for the group to start; returns it and what is left of the timeout.</summary>
     async ValueTask<(HostedGroup Group, TimeSpan? Left)> Started(TimeSpan? timeout, CancellationToken cancellationToken)
     {
         if (_known is { } known) return (known, timeout);
@@ -74,7 +74,7 @@ internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
     }
 }
 
-/// <summary>The key of a keyed service is the name of the group.</summary>
+/// <summary>The <see cref="IRaft{T}"/> of a keyed service, whose key is the name of the group.</summary>
 internal sealed class InjectedRaftOfKey<T>([ServiceKey] string name, HostedGroups groups) : InjectedRaft<T>(groups)
 {
     protected override string? Name => name;

@@ -20,7 +20,7 @@ internal sealed class NodeDeclaration
 
     string? _developmentFolder;
 
-    /// <summary>Also gives the ActorSystem the node's address.</summary>
+    /// <summary>Records the options, and adds the node's address to the ActorSystem's settings.</summary>
     public NodeDeclaration(AkkaConfigurationBuilder akka, OptionSource options)
     {
         (_akka, _options) = (akka, options);
@@ -36,7 +36,7 @@ internal sealed class NodeDeclaration
     RaftSettings CurrentSettings => RaftSettings.Create(RemotingDefaults.HoconOf(_akka), GroupOfOptions,
         new GivenSettings(_options.Values, ImmutableDictionary<string, string>.Empty));
 
-    /// <summary>Runs after all configuration, and before the ActorSystem is created.</summary>
+    /// <summary>Defaults to a single node. Runs after all configuration, before the ActorSystem exists.</summary>
     public void UseDevelopment(IHostEnvironment environment)
     {
         if (!SingleNode.IsWanted(CurrentSettings)) return;
@@ -71,7 +71,7 @@ internal sealed class NodeDeclaration
         return new HostedGroup(Group, group.Client, group);
     }
 
-    // The ActorSystem's name is null until it exists.
+    // Merges and validates the settings. The name is the ActorSystem's, and null until that exists.
     (RaftSettings, BackupSchedule?) Read(Config system, string? name, string address, Func<Type, object?> services)
     {
         var byHocon = RaftSettings.Create(system, GroupOfOptions, null);

@@ -30,7 +30,7 @@ internal static class RemotingDefaults
         // The host stops Akka, after the web server. On its own, Akka would stop immediately at SIGTERM.
         defaults.Set("akka.coordinated-shutdown.run-by-clr-shutdown-hook", "off");
         defaults.Set("akka.coordinated-shutdown.exit-clr", "off");
-        // Keep Akka's default, because the marker also keeps downed members out.
+        // Keep Akka's default, because the quarantine marker also keeps downed members out.
         if (isClustered) defaults.Set(RemotingChecks.QuarantineKey, "5d");
         akka.AddHocon(defaults.ToConfig().WithFallback(Raft.RemotingConfig()), HoconAddMode.Append);
     }

@@ -35,7 +35,7 @@ internal sealed class HostDrain(RaftHostingOptions options, IServiceProvider ser
         return Task.CompletedTask;
     }
 
-    /// <summary>Runs before any service stops.</summary>
+    /// <summary>Waits for the drain time. The host calls this before any service stops.</summary>
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         _isDraining = true;

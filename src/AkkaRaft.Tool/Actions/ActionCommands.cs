@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>The commands <c>timers</c> and <c>outbox</c>.</summary>
+/// <summary><c>timers</c> and <c>outbox</c>: list, resume and drop a group's timers and outbox messages.</summary>
 internal static class ActionCommands
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tool;
 
-/// <summary>Backups as text.</summary>
+/// <summary>Formats backups and their progress for the output of <c>backup</c>.</summary>
 public static class BackupText
 {
     /// <summary>One line about a new backup.</summary>

@@ -22,7 +22,7 @@ public static class AmbiguousWords
             .Select((_, index) => FlagOrArgument(args, index, parsed)).FirstOrDefault(fault => fault is not null);
     }
 
-    /// <summary>Help exits with 0, which a script would mistake for success.</summary>
+    /// <summary>Finds a help option that may be data. Help exits with 0, which a script takes for success.</summary>
     static string? HelpOrArgument(IReadOnlyList<string> args, ParseResult parsed)
     {
         var help = parsed.RootCommandResult.Command.Options.OfType<HelpOption>().FirstOrDefault();

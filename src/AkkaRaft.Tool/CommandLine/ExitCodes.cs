@@ -15,7 +15,7 @@ public static class ExitCodes
     /// <summary>Definitely not applied: safe to retry.</summary>
     public const int NotApplied = 3;
 
-    /// <summary>It may have been applied.</summary>
+    /// <summary>The operation may have been applied.</summary>
     public const int Unknown = 4;
 
     /// <summary>The program cannot start or continue (EX_SOFTWARE of sysexits.h).</summary>

@@ -9,7 +9,7 @@ public static class PeerList
     /// <summary>The nodes 1, 2 and 3 on this machine.</summary>
     public static IReadOnlyList<RaftMember> Default(int basePort) => Parse(["1", "2", "3"], basePort);
 
-    /// <summary>Reads nodes, also several with commas. With base port 0 each needs its address.</summary>
+    /// <summary>Parses nodes; an item may be a comma-separated list. Base port 0 requires addresses.</summary>
     /// <exception cref="FormatException">An item is not a node, or appears twice.</exception>
     public static IReadOnlyList<RaftMember> Parse(IEnumerable<string> items, int basePort)
     {

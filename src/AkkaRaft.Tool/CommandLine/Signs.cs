@@ -7,7 +7,7 @@ public static class Signs
         + "\u2032\u2033\u2039\u203a\uff02\uff07";
     const string Invisible = "\u00ad\u200b\u200c\u200d\u200e\u200f\u2060";
 
-    /// <summary>The name and what to type instead; null for other characters.</summary>
+    /// <summary>Describes a look-alike character and what to type instead; null for other characters.</summary>
     public static string? NameOf(Rune sign)
     {
         var category = Rune.GetUnicodeCategory(sign);
@@ -31,7 +31,7 @@ public static class Signs
         };
     }
 
-    /// <summary>Whether it is a typographic quotation mark.</summary>
+    /// <summary>Whether the character is a typographic quotation mark.</summary>
     public static bool IsQuotationMark(Rune sign) =>
         sign.IsBmp && Quotes.Contains((char)sign.Value, StringComparison.Ordinal);
 

@@ -23,7 +23,7 @@ public static partial class StandardOutput
             : null;
     }
 
-    /// <summary>The stream. It throws <see cref="IOException"/> when the reader has gone.</summary>
+    /// <summary>Opens stdout. The stream throws <see cref="IOException"/> when the reader has gone.</summary>
     public static Stream Open() => OperatingSystem.IsLinux() ? new Output() : Console.OpenStandardOutput();
 
     /// <summary>Writes a line.</summary>

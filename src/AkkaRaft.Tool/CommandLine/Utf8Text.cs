@@ -8,7 +8,7 @@ public static class Utf8Text
 {
     const int Shown = 12;
 
-    /// <summary>The first invalid byte, or null.</summary>
+    /// <summary>Describes the first invalid byte for an error message; null if all are valid.</summary>
     public static string? FaultIn(ReadOnlySpan<byte> bytes)
     {
         if (Utf8.IsValid(bytes)) return null;

@@ -13,7 +13,7 @@ internal static class CoordinationGroup
 
     const int BasePort = 4250;
 
-    /// <summary>The group and the payload size are those of <c>WithRaftCoordination</c>.</summary>
+    /// <summary>Default settings. Group and payload size match <c>WithRaftCoordination</c>.</summary>
     static readonly string Defaults = $"""
         cluster-id = coordination
         group = coordination
@@ -21,12 +21,12 @@ internal static class CoordinationGroup
         max-payload-size = 4MiB
         """;
 
-    /// <summary>For the dashboard. The leases of Akka.NET are locks too.</summary>
+    /// <summary>The dashboard's table of lock holders. The leases of Akka.NET are locks too.</summary>
     public static RaftDashboardTable Holders { get; } = new("Locks and leases", ["Name", "Owner", "Fencing token"],
         (client, cancellation) => new RaftLocks(client).ListHolders(cancellation)
             .Select(holder => new[] { holder.Name, holder.Owner, $"{holder.FencingToken}" }));
 
-    /// <summary>Empty for an application's own program, which has another state machine.</summary>
+    /// <summary><c>serve</c>, <c>kv</c> and <c>lock</c>; none in an application's own program.</summary>
     public static IEnumerable<Command> Commands(OperatorProgram app)
     {
         if (!app.ServesAnyGroup) return [];

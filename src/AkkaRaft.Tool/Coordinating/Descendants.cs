@@ -32,7 +32,7 @@ internal sealed partial class Descendants : IDisposable
         _onExit = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => _exits.Writer.TryWrite(true));
     }
 
-    /// <summary>Their ids, parents first, including the child's. Empty outside Linux.</summary>
+    /// <summary>The ids of the child and its descendants, parents first. Empty outside Linux.</summary>
     public List<int> Find()
     {
         var byParent = ByParent();
@@ -42,7 +42,7 @@ internal sealed partial class Descendants : IDisposable
     }
 
     /// <summary>Reaps orphans as they exit, and completes when no descendant is left.</summary>
-    /// <param name="child">Its id. .NET reaps this one, and aborts if somebody else does.</param>
+    /// <param name="child">The child's id. .NET reaps this process, and aborts if other code does.</param>
     /// <param name="exited">Completes when .NET has done so.</param>
     public async Task WhenGone(int child, Task exited)
     {

@@ -33,8 +33,8 @@ internal static class KeyArguments
                 : throw new FormatException($"{name} needs a whole number from {least} on, not \"{text}\".")),
     };
 
-    /// <summary>The parser takes an unknown option for an argument, so a typo would be stored as a value.</summary>
-    /// <exception cref="FormatException">There is one.</exception>
+    /// <summary>Rejects unknown options, which the parser would take as arguments and so as values.</summary>
+    /// <exception cref="FormatException">An argument before <c>--</c> looks like an option.</exception>
     public static void RefuseUnknownOptions(ParseResult result)
     {
         if (ArgumentsBeforeDashes(result).Find(word => word.StartsWith("--", StringComparison.Ordinal)) is { } unknown)

@@ -3,7 +3,7 @@ using AkkaRaft.Coordination;
 
 namespace AkkaRaft.Tool;
 
-/// <summary><c>kv</c>, and what its verbs share.</summary>
+/// <summary>The <c>kv</c> command for the key-value store, and the options and errors of its verbs.</summary>
 internal static class KeyCommands
 {
     /// <summary>Runs a validated command, and returns the exit code.</summary>
@@ -18,8 +18,8 @@ internal static class KeyCommands
 
     /// <summary>Adds the common options and the action to a verb.</summary>
     /// <param name="app">The program.</param>
-    /// <param name="verb">With its own arguments and options.</param>
-    /// <param name="read">Reads them. It throws <see cref="FormatException"/> with a message for users.</param>
+    /// <param name="verb">The subcommand, with its own arguments and options.</param>
+    /// <param name="read">Parses them. Throws <see cref="FormatException"/> with a message for users.</param>
     public static Command Complete(OperatorProgram app, Command verb, Func<ParseResult, Work> read)
     {
         var json = new Option<bool>("--json") { Description = "Print one JSON object on each line." };

@@ -21,7 +21,7 @@ internal static class KeyText
         return Line(json);
     }
 
-    /// <param name="revision">That of the change or listing.</param>
+    /// <param name="revision">The revision of the change or listing.</param>
     /// <param name="position">For --resume. In text, it replaces the revision.</param>
     /// <param name="kind">put, delete or present.</param>
     /// <param name="change">The key and what it is now.</param>

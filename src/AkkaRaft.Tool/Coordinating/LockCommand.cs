@@ -9,11 +9,11 @@ namespace AkkaRaft.Tool;
 internal static class LockCommand
 {
     /// <summary>
-    /// Twice the library's bound. The holder gives up earlier by the difference, which is the time to kill the command.
+    /// Twice the library's drift bound. The holder gives up earlier by the difference: the time to kill the command.
     /// </summary>
     const double ClockDriftBound = 0.2;
 
-    /// <summary>As in a shell.</summary>
+    /// <summary>The exit code if the command cannot be started, as in a shell.</summary>
     const int CannotStart = 127;
 
     /// <summary>The timeout of each step of leaving the lock's queue, since the group may be down.</summary>

@@ -5,13 +5,13 @@ using System.Runtime.InteropServices;
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// A child with this process's stdin, stdout and stderr. Until this is disposed, a signal does not end this process:
-/// it cancels <see cref="Interrupted"/> before the child starts, and goes to the child afterwards. The child may
-/// stop its descendants in its own way; those that it leaves behind get the signal too.
+/// The child process of <c>lock</c>, with this process's stdio. Until this is disposed, a signal does not end this
+/// process: it cancels <see cref="Interrupted"/> before the child starts, and goes to the child afterwards. The child
+/// may stop its descendants in its own way; those that it leaves behind get the signal too.
 /// </summary>
 internal sealed partial class SupervisedProcess : IDisposable
 {
-    /// <summary>Their numbers are the same on all Unix systems.</summary>
+    /// <summary>The signals to forward. Their numbers are the same on all Unix systems.</summary>
     static readonly (PosixSignal Signal, int Number)[] Signals =
         [(PosixSignal.SIGHUP, 1), (PosixSignal.SIGINT, 2), (PosixSignal.SIGQUIT, 3), (PosixSignal.SIGTERM, 15)];
 
@@ -86,7 +86,7 @@ internal sealed partial class SupervisedProcess : IDisposable
         _interrupted.Dispose();
     }
 
-    /// <summary>Unlike a shell, .NET would prefer a file of this name in the working folder.</summary>
+    /// <summary>Searches PATH as a shell does. .NET would prefer a file in the working folder.</summary>
     static string OnPath(string program)
     {
         const int NoSuchFile = 2;
@@ -168,7 +168,7 @@ internal sealed partial class SupervisedProcess : IDisposable
         foreach (var id in receivers.Where(id => !ReachesAnyway(id, signal))) _ = SendSignal(id, number);
     }
 
-    /// <summary>A terminal sends Ctrl-C to a whole group, and many programs take a second one as an abort.</summary>
+    /// <summary>Whether the terminal signals the process itself. A second Ctrl-C often means abort.</summary>
     static bool ReachesAnyway(int id, PosixSignal signal) => OperatingSystem.IsWindows()
         || (signal is PosixSignal.SIGINT or PosixSignal.SIGQUIT && GroupOf(id) == OwnGroup()
             && Enumerable.Range(0, 3).Any(descriptor => ForegroundGroupOf(descriptor) == OwnGroup()));

@@ -11,7 +11,7 @@ internal sealed class WatchPrinter(bool asJson, bool withPositions)
         new WatchPosition(revision, IsListing: page.Next is not null || index + 1 < page.Entries.Count), "present",
         new KeyChange(entry.Key, entry))));
 
-    /// <summary>Leaves out the lines up to <paramref name="start"/>.</summary>
+    /// <summary>Prints a revision's changes, except those up to <paramref name="start"/>.</summary>
     public void Changes(KeyChanges changed, WatchPosition start) => KeyText.Write(changed.Changes
         .Select((change, index) => Line(
             new WatchPosition(changed.Revision, index + 1 < changed.Changes.Count ? index + 1 : 0),

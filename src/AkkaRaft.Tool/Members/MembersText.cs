@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>Configurations as text and JSON.</summary>
+/// <summary>Formats a group's membership as text and JSON, for the tool's output.</summary>
 public static class MembersText
 {
-    /// <summary>A table.</summary>
+    /// <summary>The members as a text table.</summary>
     public static string Of(RaftConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
@@ -53,7 +53,7 @@ public static class MembersText
         }.ToJsonString();
     }
 
-    /// <summary>A node's progress.</summary>
+    /// <summary>One line about a new member's catch-up.</summary>
     public static string Progress(RaftMemberProgress progress)
     {
         ArgumentNullException.ThrowIfNull(progress);

@@ -3,14 +3,14 @@ using System.CommandLine.Parsing;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>The node for offline work.</summary>
+/// <summary>Identifies the stopped node whose data an offline command works on.</summary>
 /// <param name="Node">Its id.</param>
 /// <param name="Cluster">Its cluster; null for the file's.</param>
 /// <param name="DataDir">Its data folder; null for the file's, or the default.</param>
-/// <param name="ConfigFile">HOCON over the program's own; null for none.</param>
+/// <param name="ConfigFile">The file of <c>--config</c>; null for none.</param>
 public sealed record OfflineOptions(NodeId Node, ClusterId? Cluster, string? DataDir, FileInfo? ConfigFile)
 {
-    /// <summary>Its group; null for the file's, or the default.</summary>
+    /// <summary>The node's group; null for the file's, or the default.</summary>
     public GroupId? Group { get; init; }
 }
 

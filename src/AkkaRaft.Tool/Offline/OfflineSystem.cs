@@ -24,7 +24,7 @@ public static class OfflineSystem
     public static Task<int> Run(OperatorProgram app, OfflineOptions options,
         Func<ActorSystem, RaftSettings, Task<int>> run) => Run(app, options, () => null, run);
 
-    /// <summary>The same, with a function that finds the group if no option names one.</summary>
+    /// <summary>Runs a command; <paramref name="findGroup"/> supplies the group if no option names one.</summary>
     internal static async Task<int> Run(OperatorProgram app, OfflineOptions options, Func<GroupId?> findGroup,
         Func<ActorSystem, RaftSettings, Task<int>> run)
     {

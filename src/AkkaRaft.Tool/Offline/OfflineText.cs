@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tool;
 
-/// <summary>A stopped node's data as text.</summary>
+/// <summary>Formats a stopped node's data for the output of <c>recover</c> and <c>restore</c>.</summary>
 public static class OfflineText
 {
     /// <summary>The stored state.</summary>
@@ -43,7 +43,7 @@ public static class OfflineText
             $"{member.Id} from {report.Configuration.Find(member.Id)?.Address} to {member.Address}"));
     }
 
-    /// <summary>What each node has and had, after a database lost rows.</summary>
+    /// <summary>Describes each node's log and what it lost, after the journal database lost rows.</summary>
     public static string Losses(RaftOfflineGroup group)
     {
         ArgumentNullException.ThrowIfNull(group);

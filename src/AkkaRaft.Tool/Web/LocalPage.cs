@@ -29,10 +29,10 @@ public sealed class LocalPage : IAsyncDisposable
     /// <summary>The secret URL, such as <c>http://localhost:4080/5f0c9a...</c>.</summary>
     public string Address { get; }
 
-    /// <summary>Starts to serve it.</summary>
-    /// <param name="client">A client of the group that it shows.</param>
+    /// <summary>Starts serving the dashboard.</summary>
+    /// <param name="client">A client of the group to show.</param>
     /// <param name="port">The port; 0 for a free one.</param>
-    /// <param name="commands">What else can be done on the page.</param>
+    /// <param name="commands">Additional buttons of the page.</param>
     /// <exception cref="IOException">The port is in use.</exception>
     public static Task<LocalPage> Start(RaftClient client, int port, params IEnumerable<RaftDashboardCommand> commands)
     {
