@@ -1,6 +1,6 @@
 namespace AkkaRaft.Analyzers;
 
-/// <summary>A replacement for the expression at a diagnostic. It travels to the code fix in the properties.</summary>
+/// <summary>A suggested replacement for reported code, passed to the code fix in diagnostic properties.</summary>
 internal sealed record Fix(string Title, string Replacement)
 {
     public ImmutableDictionary<string, string?> Properties =>

@@ -29,9 +29,7 @@ internal static class Library
         return table?.Type.IsTableOrCell() == true ? table : null;
     }
 
-    /// <summary>
-    /// The result types that a message declares with <see cref="TypedCommand"/> or <see cref="TypedQuery"/>.
-    /// </summary>
+    /// <summary>The result types that a message declares with the given marker interface.</summary>
     public static IReadOnlyList<ITypeSymbol> DeclaredResults(this ITypeSymbol message, string marker) =>
     [
         .. message.Supertypes().OfType<INamedTypeSymbol>()

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Analyzers;
 
-/// <summary>Extension methods that inspect a single operation.</summary>
+/// <summary>Extension methods that inspect a single Roslyn operation.</summary>
 internal static class Operations
 {
     public static IOperation Unconverted(this IOperation operation) =>
@@ -63,7 +63,7 @@ internal static class Operations
     public static bool IsOnlyWritten(this IOperation operation) =>
         operation.Parent is ISimpleAssignmentOperation assignment && assignment.Target == operation;
 
-    /// <summary>False for the part after "?.", which no other kind of expression can replace.</summary>
+    /// <summary>Whether a code fix can replace the expression. False for the part after "?.".</summary>
     public static bool StandsAlone(this IOperation operation) =>
         operation.Syntax.GetFirstToken().Parent is not (MemberBindingExpressionSyntax or BracketedArgumentListSyntax);
 

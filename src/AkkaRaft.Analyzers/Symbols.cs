@@ -46,7 +46,7 @@ internal static class Symbols
 
     public static bool IsAsynchronous(this IMethodSymbol method) => method.IsAsync || method.ReturnType.IsTask();
 
-    /// <summary>Such a parameter is a field in all but name.</summary>
+    /// <summary>Whether it is a primary constructor's parameter, which acts as a field.</summary>
     public static bool IsPrimaryConstructorParameter(this ISymbol symbol) =>
         symbol is IParameterSymbol { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Constructor } owner }
         && owner.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() is TypeDeclarationSyntax);

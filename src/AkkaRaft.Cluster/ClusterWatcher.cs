@@ -10,7 +10,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace AkkaRaft.Cluster;
 
-/// <summary>Follows Akka.Cluster for one group: passes address hints to its node, and runs the autopilot.</summary>
+/// <summary>Follows Akka.Cluster for one group: sends address hints and runs the membership autopilot.</summary>
 internal sealed class ClusterWatcher(RaftClusterGroup attached) : UntypedActor, IWithTimers
 {
     readonly RaftGroup _group = attached.Group;
@@ -198,7 +198,7 @@ internal sealed class ClusterWatcher(RaftClusterGroup attached) : UntypedActor, 
         public static readonly Tick Instance = new();
     }
 
-    /// <summary><c>Status</c> is null if the node did not answer.</summary>
+    /// <summary>The result of polling the node's status; null if the node did not answer.</summary>
     sealed record Polled(RaftStatus? Status) : INoSerializationVerificationNeeded;
 
     sealed record Acted(RaftAutopilotAction Action, string Reason, RaftConfiguration? Configuration, Exception? Failure)

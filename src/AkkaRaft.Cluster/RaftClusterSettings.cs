@@ -76,10 +76,10 @@ public sealed record RaftClusterSettings
     /// <summary>Whether dead members are removed or replaced. Default true.</summary>
     public bool RemoveDead { get; private init; }
 
-    /// <summary>How long a member must be dead before that. Default 10 minutes.</summary>
+    /// <summary>How long a member must be dead before it is removed. Default 10 minutes.</summary>
     public TimeSpan RemoveDeadAfter { get; private init; }
 
-    /// <summary>Without a replacement, a dead voter stays if fewer voters would be left. Default 3.</summary>
+    /// <summary>The fewest voters to leave when a dead voter is removed without a replacement. Default 3.</summary>
     public int MinVoters { get; private init; }
 
     /// <summary>The most voters that the autopilot promotes to; odd. Default 5.</summary>
@@ -224,7 +224,7 @@ public sealed record RaftClusterSettings
         }
     }
 
-    /// <summary>Includes conflicts with the group's settings.</summary>
+    /// <summary>All errors, including conflicts with the group's settings.</summary>
     internal IReadOnlyList<string> ErrorsWith(RaftSettings group) =>
         [.. Errors(), .. Autopilot && RemoveDead && RemoveDeadAfter <= group.ElectionTimeoutMax
         ? new[] { $"{Section}.autopilot.remove-dead-after = {Of(RemoveDeadAfter)}: it must be longer than "
@@ -239,7 +239,7 @@ public sealed record RaftClusterSettings
     /// <summary>Usable values that are probably mistakes.</summary>
     internal IEnumerable<string> Warnings => _warnings.Values;
 
-    /// <summary>For the test of reference.conf.</summary>
+    /// <summary>The HOCON keys that are read. A test compares them with reference.conf.</summary>
     internal static IReadOnlyList<string> Keys()
     {
         var reader = new SettingsReader(Config.Empty, ReferenceConfig.GetConfig(Section), key => key);

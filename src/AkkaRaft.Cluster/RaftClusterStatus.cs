@@ -25,7 +25,7 @@ public sealed record RaftClusterStatus
     /// <summary>Whether this node's cluster member is leaving.</summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>Null if the autopilot is off or has not run yet.</summary>
+    /// <summary>The autopilot's latest decision; null if it is off or has not run yet.</summary>
     public RaftAutopilotDecision? LastDecision { get; init; }
 
     /// <summary>The time of <see cref="LastDecision"/>, by the node's wall clock.</summary>
@@ -52,7 +52,7 @@ public sealed record RaftClusterStatus
     }
 }
 
-/// <summary>The changes that an autopilot makes.</summary>
+/// <summary>The changes that the autopilot, which manages a group's members automatically, can make.</summary>
 public enum RaftAutopilotActionKind
 {
     /// <summary>Puts a member's new address into the configuration.</summary>
@@ -83,7 +83,7 @@ public sealed record RaftAutopilotAction(RaftAutopilotActionKind Kind, string Wh
 /// <param name="Reason">Why, or what the autopilot waits for.</param>
 public sealed record RaftAutopilotDecision(RaftAutopilotAction? Action, string Reason);
 
-/// <summary>A requested change.</summary>
+/// <summary>A membership change that the autopilot requested, and its outcome.</summary>
 /// <param name="Action">The change.</param>
 /// <param name="Reason">Why.</param>
 /// <param name="IsOver">Whether it has ended.</param>

@@ -16,7 +16,7 @@ public static class CoordinationHostingExtensions
 {
     const string Group = "coordination";
 
-    /// <summary>For a transaction that compares and writes the largest value.</summary>
+    /// <summary>Large enough for a transaction that compares and writes the largest value.</summary>
     const int MaxPayloadSize = 4 * 1024 * 1024;
 
     /// <summary>

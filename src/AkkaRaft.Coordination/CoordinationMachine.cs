@@ -19,7 +19,7 @@ public sealed class CoordinationMachine : TableStateMachine
     internal const string KeyFeed = "keys";
 
     /// <summary>
-    /// A constant, since the wait after a restore must cover leases that the restored state has lost.
+    /// The longest lease of a lock. A constant, since the wait after a restore must cover leases that were lost.
     /// </summary>
     internal static readonly TimeSpan LongestLockLease = TimeSpan.FromMinutes(1);
 
@@ -61,7 +61,7 @@ public sealed class CoordinationMachine : TableStateMachine
 
     static string TimerOf(long lease) => string.Create(CultureInfo.InvariantCulture, $"lease {lease}");
 
-    /// <summary>The id of a lease is the revision that granted it.</summary>
+    /// <summary>Finds a lease, unless it predates a restore. Its id is the revision that granted it.</summary>
     StoredLease? Live(long id) => id >= GroupHistory.FirstRevision ? _leases.GetValueOrDefault(id) : null;
 
     long Renew(long id, TimeSpan duration)
@@ -89,7 +89,7 @@ public sealed class CoordinationMachine : TableStateMachine
             : result;
     }
 
-    /// <summary>A command grants each lock at most once, so its revision is a fencing token.</summary>
+    /// <summary>The next fencing token: the command's revision, since a command grants a lock at most once.</summary>
     /// <returns>0 during the wait after a restore.</returns>
     long NextToken()
     {

@@ -13,7 +13,7 @@ public sealed class PersistenceMachine : TableStateMachine
 {
     internal const string Feed = "appends";
 
-    /// <summary>Offsets lie above it, so a query can tell them from those of other journals.</summary>
+    /// <summary>All event offsets are above this, so a query can recognize those of other journals.</summary>
     internal const long LeastOffset = 1_000_000_000_000_000;
 
     readonly Cell<long> _lastOffset;
@@ -49,8 +49,8 @@ public sealed class PersistenceMachine : TableStateMachine
 
     byte[] Apply(byte[] operations)
     {
-        // A history's first revision is its time in microseconds. So after a restore or a recovery, offsets continue
-        // above the lost ones, which projections may have stored.
+        // A restore or a recovery sets FirstRevision to its time in microseconds. So offsets continue above the lost
+        // ones, which projections may have stored.
         var scope = new CommandScope(Math.Max(Math.Max(_lastOffset.Value, LeastOffset), GroupHistory.FirstRevision));
         var (reader, refused, wasPurging) = (new ByteReader(operations), new ByteWriter(0), _deletions.ArePending);
         for (var ordinal = 0; reader.HasMore; ordinal++)

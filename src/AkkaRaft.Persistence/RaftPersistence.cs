@@ -47,7 +47,7 @@ public sealed class RaftPersistence : IExtension
 
     internal Lanes EventLanes { get; } = new();
 
-    /// <summary>Separate from the events' lanes, so that a large snapshot delays no event.</summary>
+    /// <summary>Orders each id's snapshot requests, apart from its events so that they delay no event.</summary>
     internal Lanes SnapshotLanes { get; } = new();
 
     /// <summary>The extension of a system. The first call starts the node or client.</summary>

@@ -2,7 +2,7 @@ using AkkaRaft.Analyzers.Flow;
 
 namespace AkkaRaft.Analyzers.Checks;
 
-/// <summary>Reports clocks, randomness, I/O, tasks and unstable hash codes.</summary>
+/// <summary>Reports a handler's use of clocks, randomness, I/O, tasks and unstable hash codes.</summary>
 internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings findings)
 {
     public void Check(Site site)

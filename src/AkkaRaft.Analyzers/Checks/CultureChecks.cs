@@ -120,7 +120,7 @@ internal sealed class CultureChecks(Logging logging, Findings findings)
         });
     }
 
-    // These format a value and have no overload that takes a culture.
+    // Whether the value is concatenated or appended to a string, which formats it with the current culture.
     static bool IsJoinedToText(IOperation value) =>
         (value.Parent is IConversionOperation boxing ? boxing.Parent : value.Parent) switch
         {

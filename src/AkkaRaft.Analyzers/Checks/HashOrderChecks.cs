@@ -18,7 +18,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
         "OrderByDescending", "ToLookup", "Add", "AddRange", "Remove",
     ];
 
-    // Their result has the same elements in any order of the input.
+    // Operators that pass the input's order on, but return the same elements for any order.
     static readonly HashSet<string> OrderPreserving =
     [
         "Where", "Select", "SelectMany", "OfType", "Cast", "Distinct", "Concat", "Append", "Prepend", "Union", "Except",
@@ -88,7 +88,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
             || operations.Any(operation => Appends(operation, loop) || Overwrites(operation, loop, operations));
     }
 
-    // A search that returns a constant, such as "return true", has the same result in any order.
+    // Whether it exits the loop early. Returning a constant does not count: the result is the same in any order.
     static bool Leaves(IOperation operation, IForEachLoopOperation loop) => operation switch
     {
         IBranchOperation branch => branch.Target.Is(loop.ExitLabel),
@@ -118,7 +118,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
                 .Any(use => Successors(use, false) is null && !logging.IsOnlyLogged(use));
     }
 
-    // The last element wins, or an iteration reads what earlier ones wrote. A plain sum does neither.
+    // Whether the last element wins, or an iteration reads what earlier ones wrote. A plain sum does neither.
     bool Overwrites(IOperation target, IForEachLoopOperation loop, List<IOperation> operations)
     {
         if (!target.IsWritten() || target.Variable() is not { } variable || !IsShared(target, loop)
@@ -158,7 +158,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
     static bool IsHashed(ITypeSymbol? type) =>
         type is not null && Hashed.Contains((type.ContainingType ?? type).Name) && type.IsIn("System.Collections");
 
-    // The contents of such a collection do not depend on the insertion order.
+    // Whether the collection is a set or a map, whose contents do not depend on the insertion order.
     static bool IsKeyed(ITypeSymbol? type) => type.IsIn("System.Collections")
         && (IsHashed(type) || type.FullName() is var name
             && (name.Contains("Sorted") || name.EndsWith("Set", StringComparison.Ordinal)

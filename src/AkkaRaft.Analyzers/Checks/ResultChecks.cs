@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace AkkaRaft.Analyzers.Checks;
 
-/// <summary>Reports results that are tasks, the whole state, or not of the declared type.</summary>
+/// <summary>Reports handler results that are tasks, the whole state, or not of the declared type.</summary>
 internal sealed class ResultChecks(SourceCode code, Findings findings)
 {
     /// <summary>Checks <c>Propose&lt;T&gt;</c>, <c>Query&lt;T&gt;</c> and their variants.</summary>
@@ -88,7 +88,7 @@ internal sealed class ResultChecks(SourceCode code, Findings findings)
             || value?.Syntax is ExpressionSyntax expression
             && value.SemanticModel.ClassifyConversion(expression, declared).IsImplicit);
 
-    // A number, a string or one row is a plausible result: "add => _total += add.Amount".
+    // Reports a lambda that returns the state it assigns. Numbers, strings and single rows are plausible results.
     void CheckAssignment(Handler handler, IArgumentOperation argument)
     {
         if (argument.Value is not IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda }
@@ -107,7 +107,7 @@ internal sealed class ResultChecks(SourceCode code, Findings findings)
         registration is { TargetMethod.Arity: 2, Syntax: InvocationExpressionSyntax { Expression: var name } }
         && name.DescendantNodesAndSelf().OfType<GenericNameSyntax>().Any();
 
-    // The client tests the result's type and does not convert it: an int is not a long.
+    // Whether a result may be of the wanted type. The client does not convert it: an int is not a long.
     static bool MayBe(ITypeSymbol actual, ITypeSymbol wanted, Compilation compilation) =>
         IsOpen(actual) || IsOpen(wanted)
         || compilation.ClassifyConversion(actual.WithoutNullable()!, wanted.WithoutNullable()!)

@@ -2,10 +2,13 @@ using AkkaRaft.Analyzers.Flow;
 
 namespace AkkaRaft.Analyzers.Checks;
 
-/// <summary>Reports changes of a table machine that do not reach its tables, and writes outside commands.</summary>
+/// <summary>
+/// For a state machine with tables: reports state changes that are not stored in a table, and table writes outside
+/// command handlers.
+/// </summary>
 internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings findings)
 {
-    /// <summary>A handler such as <c>state.Put</c> changes an object that outlives it.</summary>
+    /// <summary>Reports a method-group handler, such as <c>state.Put</c>, that mutates state outside tables.</summary>
     public void CheckMethodGroup(Handler handler)
     {
         if (handler is { HasTables: true, Kind: HandlerKind.Command }
@@ -46,7 +49,7 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
 
     static bool IsCopy(IOperation changed) => changed is ILocalReferenceOperation { Type.IsValueType: true };
 
-    // A machine that moves from fields to tables keeps its old handlers and their snapshot for a while.
+    // Whether the machine also snapshots its fields, as it does while it migrates from fields to tables.
     bool SnapshotsFields(Handler handler) =>
         handler.Machine.Supertypes().OfType<INamedTypeSymbol>().Where(code.Declares).SelectMany(code.OperationsOf)
             .Any(operation => operation is IInvocationOperation { TargetMethod: { Name: "Snapshot" } method }
@@ -66,8 +69,7 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
         if (SourceCode.CalleesOf(change).SelectMany(code.BodiesOf).SelectMany(code.WithCallees).Any(WritesTable))
             return true;
 
-        // Any later use of the whole value may store it. A use of one of its parts counts only in a write to that
-        // table.
+        // Any later use of the whole value may store it. A use of a part counts only in a write to that table.
         return origins.OfType<ILocalReferenceOperation>().Where(origin => !origin.Type.IsTableOrCell())
             .SelectMany(origin => code.UsesOf(origin.Local))
             .Where(use => use.Syntax.SpanStart >= change.Syntax.Span.End || use.Owner() is var owner

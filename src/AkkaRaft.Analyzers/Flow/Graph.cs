@@ -1,6 +1,6 @@
 namespace AkkaRaft.Analyzers.Flow;
 
-/// <summary>Traversal without recursion: calls and assignments form cycles and long chains.</summary>
+/// <summary>Graph traversal without recursion, since calls and assignments form cycles and long chains.</summary>
 internal static class Graph
 {
     /// <summary>The start nodes and all nodes reachable from them, each once, breadth first.</summary>

@@ -28,7 +28,7 @@ internal sealed record Handler(
     public bool HasTables { get; } = Machine.Inherits(Library.TableMachine);
 
     /// <summary>
-    /// A program written for release 0.2 has no such handler, so an error in it breaks no existing build.
+    /// Whether it uses tables or typed results. Release 0.2 had neither, so an error here breaks no existing build.
     /// </summary>
     public bool UsesNewApi => HasTables || DeclaredResults.Count > 0;
 

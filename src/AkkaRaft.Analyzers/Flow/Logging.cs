@@ -14,7 +14,7 @@ internal sealed class Logging(SourceCode code)
     /// <summary>Whether the operation is part of a logging call or of a throw.</summary>
     public static bool IsInLogCall(IOperation operation) => IsSink(operation) || IsSink(Outermost(operation).Parent);
 
-    /// <summary>Whether all uses of the value, also through locals and parameters, are such calls.</summary>
+    /// <summary>Whether the value ends only in logging calls or throws, also through locals and parameters.</summary>
     public bool IsOnlyLogged(IOperation operation)
     {
         var uses = Graph.Reachable([operation], use => IsInLogCall(use) ? [] : NextUses(use));

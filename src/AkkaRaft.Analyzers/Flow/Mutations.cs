@@ -57,7 +57,10 @@ internal sealed class Mutations(SourceCode code)
         }
     }
 
-    /// <summary>The machine's own methods are left out: their changes are reported where they are made.</summary>
+    /// <summary>
+    /// Whether the method mutates the object that it is called on. False for the state machine's own methods, whose
+    /// mutations are reported where they are made.
+    /// </summary>
     public bool ChangesReceiver(IMethodSymbol method) =>
         method.MethodKind != MethodKind.Constructor && !method.ContainingType.IsMachine()
         && Changes(method, method.OriginalDefinition);
@@ -104,7 +107,7 @@ internal sealed class Mutations(SourceCode code)
     static IMethodSymbol? GetterOf(IOperation value) =>
         (value as IInvocationOperation)?.TargetMethod ?? (value as IPropertyReferenceOperation)?.Property.GetMethod;
 
-    // The subject is a parameter, or the method itself for its receiver.
+    // Whether the method mutates the subject: one of its parameters, or `this` if the subject is the method itself.
     bool Changes(IMethodSymbol method, ISymbol subject) => code.Declares(method) && Once(_changed, subject, false, () =>
         code.BodiesOf(method).SelectMany(body => body.Descendants()).SelectMany(Of)
             .SelectMany(mutation => mutation.Object is null ? [] : OriginsOf(mutation.Object))
@@ -112,7 +115,7 @@ internal sealed class Mutations(SourceCode code)
                 ? !isCopy && origin.Variable().Is(subject)
                 : IsThis(origin)));
 
-    // Only the origins that are visible to the caller.
+    // The origins of the method's result that its caller can see: tables, `this` and static variables.
     IReadOnlyList<IOperation> ReturnedBy(IMethodSymbol method) => Once(_returned, method.OriginalDefinition, [], () =>
     [
         .. code.ReturnsOf(method).SelectMany(OriginsOf)
@@ -123,7 +126,7 @@ internal sealed class Mutations(SourceCode code)
         operation is IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance }
         || operation.Variable()?.IsPrimaryConstructorParameter() == true;
 
-    // A recursive call gets the provisional result, which ends the recursion.
+    // Memoizes an answer. A recursive call gets the provisional result, which ends the recursion.
     static T Once<T>(Dictionary<ISymbol, T> answers, ISymbol key, T provisional, Func<T> compute)
     {
         if (answers.TryGetValue(key, out var known)) return known;

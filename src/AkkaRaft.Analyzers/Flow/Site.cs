@@ -12,7 +12,7 @@ internal enum Reach
     Setup,
 }
 
-/// <summary>An operation that a handler depends on.</summary>
+/// <summary>A Roslyn operation that a state machine's handler depends on; the checks inspect each one.</summary>
 /// <param name="Methods">The methods that run as part of the handler.</param>
 internal sealed record Site(Handler Handler, IOperation Operation, Reach Reach, ISet<ISymbol> Methods)
 {

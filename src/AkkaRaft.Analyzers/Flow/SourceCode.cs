@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaRaft.Analyzers.Flow;
 
-/// <summary>The project's own code: bodies of methods, and the values and uses of variables.</summary>
+/// <summary>Looks up the analyzed project's code: method bodies, and the values and uses of variables.</summary>
 internal sealed class SourceCode(Compilation compilation, CancellationToken stop)
 {
     readonly Dictionary<SyntaxTree, SemanticModel> _models = [];

@@ -1,12 +1,12 @@
 namespace AkkaRaft.Analyzers.Flow;
 
-/// <summary>The values and uses of variables, regardless of control flow.</summary>
+/// <summary>Indexes the values assigned to each variable, and its reads, regardless of control flow.</summary>
 internal sealed class VariableIndex
 {
     readonly Dictionary<ISymbol, ImmutableList<IOperation>> _values = new(SymbolEqualityComparer.Default);
     readonly Dictionary<ISymbol, ImmutableList<IOperation>> _uses = new(SymbolEqualityComparer.Default);
 
-    /// <summary>The value of a loop variable is its loop, and that of an out argument is the call.</summary>
+    /// <summary>The values assigned to it: for a loop variable the loop, for an out argument the call.</summary>
     public IReadOnlyList<IOperation> ValuesOf(ISymbol variable) => Get(_values, variable);
 
     public IReadOnlyList<IOperation> UsesOf(ISymbol variable) => Get(_uses, variable);

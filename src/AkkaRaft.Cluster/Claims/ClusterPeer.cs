@@ -2,6 +2,6 @@ using Akka.Cluster;
 
 namespace AkkaRaft.Cluster.Claims;
 
-/// <summary>What the address book needs of a cluster member. <c>Address</c> is <c>host:port</c>.</summary>
+/// <summary>An Akka.Cluster member, as input to <see cref="GossipView"/>. The address is host:port.</summary>
 internal sealed record ClusterPeer(string Address, MemberStatus Status, bool IsReachable,
     IReadOnlyCollection<string> Roles);

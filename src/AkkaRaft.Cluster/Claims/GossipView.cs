@@ -2,7 +2,7 @@ using Akka.Cluster;
 
 namespace AkkaRaft.Cluster.Claims;
 
-/// <summary>The address book: which cluster member claims which node. Pure.</summary>
+/// <summary>The address book: maps Raft node ids to the cluster members that claim them by a role.</summary>
 /// <param name="Nodes">Nodes with exactly one claim.</param>
 /// <param name="Disputed">Ids with several claims, all ignored: any could be the mistake.</param>
 /// <param name="Problems">Errors in the claims, in a stable order.</param>
@@ -49,7 +49,7 @@ internal sealed record GossipView(
         return new GossipView(nodes.ToImmutable(), disputed.ToImmutable(), [.. problems]);
     }
 
-    // Exiting and Down members claim nothing: a new incarnation may have the name already.
+    // Exiting and Down members claim nothing: a new incarnation may already use the node id.
     static bool Counts(ClusterPeer peer, RaftClusterSettings settings) =>
         peer.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up or MemberStatus.Leaving
         && peer.Roles.Contains(settings.Role);

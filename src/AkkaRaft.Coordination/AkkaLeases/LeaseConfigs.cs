@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>The files hocon/lease*.conf. Each call parses anew, since Akka's merges can modify a config.</summary>
+/// <summary>Loads hocon/lease*.conf. Each call parses again, since Akka's merges can modify a config.</summary>
 internal static class LeaseConfigs
 {
     public static Config Defaults => Read("lease");

@@ -6,7 +6,7 @@ using AkkaRaft.Coordination.Leases;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>The connection that all leases with the same settings share. It runs a trial when it is created.</summary>
+/// <summary>The connection shared by Akka leases with equal settings. Starts a <see cref="LeaseTrial"/>.</summary>
 internal sealed class LeaseSource
 {
     static readonly TimeSpan NoWait = TimeSpan.FromMilliseconds(1);

@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>Rejects timeouts with which the first crash would down a healthy cluster.</summary>
+/// <summary>Rejects lease timeouts with which the first crash would down a healthy cluster.</summary>
 internal static class LeaseTimes
 {
     const string Resolver = "akka.cluster.split-brain-resolver";

@@ -6,8 +6,8 @@ using Akka.Event;
 namespace AkkaRaft.Coordination.AkkaLeases;
 
 /// <summary>
-/// Acquires and releases a lease at startup. The resolver first uses its lease during a partition, when a wrong setup
-/// would down the cluster.
+/// Acquires and releases a lease at startup. The split-brain resolver first uses its lease during a partition, when a
+/// wrong setup would down the cluster.
 /// </summary>
 /// <param name="system">Its address names the lease.</param>
 /// <param name="locks">The locks of the real leases.</param>
@@ -52,7 +52,7 @@ internal sealed class LeaseTrial(ExtendedActorSystem system, RaftLocks locks, Ti
         }
     }
 
-    /// <summary>Null if a lease can be acquired. After the trial, a read shows that without a log entry.</summary>
+    /// <summary>Why no lease can be acquired, or null. After the trial passes, a read is enough to check.</summary>
     public async Task<string?> WhyNot(CancellationToken cancellationToken)
     {
         if (!_passed.Task.IsCompleted) return Explained(_cause);

@@ -8,7 +8,7 @@ internal sealed class LeaseWait(RaftLocks locks, LeaseSettings settings)
 {
     static readonly TimeSpan BetweenPolls = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A live owner renews slightly more often than this.</summary>
+    /// <summary>The interval between requests for the lock. A live owner renews slightly more often.</summary>
     TimeSpan BetweenClaims => settings.TimeoutSettings.HeartbeatTimeout / 5;
 
     /// <returns>Null if another owner is alive.</returns>
@@ -48,7 +48,7 @@ internal sealed class LeaseWait(RaftLocks locks, LeaseSettings settings)
         }
     }
 
-    /// <summary>A claim is a log entry. Reads show when the holder has gone, but not that it has renewed.</summary>
+    /// <summary>Delays the next lock request, which costs a log entry, unless a read shows no holder.</summary>
     async Task UntilWorthAClaim(bool hasHolder, CancellationToken cancellationToken)
     {
         var started = TimeProvider.System.GetTimestamp();

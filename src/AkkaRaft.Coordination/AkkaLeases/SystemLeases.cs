@@ -7,7 +7,7 @@ using AkkaRaft.Hosting;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>What the leases of one ActorSystem share, so that one entry renews them all.</summary>
+/// <summary>State shared by the Akka leases of one ActorSystem, so that one log entry renews them all.</summary>
 internal sealed class SystemLeases(ExtendedActorSystem system) : IExtension
 {
     static readonly Config Defaults = LeaseConfigs.Defaults.GetConfig(RaftLease.ConfigPath);

@@ -29,7 +29,7 @@ internal static class KeyLimits
             $"The {name} has {bytes} bytes in UTF-8, and may have {MaxKeyBytes}. Use a shorter one.", name);
     }
 
-    /// <summary>All releases must map a name identically, or their processes would take different locks.</summary>
+    /// <summary>Hashes an invalid lock name. All releases must agree, or they would take different locks.</summary>
     public static string ValidOrHashed(string name)
     {
         ArgumentNullException.ThrowIfNull(name);

@@ -25,8 +25,7 @@ internal sealed class PageReader(Connection group)
         }
     }
 
-    /// <summary>Reads a one-entry page whose value fits only as plain bytes, not as base64. The Next of an empty page
-    /// gives its key.</summary>
+    /// <summary>Reads a one-entry page whose value fits only as raw bytes. An empty page gives its key.</summary>
     /// <returns>Null if the key has changed since that page's revision.</returns>
     async Task<KeyPage?> TryReadFirst(GetKeys none, CancellationToken cancel)
     {

@@ -5,7 +5,7 @@ using AkkaRaft.Coordination.Machine;
 
 namespace AkkaRaft.Coordination.Keys;
 
-/// <summary>Reads the feed of keys once for all the watches of a store, however many there are.</summary>
+/// <summary>Reads the change feed of keys once for all the watches of a store, however many there are.</summary>
 /// <remarks>
 /// A watcher joins only a reader that has not passed its revision, so it misses nothing. If there is none, it starts
 /// one, and two readers that have reached the same revision merge. A reader never waits for a consumer: a watcher that
@@ -16,7 +16,7 @@ internal sealed class WatchReaders(Connection group)
     readonly Lock _gate = new();
     readonly List<Reader> _readers = [];
 
-    /// <exception cref="RevisionCompactedException">The revision is of another history, or in the future.</exception>
+    /// <exception cref="RevisionCompactedException">The revision predates a restore, or is in the future.</exception>
     public async Task<Watcher> Join(string prefix, long after, CancellationToken cancellationToken)
     {
         var start = await group.QueryWithRetries(new GetWatchStart(after), cancellationToken).NoContext();

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Coordination.Keys;
 
-/// <summary>The queue of revisions for the consumer of one watch.</summary>
+/// <summary>Queues the key changes of one watch for its consumer; <see cref="WatchReaders"/> fills it.</summary>
 /// <remarks>A channel would use the thread pool, which a simulation cannot allow.</remarks>
 internal sealed class Watcher(string prefix, long after, long maxBacklog)
 {
@@ -13,10 +13,10 @@ internal sealed class Watcher(string prefix, long after, long maxBacklog)
     /// <summary>All matching changes up to this revision have been queued.</summary>
     public long Reached { get; private set; } = after;
 
-    /// <summary>Why it has ended; null if it may resume after <see cref="Reached"/>.</summary>
+    /// <summary>Why the watcher has ended; null if it may resume after <see cref="Reached"/>.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <returns>False if it has ended, since its consumer is too far behind.</returns>
+    /// <returns>False if the watcher has ended, because its consumer is too far behind.</returns>
     public bool Offer(KeyChanges revision)
     {
         if (revision.Revision <= Reached) return true;
@@ -55,7 +55,7 @@ internal sealed class Watcher(string prefix, long after, long maxBacklog)
         lock (_gate) _changed?.TrySetResult();
     }
 
-    /// <returns>Null after its end.</returns>
+    /// <returns>The next revision's changes; null once the watcher has ended and its queue is empty.</returns>
     public async ValueTask<KeyChanges?> Next(CancellationToken cancellationToken)
     {
         while (true)

@@ -126,7 +126,7 @@ internal sealed class Connection(Func<TimeSpan?, CancellationToken, Task<RaftCli
         return Task.Delay(BetweenRetries, Time, cancellationToken);
     }
 
-    /// <summary>Detached, since a logger that blocks or throws must not harm a timer or a finalizer.</summary>
+    /// <summary>Logs in the background: a logger that blocks or throws must not harm a timer or finalizer.</summary>
     public void Warn(string text)
     {
         if (Log is not { } log) return;

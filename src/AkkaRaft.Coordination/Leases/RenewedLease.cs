@@ -15,7 +15,7 @@ namespace AkkaRaft.Coordination.Leases;
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and is canceled with the lease.")]
 internal sealed class RenewedLease
 {
-    /// <summary>A safety margin for a late timer: the owner must be notified before the lease expires.</summary>
+    /// <summary>The fraction of the duration that the owner relies on. The rest is a margin for a late timer.</summary>
     const double UsedShare = 0.95;
 
     const int RenewalsPerValidity = 5;
@@ -35,10 +35,10 @@ internal sealed class RenewedLease
 
     public long Id { get; }
 
-    /// <summary>For this package's own background work, whose callbacks do not block.</summary>
+    /// <summary>Canceled when the lease is lost. Only for this package: its callbacks must not block.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>It reads the clock, so it is false after a pause even if no timer has run yet.</summary>
+    /// <summary>Whether the lease is still held. Reads the clock, so a pause is noticed before any timer.</summary>
     public bool IsValid => Remaining > TimeSpan.Zero;
 
     TimeSpan Remaining
@@ -144,12 +144,12 @@ internal sealed class RenewedLease
         while (await TrySend(RenewOnce).NoContext());
     }
 
-    /// <summary>Renewals fall on multiples of their period, so that those of one process share a batch.</summary>
+    /// <summary>The time to the next multiple of the renewal period, so that a process's renewals batch.</summary>
     TimeSpan UntilRenewal()
     {
         var period = _validity.Ticks / RenewalsPerValidity;
         var sent = _group.Time.GetElapsedTime(_group.Origin, _sentAt).Ticks;
-        // The tenth is for a timer that has fired just before its multiple.
+        // Adds a tenth of a period, so that a timer that fired slightly early does not renew twice for one multiple.
         var due = (sent + period + (period / 10)) / period * period;
         return Clamped(new TimeSpan(due) - _group.Time.GetElapsedTime(_group.Origin));
     }

@@ -3,7 +3,7 @@ using AkkaRaft.Coordination.Machine;
 
 namespace AkkaRaft.Coordination.Locks;
 
-/// <summary>One attempt to get a lock, and then its ownership.</summary>
+/// <summary>The client's state of one lock request, from queueing through ownership to release.</summary>
 internal sealed class Claim(LockSession session, long request)
 {
     public LockSession Session => session;
@@ -15,7 +15,7 @@ internal sealed class Claim(LockSession session, long request)
 
     public LossSignal Loss { get; } = new();
 
-    /// <summary>For this package alone, so that no callback of the application can delay it.</summary>
+    /// <summary>A second loss signal for this package, which the application's callbacks cannot delay.</summary>
     public LossSignal PrivateLoss { get; } = new();
 
     public Task<ClaimResult>? Sent { get; set; }

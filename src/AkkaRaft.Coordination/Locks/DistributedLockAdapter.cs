@@ -26,7 +26,7 @@ internal sealed class DistributedLockAdapter(RaftLocks locks, Connection group, 
         CancellationToken cancellationToken = default) =>
         group.Detach(() => AcquireAsync(timeout, cancellationToken).AsTask()).GetAwaiter().GetResult();
 
-    /// <summary>As with the other providers, a release does not cancel its token.</summary>
+    /// <summary>A held lock. As with other providers, a release does not cancel its lost token.</summary>
     sealed class Handle : IDistributedSynchronizationHandle
     {
         readonly Connection _group;

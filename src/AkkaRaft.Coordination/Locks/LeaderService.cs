@@ -15,7 +15,7 @@ public abstract class LeaderService(RaftLocks locks, string election) : Backgrou
     /// <summary>What observers see of this process, such as its address. Null for the options' owner.</summary>
     protected virtual string? Owner => null;
 
-    // It resigns before any service stops. After the ActorSystem's stop, a successor would wait for the lease.
+    // Resigns before any service stops. After the ActorSystem's stop, a successor would wait for the lease.
     Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken) =>
         base.StopAsync(cancellationToken);
 

@@ -4,7 +4,7 @@ using AkkaRaft.Coordination.Machine;
 
 namespace AkkaRaft.Coordination.Locks;
 
-/// <summary>One lease with all the claims of a process, so that one entry renews them all.</summary>
+/// <summary>One lease with all lock requests (claims) of a process, so that one log entry renews them.</summary>
 internal sealed class LockSession
 {
     /// <summary>

@@ -184,7 +184,7 @@ public sealed class RaftLocks : IDistributedLockProvider, IDisposable, IAsyncDis
         }
     }
 
-    /// <summary>Concurrent callers share one grant of a lease.</summary>
+    /// <summary>Opens a lock request in the current session. Concurrent callers share one lease grant.</summary>
     async Task<Claim> Open(CancellationToken cancellationToken)
     {
         for (Task<LockSession>? ended = null; ;)

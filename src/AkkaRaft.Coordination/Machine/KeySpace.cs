@@ -1,13 +1,13 @@
 namespace AkkaRaft.Coordination.Machine;
 
-/// <summary>The keys and their values. Each command that changes some publishes them as one revision.</summary>
+/// <summary>The state machine's key-value store. A command publishes its changes as one revision.</summary>
 internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(long Lease, string Key), bool> leased,
     Cell<long> used, Cell<long> quota, ChangeFeed<byte[]> changes)
 {
     /// <summary>A page ends with the entry that reaches this size.</summary>
     const int PageBytes = 1024 * 1024;
 
-    /// <summary>It ends earlier if its JSON would not fit into an answer of the group's default size.</summary>
+    /// <summary>A page also ends at this JSON size, to fit into an answer of the group's default size.</summary>
     const int EncodedPageBytes = 4 * 1000 * 1000;
 
     // For the row of a single put, which the table and the feed copy.

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Coordination.Machine;
 
-/// <summary>A queue of claims for each lock, in log order. Only the first claim of a queue can have a token.</summary>
+/// <summary>Each lock's queue of requests (claims), in log order. Only the first has a fencing token.</summary>
 /// <param name="queues">By the lock's name and the revision of the claim.</param>
 /// <param name="claims">By lease and request.</param>
 /// <param name="changes">Each change of a holder.</param>

@@ -1,17 +1,17 @@
 namespace AkkaRaft.Coordination.Machine;
 
-// The names of these types and of their members are stored in logs and snapshots.
+// The messages and rows of CoordinationMachine. Their type and member names are stored in logs and snapshots.
 
-/// <summary>Returns the id of the lease.</summary>
+/// <summary>Creates a lease, and returns its id.</summary>
 internal sealed record GrantLease(TimeSpan Duration) : IRaftCommand<long>;
 
-/// <summary>Returns false if the lease has ended, or is from before a restore.</summary>
+/// <summary>Extends a lease. Returns false if the lease has ended, or is from before a restore.</summary>
 internal sealed record RenewLease(long Id) : IRaftCommand<bool>;
 
-/// <summary>Sent by the lease's owner or by its timer. It frees the lease's locks and deletes its keys.</summary>
+/// <summary>Ends a lease: frees its locks and deletes its keys. Sent by its owner or its timer.</summary>
 internal sealed record EndLease(long Id);
 
-/// <summary>Idempotent: a lease numbers its requests.</summary>
+/// <summary>Requests a lock (a claim). Idempotent, since each lease numbers its requests.</summary>
 internal sealed record ClaimLock(long Lease, long Request, string Name, string Owner, bool Waits)
     : IRaftCommand<ClaimResult>;
 
@@ -37,7 +37,7 @@ internal enum ClaimState
 /// <param name="HolderSeen">If busy: the revision of the holder's last grant or renewal; 0 without a holder.</param>
 internal sealed record ClaimResult(ClaimState State, long Token = 0, long HolderSeen = 0);
 
-/// <summary>In the feed of locks. A null holder means that the lock is free.</summary>
+/// <summary>A change of a lock's holder, in the change feed. A null holder means that the lock is free.</summary>
 internal sealed record LockChanged(string Name, long Lease, long Request, LockHolder? Holder);
 
 internal sealed record GetGrants(long Lease) : IRaftQuery<Grants>;
@@ -68,7 +68,7 @@ internal sealed record GetKeys(string Prefix, string From, string? Before, int L
 
 internal sealed record GetWatchStart(long After) : IRaftQuery<WatchStart>;
 
-/// <summary>Without a position, the revision is of an earlier history, or in the future.</summary>
+/// <summary>Where a watch starts in the feed; null if the revision predates a restore or is too high.</summary>
 internal sealed record WatchStart(ChangePosition? Position);
 
 /// <param name="Duration">From a renewal to the expiry.</param>

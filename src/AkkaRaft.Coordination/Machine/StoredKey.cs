@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Coordination.Machine;
 
-/// <summary>A key's row: four little-endian 64-bit numbers, then the value.</summary>
+/// <summary>A key's row in the state machine: four little-endian 64-bit numbers, then the value.</summary>
 internal readonly struct StoredKey(ReadOnlyMemory<byte> bytes)
 {
     const int HeaderBytes = 4 * sizeof(long);

@@ -4,12 +4,12 @@ namespace AkkaRaft.Persistence.Client;
 internal sealed class Batcher(GroupLink link, TimeProvider time)
 {
     /// <summary>
-    /// Operations accumulate while this many commands are in flight. A second one would take only the first actor of
-    /// each round, at the cost of a whole command.
+    /// The most commands in flight; further operations accumulate. A second one would take only the first actor of each
+    /// round, at the cost of a whole command.
     /// </summary>
     const int Window = 1;
 
-    /// <summary>A full command gains nothing by waiting.</summary>
+    /// <summary>The most commands in flight when a full batch is queued, which gains nothing by waiting.</summary>
     const int WindowOfFull = 16;
 
     readonly Lock _lock = new();
@@ -95,7 +95,7 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
         }
     }
 
-    /// <summary>Its continuations run inline: they only send Akka's confirmations.</summary>
+    /// <summary>A queued operation. Its continuations run inline: they only send Akka's confirmations.</summary>
     sealed class Waiting(string id, ReadOnlyMemory<byte> operation, long since, long cost) : TaskCompletionSource
     {
         public string Id => id;

@@ -3,7 +3,7 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Client;
 
-/// <summary>Whether a persistent actor could recover now.</summary>
+/// <summary>The plug-ins' health check: whether a persistent actor could recover now.</summary>
 internal static class GroupHealth
 {
     /// <summary>Longer than an election, and shorter than Akka's wait for the answer.</summary>

@@ -19,7 +19,7 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
 
     public Timeouts Timeouts => timeouts;
 
-    /// <summary>An actor reads before it writes, so the client's limits are known by then.</summary>
+    /// <summary>The size limit of an operation. Actors read before they write, so the client exists by then.</summary>
     public int MaxOperationBytes => (_client?.Settings is { } limits
         ? Math.Max(limits.MaxCommandSize, limits.MaxPayloadSize)
         : GroupDefaults.MaxPayloadSize) - Overhead;
@@ -50,7 +50,7 @@ internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClien
             error => error.IsSurelyNotApplied, CancellationToken.None).NoContext());
     }
 
-    /// <summary>Linearizable.</summary>
+    /// <summary>Reads one page linearizably. Until the first answer, the startup timeout applies.</summary>
     public Task<Page> Read(PageQuery query, CancellationToken cancel) =>
         Read(query, _hasAnswered ? timeouts.Request : timeouts.Startup, cancel);
 

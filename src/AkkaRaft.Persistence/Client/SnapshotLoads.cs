@@ -4,9 +4,9 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Client;
 
-/// <summary>What the load of a snapshot saw.</summary>
+/// <summary>What an actor's snapshot load saw, so that its replay can detect a change in between.</summary>
 /// <param name="Newer">Lists the snapshots that it would have preferred.</param>
-/// <param name="History">The group's history when the snapshot was read; null if there was none.</param>
+/// <param name="History">Its <see cref="Page.History"/>, which a restore changes; null without a snapshot.</param>
 internal sealed record SnapshotLoad(PageQuery Newer, long? History);
 
 /// <summary>Hands each actor's load to its replay, since Akka makes them two unrelated requests.</summary>

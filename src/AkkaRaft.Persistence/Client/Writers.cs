@@ -5,7 +5,7 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Client;
 
-/// <summary>One incarnation of a persistent actor.</summary>
+/// <summary>The fencing state of one incarnation of a persistent actor: the events that it has seen.</summary>
 internal sealed class Writer(string id)
 {
     LastEvent? _recovered;
@@ -24,7 +24,7 @@ internal sealed class Writer(string id)
     /// </summary>
     public LastEvent? Seen { get; set; }
 
-    /// <summary>For snapshots and deletions. It leaves out events in flight, which a snapshot may overtake.</summary>
+    /// <summary>The fence for snapshots and deletions. Omits events in flight, which they may overtake.</summary>
     public Fence Confirmed =>
         new(Volatile.Read(ref _confirmed) is var number and > 0 ? new LastEvent(number, Token) : _recovered, Token);
 
@@ -38,7 +38,7 @@ internal sealed class Writers
 {
     readonly ConditionalWeakTable<IActorRef, Writer> _byActor = [];
 
-    /// <summary>At a recovery. An actor keeps its reference when it restarts.</summary>
+    /// <summary>Starts a new writer at a recovery, since an actor keeps its reference when it restarts.</summary>
     public Writer Begin(IActorRef actor, string id)
     {
         var writer = new Writer(id);
@@ -49,6 +49,6 @@ internal sealed class Writers
     public Writer? Find(IActorRef actor, string id) =>
         _byActor.TryGetValue(actor, out var writer) && writer.Id == id ? writer : null;
 
-    /// <summary>The fence admits anything if the actor is not persistent, or uses another journal.</summary>
+    /// <summary>The actor's fence. It admits anything if the actor is not persistent or has another journal.</summary>
     public Fence FenceOf(IActorRef actor, string id) => Find(actor, id)?.Confirmed ?? default;
 }

@@ -2,7 +2,7 @@ using Akka.Persistence;
 
 namespace AkkaRaft.Persistence.Copying;
 
-/// <summary>Compares one id in two journals, but not the writer ids, which some journals replace.</summary>
+/// <summary>Compares a persistence id in two journals, except writer ids, which some journals replace.</summary>
 internal sealed class Comparison(JournalAccess source, JournalAccess target, bool ignoreManifests)
 {
     readonly PayloadComparison _events = new(source.EventSerializer, target.EventSerializer);
@@ -20,7 +20,7 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
         }
     }
 
-    /// <summary>The target must be empty, or end with an event of the source.</summary>
+    /// <summary>Checks that the target is empty for this id, or ends with an event of the source.</summary>
     public async Task RequirePrefix(string id)
     {
         var last = await target.Highest(id).NoContext();

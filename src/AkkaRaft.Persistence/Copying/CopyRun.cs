@@ -3,7 +3,7 @@ using Akka.Persistence;
 
 namespace AkkaRaft.Persistence.Copying;
 
-/// <summary>One run of a copy. It needs no checkpoint: the target's highest numbers say what is missing.</summary>
+/// <summary>One run of a <see cref="JournalCopy"/>. It resumes at the target's highest sequence numbers.</summary>
 internal sealed class CopyRun(JournalAccess source, JournalAccess target, bool ignoreManifests,
     IProgress<CopyProgress>? progress)
 {
@@ -18,7 +18,7 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target, bool i
 
     CopyProgress _progress = new(CopyPhase.Checking, 0);
 
-    /// <summary>Null in an export.</summary>
+    /// <summary>Writes events directly to the group in an import; null in an export.</summary>
     public ImportWriter? Import { get; init; }
 
     /// <summary>Chooses the unreadable events that are left out.</summary>
@@ -79,7 +79,7 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target, bool i
         }
     }
 
-    /// <summary>The query of all events cannot pass an unreadable one, and may lose those just before it.</summary>
+    /// <summary>Lists events id by id: a query of all stops at an unreadable one, and may lose earlier ones.</summary>
     async Task<IEnumerable<ListedEvent>> ListById(List<string> ids)
     {
         var lists = new IEnumerable<ListedEvent>[ids.Count];

@@ -33,7 +33,7 @@ internal sealed class ImportWriter(PluginSerializer serializer, GroupLink link)
         await Write(batch).NoContext();
     }
 
-    /// <summary>Uses up a number without an event. Only a snapshot can, so one command saves and deletes one.</summary>
+    /// <summary>Uses up a sequence number without an event, by saving and deleting a snapshot at it.</summary>
     public Task RaiseHighest(string id, long from, long to)
     {
         var (fence, snapshot) = (new Fence(new LastEvent(from, 0), 0), new SnapshotKey(to, 0));

@@ -11,7 +11,7 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Copying;
 
-/// <summary>A replay gives an event's manifest and writer; only a query gives its tags.</summary>
+/// <summary>An event to copy. A replay gives its manifest and writer; only a query gives its tags.</summary>
 internal sealed record CopiedEvent(IPersistentRepresentation Stored, string[] Tags, long Timestamp);
 
 /// <summary>Reads and writes any journal and snapshot store, by the protocol of persistent actors.</summary>
@@ -31,7 +31,7 @@ internal sealed class JournalAccess
     readonly PluginSerializer _measure;
     readonly bool _takesMixedBatches;
 
-    /// <summary>Pages are measured by the serializer of the copy's <paramref name="target"/>.</summary>
+    /// <summary>Opens the plug-ins. Page sizes are measured with the serializer of the copy's target.</summary>
     public JournalAccess(ActorSystem system, OtherJournal plugins, OtherJournal target, CancellationToken cancel)
     {
         (_system, Cancel) = (system, cancel);
@@ -69,7 +69,7 @@ internal sealed class JournalAccess
 
     public PluginSerializer SnapshotSerializer { get; }
 
-    /// <summary>The reads of an id leave out those that it has skipped.</summary>
+    /// <summary>The unreadable events that are skipped. Reads by persistence id leave them out.</summary>
     public UnreadableEvents Unreadable { get; }
 
     public CancellationToken Cancel { get; }
@@ -106,7 +106,7 @@ internal sealed class JournalAccess
         return new JournalRequest.Answer(events, highest.Value);
     }
 
-    /// <summary>The query leads, since only it can be paged by size. A replay has no backpressure.</summary>
+    /// <summary>Streams an id's events. A query sets the page bounds, since a replay has no backpressure.</summary>
     public async IAsyncEnumerable<CopiedEvent> Events(string id, long highest)
     {
         var from = 1L;
@@ -130,7 +130,7 @@ internal sealed class JournalAccess
             new(id, $"event {stored.SequenceNr} is replayed, but no query gives it");
     }
 
-    /// <summary>One batch after another, since a journal gives concurrent writes any order.</summary>
+    /// <summary>Writes events one batch at a time, since a journal may reorder concurrent writes.</summary>
     /// <param name="events">In their order.</param>
     /// <param name="written">Gets the size of each batch.</param>
     public async Task Append(IReadOnlyList<CopiedEvent> events, Action<int> written)
@@ -157,7 +157,7 @@ internal sealed class JournalAccess
 
     public Task DeleteTo(string id, long number) => Send(actor => new DeleteMessagesTo(id, number, actor));
 
-    /// <summary>The newest one up to a number.</summary>
+    /// <summary>Loads the newest snapshot up to a sequence number.</summary>
     public async Task<SelectedSnapshot?> Snapshot(string id, long upTo) =>
         await Ask(new LoadSnapshot(id, new SnapshotSelectionCriteria(upTo), upTo)).NoContext() switch
         {
@@ -207,7 +207,7 @@ internal sealed class JournalAccess
         one.PersistenceId, one.SequenceNr, one.Tags, one.Timestamp, (one.Offset as Sequence)?.Value ?? 0,
         _measure.Write(one.Event).Bytes.Length));
 
-    /// <summary>Akka groups by weight only within a time, which is of no use here.</summary>
+    /// <summary>Groups events into pages by size. Akka requires a time limit too, so it is a long one.</summary>
     IAsyncEnumerable<IEnumerable<ListedEvent>> Paged(Source<ListedEvent, NotUsed> events) => events
         .GroupedWeightedWithin(PageBytes, PageEvents, TimeSpan.FromHours(1), one => one.Bytes)
         .RunAsAsyncEnumerableBuffer(_system.Materializer(), minBuffer: 1, maxBuffer: 1);

@@ -4,7 +4,7 @@ namespace AkkaRaft.Persistence.Copying;
 internal sealed record ListedEvent(string PersistenceId, long SequenceNr, string[] Tags, long Timestamp, long Offset,
     int Bytes)
 {
-    /// <summary>The journal's order, from the queries of its ids.</summary>
+    /// <summary>Merges the event lists of all persistence ids into the journal's order.</summary>
     /// <remarks>Some plug-ins return global offsets there. For the others, the timestamps decide.</remarks>
     public static IEnumerable<ListedEvent> Merged(IReadOnlyCollection<IEnumerable<ListedEvent>> ids)
     {

@@ -4,9 +4,7 @@ using Akka.Pattern;
 
 namespace AkkaRaft.Persistence.Copying;
 
-/// <summary>
-/// Finds by bisection the events that another plug-in cannot read, since its errors do not name them.
-/// </summary>
+/// <summary>Bisects to find the events that another plug-in cannot read; its errors do not name them.</summary>
 /// <param name="read">Reads and discards the events of an id from one number to another.</param>
 /// <param name="highest">Gives an id's highest number.</param>
 internal sealed class UnreadableEvents(Func<string, long, long, Task> read, Func<string, Task<long>> highest)
@@ -16,7 +14,7 @@ internal sealed class UnreadableEvents(Func<string, long, long, Task> read, Func
 
     public long Count => _skipped.Values.Sum(numbers => (long)numbers.Count);
 
-    /// <summary>False for an error that names its cause, or that is known to be of the storage.</summary>
+    /// <summary>Whether an unreadable event may be the cause: not for storage errors or specific ones.</summary>
     public static bool MayExplain(Exception? error) => error is null
         || (error is not (DbException or TimeoutException or Akka.Actor.AskTimeoutException or OpenCircuitException
                 or OperationCanceledException or OutOfMemoryException or RaftException or JournalMismatchException

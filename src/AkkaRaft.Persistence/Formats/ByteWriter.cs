@@ -2,15 +2,15 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>Writes the fields of which all formats consist (docs/persistence.md).</summary>
+/// <summary>Writes the varints, strings and blocks of this package's formats (docs/persistence.md).</summary>
 internal sealed class ByteWriter(int capacity = 64)
 {
-    /// <summary>Throws at an unpaired surrogate, which could otherwise make two ids equal.</summary>
+    /// <summary>An encoding that throws at an unpaired surrogate, which could otherwise make two ids equal.</summary>
     public static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
 
     byte[] _buffer = new byte[capacity];
 
-    /// <summary>Lowering it discards what was written last.</summary>
+    /// <summary>The number of bytes written. Lowering it discards what was written last.</summary>
     public int Length { get; set; }
 
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, Length);

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>An event without its id and number. The machine reads only the tags.</summary>
+/// <summary>A stored event without its persistence id and number. The state machine reads only the tags.</summary>
 internal readonly record struct EventBody(string[] Tags, long Timestamp, string Writer, string Manifest,
     Payload Payload)
 {
@@ -31,7 +31,7 @@ internal readonly record struct EventBody(string[] Tags, long Timestamp, string 
         Payload.Write(writer.Text(Manifest));
     }
 
-    /// <summary>Akka's writer ids are GUIDs. One that would not be read back as the same text stays text.</summary>
+    /// <summary>Packs a writer id into 16 bytes, if it is a GUID that reads back as the same text.</summary>
     static bool TryPack(string writer, Span<byte> packed)
     {
         Span<char> text = stackalloc char[36];

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>A stored event. Its key is its offset.</summary>
+/// <summary>A row of the events table. Its key is its offset: its position in the order of all events.</summary>
 /// <param name="Distance">From the offset of the id's previous event to this one's; 0 for the first.</param>
 /// <param name="Number">The sequence number.</param>
 /// <param name="IdBytes">The persistence id, decoded only where it is needed.</param>

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>What the sender of an operation knows of its id. The default admits anything.</summary>
+/// <summary>A write's precondition, which rejects stale persistent actors. The default admits anything.</summary>
 /// <param name="Seen">The last event that its state is based on. Null for code that has not recovered.</param>
 /// <param name="Writer">Its own <see cref="LastEvent.Writer"/>.</param>
 internal readonly record struct Fence(LastEvent? Seen, ulong Writer)
@@ -14,7 +14,7 @@ internal readonly record struct Fence(LastEvent? Seen, ulong Writer)
     public ByteWriter Write(ByteWriter writer) =>
         writer.Number(Seen?.Highest ?? -1).Fixed(Seen?.Writer ?? 0).Fixed(Writer);
 
-    /// <summary>Whether the id ends with that event, or with a later number of the sender's own.</summary>
+    /// <summary>Whether the last stored event is the one that the sender saw, or a later one of its own.</summary>
     public bool Admits(LastEvent last) =>
         Seen is not { } seen || last == seen || (last.Writer == Writer && last.Highest > seen.Highest);
 }

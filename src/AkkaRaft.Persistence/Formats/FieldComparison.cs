@@ -11,7 +11,7 @@ internal static class FieldComparison
     const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>A field may hold an endless sequence.</summary>
+    /// <summary>Bounds the comparison, since a field may hold an endless sequence.</summary>
     const int MaxValues = 1_000_000;
 
     /// <returns>The name of a field that differs, or null.</returns>
@@ -54,7 +54,7 @@ internal static class FieldComparison
 
     static bool IsOfRuntime(Type type) => $"{type.Namespace}.".StartsWith("System.", StringComparison.Ordinal);
 
-    /// <summary>The fields of collections, actor references and the runtime's classes say nothing of content.</summary>
+    /// <summary>An object's items or fields, without the internals of actor references and runtime classes.</summary>
     static List<(FieldInfo? Field, object? Value)> PartsOf(object value)
     {
         if (value is IEnumerable items) return ItemsOf(items);

@@ -2,12 +2,12 @@ using System.IO.Hashing;
 
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>Persistence ids and tags.</summary>
+/// <summary>Validates and hashes persistence ids and tags.</summary>
 internal static class Names
 {
     const int MaxBytes = 1024;
 
-    /// <summary>A name that cannot be a key would fail a whole command, with the writes of other actors.</summary>
+    /// <summary>Rejects a name that cannot be a table key: it would fail other actors' writes in its batch.</summary>
     public static string Checked(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -17,7 +17,7 @@ internal static class Names
             : name;
     }
 
-    /// <summary>The same in every process.</summary>
+    /// <summary>A hash that is the same in every process.</summary>
     public static uint Hash(string name)
     {
         var maxBytes = Encoding.UTF8.GetMaxByteCount(name.Length);

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>The values are in the log, and must not change.</summary>
+/// <summary>What an <see cref="Operation"/> does. The values are in the log, and must not change.</summary>
 internal enum OperationKind
 {
     Append = 1,
@@ -21,7 +21,7 @@ internal readonly record struct Operation(OperationKind Kind, string Id, Fence F
         return new Operation((OperationKind)reader.Number(), reader.Text(), Fence.Read(ref reader), reader.Rest);
     }
 
-    /// <summary>Call <see cref="AddEvent"/> next.</summary>
+    /// <summary>Begins an append operation. Add its events with <see cref="AddEvent"/>.</summary>
     public static ByteWriter Append(string id, Fence fence, int capacity) =>
         Begin(OperationKind.Append, id, fence, capacity);
 

@@ -8,7 +8,7 @@ internal readonly record struct PageEntry(long Position, ReadOnlyMemory<byte> By
 /// <param name="Entries">In the order of the query.</param>
 internal sealed record Page(long Cursor, IReadOnlyList<PageEntry> Entries)
 {
-    /// <summary>Changes when the group is restored or recovered.</summary>
+    /// <summary>The group's first revision, which changes with a restore or a forced recovery.</summary>
     public long History { get; init; }
 
     /// <summary>The highest position that has been used so far.</summary>

@@ -12,14 +12,14 @@ namespace AkkaRaft.Persistence.Formats;
 /// <summary>Serializes as a plug-in's setting <c>serializer</c> says: it applies to types without a binding.</summary>
 internal sealed class PluginSerializer
 {
-    /// <summary>The plug-in's other requests wait during a comparison.</summary>
+    /// <summary>The largest payload to compare with its copy, since other requests wait meanwhile.</summary>
     const int MaxComparedBytes = 64 * 1024;
 
     readonly ConcurrentDictionary<Type, bool> _checked = [];
 
     /// <summary>
-    /// Akka caches one serializer per type for all of its callers. With the system's cache, an event that was once sent
-    /// to another node would ignore the setting. The key changes when an extension adds configuration.
+    /// A private serializer cache. Akka caches one serializer per type, so with the system's cache an event that was
+    /// once sent to another node would ignore the setting. The key changes when an extension adds configuration.
     /// </summary>
     readonly ConditionalWeakTable<AkkaSerialization, AkkaSerialization> _private = [];
 
@@ -50,13 +50,13 @@ internal sealed class PluginSerializer
     public static PluginSerializer OfSnapshots(ActorSystem system, string plugin = RaftPersistence.SnapshotPluginId) =>
         new(system, plugin, "snapshot-store-plugin-fallback");
 
-    /// <summary>With transport information, so that an actor reference is valid on every node.</summary>
+    /// <summary>Serializes with transport information, so that an actor reference is valid on every node.</summary>
     public Payload Write(object value) =>
         AkkaSerialization.WithTransport(_system, (Serializer: Find(value), Value: value), static state => new Payload(
             state.Serializer.Identifier, AkkaSerialization.ManifestFor(state.Serializer, state.Value),
             state.Serializer.ToBinary(state.Value)));
 
-    /// <summary>Also reads the first value of each type back. To read all would double the cost of a write.</summary>
+    /// <summary>Serializes, and reads back the first value of each type. Reading all would double the cost.</summary>
     /// <exception cref="SerializationException">It cannot be read.</exception>
     public Payload WriteChecked(object value)
     {

@@ -16,7 +16,7 @@ internal sealed class SystemBindings(AkkaSerialization shared)
         .GetField("_serializerMap", BindingFlags.Instance | BindingFlags.NonPublic)
         ?.GetValue(shared) as ConcurrentDictionary<Type, Serializer>;
 
-    /// <summary>Null if the type only has the serializer of System.Object.</summary>
+    /// <summary>The serializer bound to the type; null if it only has that of System.Object.</summary>
     public Serializer? Find(Type type, string? fallback)
     {
         var found = _map is null ? shared.FindSerializerForType(type, fallback)

@@ -2,16 +2,16 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>A change of the feed: the hashes of the ids and tags that one command has written.</summary>
+/// <summary>The hashes of the ids and tags that a command wrote, published to wake live queries.</summary>
 internal sealed class WrittenNames
 {
-    /// <summary>16 KiB. A change may have 64 KiB, also in base64.</summary>
+    /// <summary>The most hashes in a change: 16 KiB, which is within the feed's 64 KiB even in base64.</summary>
     const int MaxCount = 4096;
 
     readonly List<uint> _hashes = [];
     readonly HashSet<uint> _known = [];
 
-    /// <summary>Stands for every name.</summary>
+    /// <summary>The empty change, which means that any name may have been written.</summary>
     public static byte[] All => [];
 
     public bool IsEmpty => _hashes.Count == 0;

@@ -2,7 +2,7 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Machine;
 
-/// <summary>What the operations of one command share.</summary>
+/// <summary>State that the operations of one command share while the state machine applies it.</summary>
 internal sealed class CommandScope(long lastOffset)
 {
     readonly ByteWriter _row = new(512);

@@ -5,7 +5,7 @@ namespace AkkaRaft.Persistence.Machine;
 /// <summary>The timer's command that continues the deletions.</summary>
 internal sealed record PurgeEvents;
 
-/// <summary>A deletion hides its events at once, and removes their rows in steps of bounded size.</summary>
+/// <summary>Deletes events: hides them at once, and removes their rows in steps of bounded size.</summary>
 /// <param name="heads">Have the number up to which an id is deleted.</param>
 /// <param name="chains">The events.</param>
 /// <param name="pending">The same number, for the ids that still have such rows.</param>
@@ -38,7 +38,7 @@ internal sealed class Deletions(Heads heads, EventChains chains, Table<string, l
         else pending[id] = head.DeletedTo;
     }
 
-    /// <summary>A segment is finished whatever it costs, so that each step progresses.</summary>
+    /// <summary>Removes deleted rows within the budget, but always a whole segment, to ensure progress.</summary>
     /// <returns>Whether none is left.</returns>
     bool RemoveRows(string id, Head head, CommandScope scope)
     {

@@ -82,7 +82,7 @@ internal sealed class EventChains(Heads heads, Table<long, ReadOnlyMemory<byte>>
         Directed(events.After(query.After).Through(query.Through), query)
             .Select(row => new PageEntry(row.Key, row.Value));
 
-    /// <summary>Only the oldest event of an id may be removed.</summary>
+    /// <summary>Removes an event with its tag and index rows. It must be the oldest event of its id.</summary>
     public void Remove(string id, long offset, EventRow row)
     {
         foreach (var tag in EventBody.TagsIn(row.Body)) tags.Remove((tag, offset));

@@ -2,7 +2,7 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Machine;
 
-/// <summary>The persistence ids that have ever had an event or a snapshot.</summary>
+/// <summary>Stores the <see cref="Head"/> of each persistence id that ever had an event or a snapshot.</summary>
 /// <param name="heads">By id.</param>
 /// <param name="ids">In the order of their first write, so that a live query needs only a position.</param>
 internal sealed class Heads(Table<string, ReadOnlyMemory<byte>> heads, Table<long, ReadOnlyMemory<byte>> ids)

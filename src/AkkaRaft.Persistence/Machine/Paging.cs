@@ -2,12 +2,12 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Machine;
 
-/// <summary>Bounds the work of a query, since commands wait while it runs.</summary>
+/// <summary>Cuts rows into pages to bound the work of a query, since commands wait while it runs.</summary>
 internal static class Paging
 {
     public const int MaxRows = 1024;
 
-    /// <summary>Such an answer needs no fragments, and stays off the large object heap.</summary>
+    /// <summary>A page's size limit: it then needs no fragments, and stays off the large object heap.</summary>
     const int MaxBytes = 60_000;
 
     /// <summary>For an entry's position and length.</summary>

@@ -2,8 +2,8 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Machine;
 
-/// <summary>The actors' snapshots.</summary>
-/// <param name="heads">They also list the ids that have only snapshots.</param>
+/// <summary>Stores the snapshots of persistent actors in the state machine's tables.</summary>
+/// <param name="heads">The persistence ids, including those that have only snapshots.</param>
 /// <param name="times">The time and size of each, so that a search reads no payload.</param>
 /// <param name="payloads">The time and payload of each.</param>
 internal sealed class Snapshots(Heads heads, Table<(string Id, long Number), ReadOnlyMemory<byte>> times,

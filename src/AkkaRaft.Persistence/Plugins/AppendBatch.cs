@@ -8,7 +8,7 @@ namespace AkkaRaft.Persistence.Plugins;
 /// <summary>Stores a batch of one actor's atomic writes in as few operations as their size allows.</summary>
 internal sealed class AppendBatch(PluginSerializer serializer, GroupLink link, Writer writer)
 {
-    /// <summary>Each operation waits for the commit of the one before, but a larger one would delay others.</summary>
+    /// <summary>The most bytes to merge: operations commit one by one, but a larger one would delay others.</summary>
     const int MergedBytes = 2 * 1024 * 1024;
 
     readonly long _now = TimeProvider.System.GetUtcNow().UtcTicks;

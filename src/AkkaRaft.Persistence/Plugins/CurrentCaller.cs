@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.Persistence.Plugins;
 
-/// <summary>Whose request a plug-in is handling. Fencing needs it, and Akka does not pass it.</summary>
+/// <summary>The actor whose request a plug-in is handling. Fencing needs it; Akka does not pass it.</summary>
 /// <remarks>
 /// It is known only if Akka calls the plug-in's method synchronously, within the request's message. A later call would
 /// see another actor, or none, and write without a fence. Such a call is on another thread or after
@@ -19,7 +19,7 @@ internal sealed class CurrentCaller
             + "plug-in asynchronously, so its writers cannot be fenced. Nothing was changed. Use the version of "
             + "Akka.NET that AkkaRaft.Persistence was built with, or upgrade AkkaRaft.");
 
-    /// <param name="actor">Null for a message that is no request.</param>
+    /// <param name="actor">Null for a message that is not a request.</param>
     public void Enter(IActorRef? actor) => (_actor, _thread) = (actor, Environment.CurrentManagedThreadId);
 
     public void Leave() => (_actor, _thread) = (null, 0);

@@ -12,12 +12,12 @@ internal sealed class RaftJournal : AsyncWriteJournal
     readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     readonly RaftPersistence _shared = RaftPersistence.Get(Context.System);
 
-    /// <summary>Flows with Akka's handling of a recovery, whose two calls have no argument that links them.</summary>
+    /// <summary>The current recovery. Async-local, since no argument links Akka's two calls for it.</summary>
     readonly AsyncLocal<Replay?> _replay = new();
 
     readonly CurrentCaller _caller = new();
 
-    /// <summary>Akka names a plug-in's actor after its section.</summary>
+    /// <summary>Configured by the plug-in's HOCON section, after which Akka names this actor.</summary>
     readonly PluginSerializer _serializer = PluginSerializer.OfJournal(Context.System, Context.Self.Path.Name);
 
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken) =>

@@ -15,7 +15,7 @@ internal sealed class RaftSnapshotStore : SnapshotStore
     readonly RaftPersistence _shared = RaftPersistence.Get(Context.System);
     readonly CurrentCaller _caller = new();
 
-    /// <summary>Akka names a plug-in's actor after its section.</summary>
+    /// <summary>Configured by the plug-in's HOCON section, after which Akka names this actor.</summary>
     readonly PluginSerializer _serializer = PluginSerializer.OfSnapshots(Context.System, Context.Self.Path.Name);
 
     SnapshotMetadata? _failedSave;
@@ -101,7 +101,7 @@ internal sealed class RaftSnapshotStore : SnapshotStore
         return null;
     }
 
-    /// <summary>In steps of bounded size.</summary>
+    /// <summary>Deletes the listed snapshots in steps of bounded size.</summary>
     async Task Delete(string id, Fence fence, IReadOnlyList<PageEntry> listed)
     {
         var (step, bytes) = (new List<SnapshotKey>(), 0L);

@@ -4,7 +4,7 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Plugins;
 
-/// <summary>The reads of one recovery. It fails if events disappear between them, instead of skipping those.</summary>
+/// <summary>The reads of one actor's recovery. Fails rather than skip events that vanish meanwhile.</summary>
 internal sealed class Replay(RaftPersistence shared, IActorRef actor, string id)
 {
     readonly Writer _writer = shared.Writers.Begin(actor, id);
@@ -29,7 +29,7 @@ internal sealed class Replay(RaftPersistence shared, IActorRef actor, string id)
             shared.Link.Pages(load.Newer, cancel).AnyAsync(page => page.Entries.Count > 0, cancel);
     });
 
-    /// <summary>Call <see cref="ReadHighest"/> first.</summary>
+    /// <summary>Replays the events in a range. Call <see cref="ReadHighest"/> first.</summary>
     public async Task ReadEvents(long from, long to, long max, Action<PageEntry> take)
     {
         var after = Math.Max(from, 1) - 1;

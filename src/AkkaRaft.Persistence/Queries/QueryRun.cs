@@ -20,7 +20,7 @@ internal sealed class QueryRun(GroupLink link, Wakeups? wakeups, StallWarning st
     int _fromEnd = fromEnd;
     long? _history;
 
-    /// <returns>Null at the end.</returns>
+    /// <returns>The entries of the next page that has any; null at the end of the query.</returns>
     public async Task<IReadOnlyList<PageEntry>?> Next()
     {
         if (_fromEnd > 0) await SeekFromEnd().NoContext();

@@ -7,7 +7,7 @@ namespace AkkaRaft.Persistence.Setup;
 /// </summary>
 internal static class DefaultPlugins
 {
-    /// <summary>Akka's own, which other packages' fallbacks bring along.</summary>
+    /// <summary>Akka's built-in plug-ins, which other packages' fallback configurations name.</summary>
     static readonly string[] OfAkka = ["akka.persistence.journal.inmem", "akka.persistence.snapshot-store.local", ""];
 
     public static string[] NamedIn(Config config) =>

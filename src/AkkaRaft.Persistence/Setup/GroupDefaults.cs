@@ -10,7 +10,7 @@ internal static class GroupDefaults
 
     public const int MaxPayloadSize = 16 * 1024 * 1024;
 
-    /// <summary>Each with its name in <c>RaftOptions</c> and in HOCON.</summary>
+    /// <summary>The node's defaults, each with its name in <c>RaftOptions</c> and in HOCON.</summary>
     static readonly (string Option, string Key, string Value)[] OfNode =
     [
         (nameof(RaftOptions.MaxPayloadSize), "max-payload-size", $"{MaxPayloadSize}"),

@@ -30,7 +30,7 @@ internal static class GroupStart
         return (_, _) => client;
     }
 
-    /// <summary>A host's options may name plug-ins in place of those in the settings.</summary>
+    /// <summary>Refuses a node that stores its own log in these plug-ins. Arguments override the settings.</summary>
     public static void CheckStorage(ActorSystem system, RaftSettings node, string? journal = null,
         string? snapshots = null)
     {

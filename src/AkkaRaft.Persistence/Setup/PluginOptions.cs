@@ -12,7 +12,7 @@ internal sealed class RaftJournalOptions(bool isDefault) : JournalOptions(isDefa
     protected override Config InternalDefaultConfig =>
         RaftPersistence.PluginConfig().GetConfig(RaftPersistence.JournalPluginId);
 
-    /// <summary>Akka.Hosting always writes that setting, and so would override the application's HOCON.</summary>
+    /// <summary>Removes the serializer setting, by which Akka.Hosting would override the user's HOCON.</summary>
     public static StringBuilder WithoutSerializer(StringBuilder hocon) =>
         new(Regex.Replace(hocon.ToString(), "(?m)^serializer = .*$", ""));
 

@@ -2,7 +2,7 @@ using Akka.Configuration;
 
 namespace AkkaRaft.Persistence.Setup;
 
-/// <summary>The timeouts of persistence.conf.</summary>
+/// <summary>How long the plug-ins retry a request, and wait for the group at startup (persistence.conf).</summary>
 internal sealed record Timeouts(TimeSpan Request, TimeSpan Startup)
 {
     /// <exception cref="ConfigurationException">One of Akka's timeouts would end a call first.</exception>
