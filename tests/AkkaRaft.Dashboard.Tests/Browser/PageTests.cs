@@ -46,6 +46,7 @@ public sealed class PageTests(Chromium chromium)
             "#tables h2", "#tables p", "#tables th", "#tables td" })
             await Expect(window.Page.Locator(place).First).ToContainTextAsync(Hostile);
         await Expect(window.Page.Locator("#nodes")).ToContainTextAsync($"It is repairing {Hostile}");
+        await Expect(window.Page.Locator("#nodes")).ToContainTextAsync($"Last response: {Hostile}");
         (await window.Page.Locator("main :is(img, b:not(.legend b), script), nav :is(img, b, script)").CountAsync())
             .ShouldBe(0);
         (await window.Page.TitleAsync()).ShouldContain(Hostile);

@@ -206,9 +206,13 @@ public sealed class FaultyJournal : AsyncWriteJournal
             .Where(e => e.SequenceNr >= fromSequenceNr && e.SequenceNr <= toSequenceNr)) recoveryCallback(stored);
     }
 
-    public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr,
-        CancellationToken cancellationToken) =>
-        Task.FromResult(_disk.HighestOf(persistenceId));
+    public override async Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr,
+        CancellationToken cancellationToken)
+    {
+        // Akka skips the replay of an empty journal, so its recovery must wait here.
+        if (_disk.HighestOf(persistenceId) == 0) await _disk.Replays;
+        return _disk.HighestOf(persistenceId);
+    }
 
     protected override Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages,
         CancellationToken cancellationToken) =>
