@@ -58,7 +58,7 @@ public static class JsonValue
         catch (Exception problem) when (problem is InvalidOperationException or ArgumentException)
         {
             // Half a surrogate pair, which only JSON can escape.
-            error = $"This JSON value has a string that is no text: {ShortText.Of(element.GetRawText())} "
+            error = $"This JSON value has a string that is not text: {ShortText.Of(element.GetRawText())} "
                 + $"({problem.Message})";
             return false;
         }

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
-using Akka.Streams;
 using AkkaRaft.Persistence;
 using Microsoft.Extensions.Hosting;
 

@@ -93,7 +93,7 @@ internal sealed class RunningGroups
         var why = cause is null ? "." : $": {QuotedError.WithoutOutcome(cause.Message)}";
         return new GroupNotRunningException(
             $"Group \"{name}\" has stopped in actor system \"{_system}\"{why} {others} Nothing was sent. To start its "
-            + "node again, make a new actor system; the group's nodes in other processes may go on.", name, running,
+            + "node again, make a new actor system; the group's nodes in other processes may continue.", name, running,
             cause);
     }
 }

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using AkkaRaft.Benchmarks;
 using AkkaRaft.Tool;
 

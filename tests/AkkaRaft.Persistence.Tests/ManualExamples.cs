@@ -1,8 +1,6 @@
 using Akka.Hosting;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Sql;
-using Akka.Streams;
-using Akka.Streams.Dsl;
 using AkkaRaft.Hosting;
 using Microsoft.Extensions.Hosting;
 

@@ -52,7 +52,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
 
         old[0]["outcome"]!.GetValue<string>().ShouldBe("failed");
         old[0]["id"]!.GetValue<int>().ShouldBe(1);
-        old[0]["error"]!.GetValue<string>().ShouldStartWith("Line 1: It is no text in UTF-8: byte 42,");
+        old[0]["error"]!.GetValue<string>().ShouldStartWith("Line 1: It is not text in UTF-8: byte 42,");
         old[1]["outcome"]!.GetValue<string>().ShouldBe("ok");
         old[1]["value"].ShouldBeNull();
         wide[1]["value"]!.GetValue<string>().ShouldBe("café");

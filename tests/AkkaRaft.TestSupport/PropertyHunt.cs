@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace AkkaRaft.TestSupport;
 
 /// <summary><c>./build.sh soak properties</c> multiplies the inputs of each property by AKKARAFT_HUNT.</summary>

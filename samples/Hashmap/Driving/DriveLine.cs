@@ -69,7 +69,7 @@ public sealed record DriveLine(string Id, object? Operation, string? Error)
 
     static string? EncodingFaultIn(ReadOnlySpan<byte> line) =>
         line.Contains((byte)0) ? Utf16
-        : Utf8Text.FaultIn(line) is { } found ? $"It is no text in UTF-8: {found}. {CodePage}"
+        : Utf8Text.FaultIn(line) is { } found ? $"It is not text in UTF-8: {found}. {CodePage}"
         : null;
 
     // JSON treats a lone CR as whitespace, even if the user meant it as a line ending.
@@ -128,7 +128,7 @@ public sealed record DriveLine(string Id, object? Operation, string? Error)
         }
         catch (InvalidOperationException problem)
         {
-            throw new FormatException($"\"{name}\" is no text: {problem.Message}", problem);
+            throw new FormatException($"\"{name}\" is not text: {problem.Message}", problem);
         }
     }
 

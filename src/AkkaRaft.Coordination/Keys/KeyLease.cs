@@ -15,7 +15,7 @@ public sealed class KeyLease : IAsyncDisposable
     internal KeyLease(Connection group, RenewedLease lease)
     {
         _lease = lease;
-        lease.Keep(() =>
+        lease.StartRenewing(() =>
         {
             _loss.Set();
             if (!_isDisposed)

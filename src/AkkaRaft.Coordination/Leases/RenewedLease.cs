@@ -16,7 +16,7 @@ namespace AkkaRaft.Coordination.Leases;
 internal sealed class RenewedLease
 {
     /// <summary>The fraction of the duration that the owner relies on. The rest is a margin for a late timer.</summary>
-    const double UsedShare = 0.95;
+    const double UsableFraction = 0.95;
 
     const int RenewalsPerValidity = 5;
 
@@ -30,7 +30,7 @@ internal sealed class RenewedLease
     Action? _onLost;
 
     RenewedLease(Connection group, long id, TimeSpan duration, long sentAt) =>
-        (_group, Id, _validity, _sentAt) = (group, id, duration * UsedShare / (1 + group.Options.ClockDriftBound),
+        (_group, Id, _validity, _sentAt) = (group, id, duration * UsableFraction / (1 + group.Options.ClockDriftBound),
             sentAt);
 
     public long Id { get; }
@@ -68,7 +68,7 @@ internal sealed class RenewedLease
     /// <summary>Starts the renewals.</summary>
     /// <param name="onLost">Called once; it must not block.</param>
     /// <param name="isUnused">Asked before each renewal. True ends the lease.</param>
-    public void Keep(Action onLost, Func<bool> isUnused)
+    public void StartRenewing(Action onLost, Func<bool> isUnused)
     {
         lock (_gate)
         {

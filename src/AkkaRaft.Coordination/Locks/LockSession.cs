@@ -25,7 +25,7 @@ internal sealed class LockSession
     public LockSession(Connection group, RenewedLease lease)
     {
         (_group, Lease) = (group, lease);
-        lease.Keep(OnLost, DropUnused);
+        lease.StartRenewing(OnLost, DropUnused);
     }
 
     public RenewedLease Lease { get; }

@@ -90,7 +90,7 @@ internal sealed record NodeData(string Node, string Address, bool Answers)
     public string? WhyStopped { get; init; }
 
     /// <summary>For a silent node: why it had stopped, or how its storage failed, in its last answer.</summary>
-    public string? LastFailure { get; init; }
+    public string? LastTrouble { get; init; }
 
     /// <summary>The state of the node's storage repair; null if it has found no corrupt data.</summary>
     public RepairData? Repair { get; init; }

@@ -81,7 +81,7 @@ internal static class GroupReport
             IsVoter = IsVoter(silent.Node, report),
             Lag = LagOf(silent.Node, leader),
             HeardAgoMs = HeardAgo(silent.Node, leader, report),
-            LastFailure = Diagnosis.WhyStopped(silent.Node, report.Explanations),
+            LastTrouble = Diagnosis.WhyStopped(silent.Node, report.Explanations),
         };
 
     static NodeData Of(RaftExplanation answer, RaftStatus? leader, RaftDiagnosis report)

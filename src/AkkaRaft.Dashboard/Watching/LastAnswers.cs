@@ -12,7 +12,7 @@ internal sealed class LastAnswers
             ? node
             : node with
             {
-                LastFailure = node.LastFailure ?? last.LastFailure ?? last.WhyStopped ?? last.Disk?.Trouble,
+                LastTrouble = node.LastTrouble ?? last.LastTrouble ?? last.WhyStopped ?? last.Disk?.Trouble,
             })];
         _last = all.DistinctBy(node => node.Node).ToDictionary(node => node.Node);
         return all;

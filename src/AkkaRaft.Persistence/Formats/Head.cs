@@ -12,7 +12,7 @@ internal readonly record struct LastEvent(long Highest, ulong Writer);
 /// <param name="Last">What a writer must have seen.</param>
 /// <param name="Offset">Where the chain of events ends.</param>
 /// <param name="DeletedTo">Events up to this number are deleted, even if their rows still exist.</param>
-/// <param name="Unindexed">Weighted bytes since the last index row; see <see cref="EventChains"/>.</param>
+/// <param name="Unindexed">Weighted bytes since the last index row; see <c>EventChains</c>.</param>
 internal readonly record struct Head(LastEvent Last, long Offset, long DeletedTo, long Unindexed)
 {
     public static Head Read(ReadOnlyMemory<byte> row)

@@ -90,11 +90,11 @@ internal static class MessageText
         Write { Effect: PersistTerm term } => $"write term {term.Term} vote {term.VotedFor?.ToString() ?? "-"}",
         Written { Input: EntriesPersisted done } => $"written #{done.WriteId} up to {done.Last}",
         Written { Input: TermPersisted done } => $"written term {done.Term} vote {done.VotedFor?.ToString() ?? "-"}",
-        ProposeBatch { Call: { } call } batch => $"Session {call.Act} {batch.Session?.Id}",
+        ProposeBatch { Call: { } call } batch => $"Session {call.Action} {batch.Session?.Id}",
         ProposeBatch { Session: { } session } batch => $"Propose {Numbers(batch.Requests)} in session {session.Id}",
         ProposeBatch batch => $"Propose {Numbers(batch.Requests)}",
-        QueryBatch batch when batch.Terms == QueryOptions.AtLeader => $"Query {Numbers(batch.Requests)}",
-        QueryBatch { Terms: var terms } batch =>
+        QueryBatch batch when batch.Options == QueryOptions.AtLeader => $"Query {Numbers(batch.Requests)}",
+        QueryBatch { Options: var terms } batch =>
             $"Query {Numbers(batch.Requests)} {terms.Consistency}{(terms.AnyNode ? " here" : "")} from "
             + $"{terms.MinIndex}",
         ReadIndexRequest m => $"ReadIndexRequest t{m.Term} of {m.From} #{m.Request}{(m.ByLease ? " by lease" : "")}",

@@ -212,7 +212,7 @@ internal sealed class SimulationKernel
             ReportLeak($"{host.Name}{LastDelivered.Actor} gave work to "
                 + $"{(after.Pool > before.Pool ? "the thread pool" : "a real timer")} when it handled "
                 + $"{LastDelivered.Message?.GetType().ToString() ?? "no message yet"}: Task.Run, Task.Delay, PipeTo, "
-                + "a time-out of real time ... must not be used in what is simulated");
+                + "a timeout of real time ... must not be used in what is simulated");
         }
 
         AfterStep?.Invoke(host);

@@ -158,7 +158,7 @@ internal sealed class BackupFile(FileStream file, BackupHeader header, long cont
     const string Nothing = "Nothing was taken from it, and nothing was changed.";
 
     static RaftBackupException NotABackup(string path, bool isEmpty) => new(
-        $"The file {path} is no backup of AkkaRaft: {(isEmpty ? "it is empty" : "it does not begin like one")}. "
+        $"The file {path} is not a backup of AkkaRaft: {(isEmpty ? "it is empty" : "it does not begin like one")}. "
         + $"{Nothing} Name a file that a backup wrote.",
         RaftBackupFailure.NotABackup);
 

@@ -60,8 +60,8 @@ file static class Name
     {
         if (string.IsNullOrEmpty(text) || text.Length > MaxLength || text.AsSpan().ContainsAnyExcept(Allowed))
             throw new FormatException(
-                $"\"{text}\" is no {what}. A {what} has 1 to {MaxLength} characters, each a letter or digit of ASCII, "
-                + $"'-', '_' or '.'.{Hidden(text)}");
+                $"\"{text}\" is not a {what}. A {what} has 1 to {MaxLength} characters, each an ASCII letter "
+                + $"or digit, '-', '_' or '.'.{Hidden(text)}");
         return text;
     }
 

@@ -22,7 +22,7 @@ internal static class EventText
                 : $"{me} follows node {leader} in term {found.Term}."),
             ConfigurationChanged { Configuration: var members } =>
                 (RaftHappeningKind.Member, $"Members since index {members.Index}: {members}."),
-            NodeRemoved => (RaftHappeningKind.Member, $"{me} is no member any more."),
+            NodeRemoved => (RaftHappeningKind.Member, $"{me} is no longer a member."),
             SnapshotTaken taken => (RaftHappeningKind.Snapshot,
                 $"{me} took a snapshot of {taken.Bytes} bytes, up to index {taken.Last.Index}, in "
                 + $"{Phrase.Time(taken.Took)}."),

@@ -17,11 +17,13 @@ public sealed record RaftMember(NodeId Id, string Address)
         ArgumentNullException.ThrowIfNull(text);
         var equals = text.IndexOf('=');
         if (equals < 0)
-            throw new FormatException($"\"{text}\" is no member. A member is id=host:port, such as 1=10.0.0.1:4051.");
+            throw new FormatException(
+                $"\"{text}\" is not a member. A member is id=host:port, such as 1=10.0.0.1:4051.");
 
         var address = text[(equals + 1)..];
         if (!IsAddress(address))
-            throw new FormatException($"\"{address}\" is no address of a member. An address is host:port with a port "
+            throw new FormatException(
+                $"\"{address}\" is not an address of a member. An address is host:port with a port "
                 + "from 1 to 65535, such as 10.0.0.1:4051.");
         return new RaftMember(NodeId.Parse(text[..equals]), address);
     }

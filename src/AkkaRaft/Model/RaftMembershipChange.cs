@@ -58,7 +58,7 @@ public sealed record RaftMembershipChange(IReadOnlyList<RaftWantedMember> Member
             ArgumentNullException.ThrowIfNull(wanted.Member);
             _ = NodeId.Parse(wanted.Member.Id.Value);
             if (!RaftMember.IsAddress(wanted.Member.Address))
-                throw Wrong($"\"{wanted.Member.Address}\" is no address of a member; an address is host:port");
+                throw Wrong($"\"{wanted.Member.Address}\" is not an address of a member; an address is host:port");
             if (wanted.Role is not (RaftMemberRole.Voter or RaftMemberRole.Learner))
                 throw Wrong($"node {wanted.Member.Id} can be wanted as a voter or as a learner");
         }

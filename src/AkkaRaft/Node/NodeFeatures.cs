@@ -131,7 +131,7 @@ internal sealed class NodeFeatures
             },
             ready.Recovered with
             {
-                PredecessorLease = options.Claim.OthersSpeakFor,
+                PredecessorLease = options.Claim.PredecessorLease,
                 Seed = new UInt128(options.Entropy(), options.Entropy()),
             },
             settings.ElectionSeed(options.Entropy), context.Now);

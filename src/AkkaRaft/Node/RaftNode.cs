@@ -96,7 +96,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
         switch (e.FsmEvent)
         {
             case TermJournalRecovered when Sender.Equals(_children.TermJournal) && _children.LogJournal.IsNobody():
-                SetTimer(OpenLogTimer, OpenLog.Instance, _options.Claim.OthersSpeakFor, repeat: false);
+                SetTimer(OpenLogTimer, OpenLog.Instance, _options.Claim.PredecessorLease, repeat: false);
                 return Advance(e.StateData.Startup!, e.FsmEvent);
             case TermJournalRecovered { Floor: not null } when Sender.Equals(_children.TermJournal):
                 _children.LogJournal.Tell(KeepOldData.Instance);

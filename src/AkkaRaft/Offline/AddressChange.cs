@@ -28,14 +28,14 @@ internal static class AddressChange
             if (!addresses.ContainsKey(id))
             {
                 throw Refused(
-                    $"Node {id} is no member that the log here knows ({string.Join(", ", configuration.Members)}). "
+                    $"Node {id} is not a member in this node's log ({string.Join(", ", configuration.Members)}). "
                     + "Nothing was changed. Correct the name. Leave out a member that was added so recently that this "
                     + "node does not know it: it learns the addresses from the others.");
             }
 
             if (!RaftMember.IsAddress(address))
             {
-                throw Refused($"\"{address}\" is no address of a member. Nothing was changed. An address is "
+                throw Refused($"\"{address}\" is not an address of a member. Nothing was changed. An address is "
                     + "host:port with a port from 1 to 65535, such as 10.0.0.1:4051.");
             }
 

@@ -73,7 +73,7 @@ public sealed class RaftOfflineGroup : IAsyncDisposable
         {
             throw new InvalidOperationException(
                 $"Only the nodes {string.Join(", ", able)} can be given the log of node {latest.State.Self}, which "
-                + $"begins behind entry {log.Base.Index}, and that is no majority. Nothing was changed. Recover node "
+                + $"begins behind entry {log.Base.Index}, which is not a majority. Nothing was changed. Recover node "
                 + $"{latest.State.Self} alone, with RaftOfflineNode.Recover (recover --survivors).");
         }
 

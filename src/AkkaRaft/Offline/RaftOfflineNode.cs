@@ -73,7 +73,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         settings.Validate();
         if (settings.JournalPluginId.Length == 0 && !SqliteStorage.Exists(settings.DataDir, settings.GroupId))
             throw NothingThere(settings,
-                $"{Path.GetFullPath(settings.DataDir)} is no data folder of group \"{settings.GroupId}\"");
+                $"{Path.GetFullPath(settings.DataDir)} is not a data folder of group \"{settings.GroupId}\"");
         var stores = await OfflineStores.Open(system, settings).NoContext();
         try
         {

@@ -50,7 +50,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
     public bool MayOpenLog => !IsWatched || FencedAt != NotFenced;
 
     /// <summary>How long the previous process may still send as the node.</summary>
-    public TimeSpan OthersSpeakFor
+    public TimeSpan PredecessorLease
     {
         get
         {
@@ -63,7 +63,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
     /// <summary>How long to wait before using the snapshot store.</summary>
     public TimeSpan WaitForSnapshots =>
         // The previous process may still store and delete snapshot rows until it stops.
-        FencedAt != NotFenced && OthersSpeakFor is var others && others > TimeSpan.Zero ? others
+        FencedAt != NotFenced && PredecessorLease is var others && others > TimeSpan.Zero ? others
         : IsCurrent ? TimeSpan.Zero : PollInterval;
 
     public TimeSpan Now => time.GetElapsedTime(0);

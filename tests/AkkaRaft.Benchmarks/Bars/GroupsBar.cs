@@ -1,6 +1,5 @@
 using System.Globalization;
 using AkkaRaft.Benchmarks.Comparing;
-using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Floors;
 using AkkaRaft.Benchmarks.Load;
 using AkkaRaft.Benchmarks.Workers;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using AkkaRaft.Benchmarks.Load;
 using AkkaRaft.Benchmarks.Workers;

@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
-using Akka.Streams.Dsl;
 using AkkaRaft.Benchmarks.Load;
 using AkkaRaft.Persistence;
 

@@ -1,7 +1,6 @@
 using Akka.Cluster;
 using AkkaRaft.Cluster.Events;
 using RoleChanged = AkkaRaft.Events.RoleChanged;
-using LeaderChanged = AkkaRaft.Events.LeaderChanged;
 
 namespace AkkaRaft.Cluster.Tests.Stories;
 

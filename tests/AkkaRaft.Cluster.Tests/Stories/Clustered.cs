@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Akka.Cluster;
 using AkkaRaft.Events;
 using AkkaCluster = Akka.Cluster.Cluster;
 

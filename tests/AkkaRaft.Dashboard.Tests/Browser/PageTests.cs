@@ -32,7 +32,7 @@ public sealed class PageTests(Chromium chromium)
                     Repair = new RepairData(true, $"is repairing {Hostile}"),
                 },
                 MadeUpState.Node("3") with { Role = "stopped", WhyStopped = Hostile },
-                new NodeData("4", "10.0.0.4:4053", Answers: false) { LastFailure = Hostile },
+                new NodeData("4", "10.0.0.4:4053", Answers: false) { LastTrouble = Hostile },
             ],
             Events = [new EventData(MadeUpState.Now, Hostile, Hostile, Hostile)],
             Tables =

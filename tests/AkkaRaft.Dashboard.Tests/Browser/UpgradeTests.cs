@@ -1,6 +1,5 @@
 using AkkaRaft.Dashboard.Tests.Serving;
 using AkkaRaft.Tests.Groups;
-using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
 namespace AkkaRaft.Dashboard.Tests.Browser;

@@ -34,7 +34,7 @@ public sealed class TimelineTests
     [Fact]
     public void A_node_may_be_removed_twice()
     {
-        var told = Told("4", 0, (1, 5, "Node 4 is no member any more."), (9, 60, "Node 4 is no member any more."));
+        var told = Told("4", 0, (1, 5, "Node 4 is no longer a member."), (9, 60, "Node 4 is no longer a member."));
 
         _timeline.Add([told with
             { Happenings = [.. told.Happenings.Select(one => one with { Kind = RaftHappeningKind.Member })] }])

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Event;
-using Akka.Hosting;
 using AkkaRaft.Hosting.Backups;
 using Cronos;
 using Microsoft.Extensions.Time.Testing;

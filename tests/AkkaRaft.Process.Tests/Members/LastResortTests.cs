@@ -1,5 +1,3 @@
-using AkkaRaft.Samples.ClusterLauncher.Traffic;
-
 namespace AkkaRaft.Process.Tests.Members;
 
 /// <summary>docs/recovery.md, when all else fails.</summary>

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using AkkaRaft.Serialization;
-using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Simulation.Tests.Cluster;

@@ -1,5 +1,4 @@
 using AkkaRaft.Simulator;
-using AkkaRaft.TestKit;
 
 namespace AkkaRaft.Simulation.Tests.Cluster;
 

@@ -42,7 +42,7 @@ public sealed class TableTests : IDisposable
 
         first.Rows.Concat(second.Rows).Select(row => row.Key).ShouldBe(["c", "b", "abc", "ab", "a", "B"]);
         second.Continuation.ShouldBeNull();
-        Should.Throw<ArgumentException>(() => Words.Page(2, "not one!")).Message.ShouldContain("no continuation");
+        Should.Throw<ArgumentException>(() => Words.Page(2, "not one!")).Message.ShouldContain("not a continuation");
         Should.Throw<ArgumentException>(() => Words.Page(2, "null"));
     }
 

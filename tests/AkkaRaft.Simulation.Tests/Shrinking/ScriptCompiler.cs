@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using AkkaRaft.TestKit.Planning;
-using AkkaRaft.TestKit.Scenarios;
 using AkkaRaft.TestKit.Shrinking;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;

@@ -1,4 +1,3 @@
-using Akka.Persistence;
 using AkkaRaft.TestKit.Storage;
 
 namespace AkkaRaft.Simulation.Tests.Storage;

@@ -212,7 +212,7 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
     [InlineData("no voters", "without voters nothing would ever be committed again")]
     [InlineData("a name twice", "node 2 is named twice")]
     [InlineData("an address twice", "nodes 2 and 3 cannot both be at 10.0.0.2:4051")]
-    [InlineData("no address", "\"nowhere\" is no address of a member")]
+    [InlineData("no address", "\"nowhere\" is not an address of a member")]
     [InlineData("leaving", "node 2 can be wanted as a voter or as a learner")]
     [InlineData("too many", "65 members are more than the 64 that a group can have")]
     public void A_change_that_could_never_be_made_is_refused_here(string what, string why)

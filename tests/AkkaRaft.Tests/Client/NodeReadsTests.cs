@@ -13,7 +13,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
         var query = client.QueryDetailed<long>(new Get(), OfNode2);
 
         var batch = ExpectQueries(2);
-        batch.Terms.ShouldBe(new QueryOptions(ReadConsistency.Linearizable) { AnyNode = true });
+        batch.Options.ShouldBe(new QueryOptions(ReadConsistency.Linearizable) { AnyNode = true });
         Reply(2, leader: 1, term: 7, Ok(batch.Requests.Single(), 12, 5L));
 
         ResultOf(query).ShouldBe(new RaftResult<long>(5, new LogIndex(12), Id(2)));
@@ -30,7 +30,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
                 MaxStaleness = TimeSpan.FromMilliseconds(250),
         });
 
-        ExpectQueries(2).Terms.ShouldBe(new QueryOptions(ReadConsistency.Local)
+        ExpectQueries(2).Options.ShouldBe(new QueryOptions(ReadConsistency.Local)
         {
             AnyNode = true, MinIndex = new LogIndex(9), MaxStaleness = TimeSpan.FromMilliseconds(250),
                 MaxWait = TimeSpan.FromMilliseconds(3750),
@@ -44,8 +44,8 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
         var plain = client.Query<long>(new Get());
         var byLease = client.Query<long>(new Get(), ReadConsistency.Lease);
 
-        ExpectQueries(1).Terms.ShouldBe(QueryOptions.AtLeader);
-        ExpectQueries(1).Terms.ShouldBe(new QueryOptions(ReadConsistency.Lease));
+        ExpectQueries(1).Options.ShouldBe(QueryOptions.AtLeader);
+        ExpectQueries(1).Options.ShouldBe(new QueryOptions(ReadConsistency.Lease));
         plain.IsCompleted.ShouldBeFalse();
         byLease.IsCompleted.ShouldBeFalse();
     }
@@ -163,7 +163,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
         _ = client.Query<long>(new Get(), OfNode2 with { Consistency = ReadConsistency.Local },
             TimeSpan.FromMilliseconds(timeout));
 
-        ExpectQueries(2).Terms.MaxWait.ShouldBe(TimeSpan.FromMilliseconds(wait));
+        ExpectQueries(2).Options.MaxWait.ShouldBe(TimeSpan.FromMilliseconds(wait));
     }
 
     [Fact]

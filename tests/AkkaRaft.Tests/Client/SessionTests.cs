@@ -15,10 +15,10 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         new(requestId, ClientOutcome.Ok, new LogIndex(session), null, null)
             { Session = new SessionGrant(Lease, maxResults) };
 
-    long ExpectCall(int node, SessionAct act)
+    long ExpectCall(int node, SessionAction act)
     {
         var call = Node(node).FishForMessage<ProposeBatch>(batch => batch.Call is not null).Call!.Value;
-        call.Act.ShouldBe(act);
+        call.Action.ShouldBe(act);
         return call.RequestId;
     }
 
@@ -27,7 +27,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     {
         var client = NewClientOf(leader, term, settings ?? On);
         var proposal = client.Propose<long>(new Add(0));
-        Reply(leader, leader, term, Granted(ExpectCall(leader, SessionAct.Open), session, maxResults));
+        Reply(leader, leader, term, Granted(ExpectCall(leader, SessionAction.Open), session, maxResults));
         Reply(leader, leader, term, Ok(Commands(leader).Requests.Single(), session + 1, 0L));
         ResultOf(proposal);
         return client;
@@ -62,7 +62,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         var open = Node(1).ExpectMsg<ProposeBatch>();
         open.Requests.ShouldBeEmpty();
         open.Session.ShouldBeNull();
-        open.Call!.Value.Act.ShouldBe(SessionAct.Open);
+        open.Call!.Value.Action.ShouldBe(SessionAction.Open);
         ExpectNothingSent(1, 2, 3);
 
         Reply(1, 1, 7, Granted(open.Call.Value.RequestId, 40));
@@ -238,7 +238,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
             error.InnerException.ShouldBeOfType<SessionExpiredException>().Session.ShouldBe(new LogIndex(40));
         }
 
-        var open = ExpectCall(1, SessionAct.Open);
+        var open = ExpectCall(1, SessionAction.Open);
         Reply(1, 1, 7, Granted(open, 90));
         var batch = Commands(1);
         batch.Session.ShouldBe(new BatchSession(new LogIndex(90), 1));
@@ -262,7 +262,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         FailureOf<OutcomeUnknownException>(lost);
         Pass(Poll);
         Hint(from: 2, leader: 2, term: 8);
-        Reply(2, 2, 8, Granted(ExpectCall(2, SessionAct.Open), 90));
+        Reply(2, 2, 8, Granted(ExpectCall(2, SessionAction.Open), 90));
         var batch = Commands(2);
         batch.Session!.Value.Id.ShouldBe(new LogIndex(90));
         Reply(2, 2, 8, Ok(batch.Requests.Single(), 91, 3L));
@@ -275,14 +275,14 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     {
         var client = NewClientOf(leader: 1, term: 7, On);
         var proposal = client.Propose<long>(new Add(1), TimeSpan.FromMinutes(5));
-        var open = ExpectCall(1, SessionAct.Open);
+        var open = ExpectCall(1, SessionAction.Open);
         var copies = 0;
         for (var passed = TimeSpan.Zero; passed < 16 * Retry; passed += Poll)
         {
             Pass(Poll);
             while (Node(1).HasMessages)
             {
-                if (Node(1).ReceiveOne(TimeSpan.Zero) is ProposeBatch { Call.Act: SessionAct.Open }) copies++;
+                if (Node(1).ReceiveOne(TimeSpan.Zero) is ProposeBatch { Call.Action: SessionAction.Open }) copies++;
             }
 
             Hint(from: 1, leader: 1, term: 7);
@@ -293,7 +293,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         Reply(1, 1, 7, Granted(open, 40));
         Commands(1).Session!.Value.Id.ShouldBe(new LogIndex(40));
         Reply(1, 1, 7, Granted(open, 40), Granted(open, 41));
-        Node(1).FishForMessage<ProposeBatch>(batch => batch.Call is { Act: SessionAct.Close })
+        Node(1).FishForMessage<ProposeBatch>(batch => batch.Call is { Action: SessionAction.Close })
             .Session!.Value.Id.ShouldBe(new LogIndex(41));
         proposal.IsCompleted.ShouldBeFalse();
     }
@@ -326,7 +326,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
                 break;
         }
 
-        var id = ExpectCall(at, SessionAct.Open);
+        var id = ExpectCall(at, SessionAction.Open);
         Reply(at, at, 8, Granted(id, 40));
         Reply(at, at, 8, Ok(Commands(at).Requests.Single(), 41, 5L));
         ResultOf(proposal).ShouldBe(5);
@@ -338,7 +338,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         var client = NewClientOf(leader: 1, term: 7, On);
         var proposal = client.Propose<long>(new Add(1));
 
-        Reply(1, 1, 7, new ClientReply(ExpectCall(1, SessionAct.Open), ClientOutcome.Overloaded, LogIndex.Zero, null,
+        Reply(1, 1, 7, new ClientReply(ExpectCall(1, SessionAction.Open), ClientOutcome.Overloaded, LogIndex.Zero, null,
             "max-sessions"));
 
         var error = FailureOf<OverloadedException>(proposal);
@@ -351,7 +351,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     {
         var client = NewClientOf(leader: 1, term: 7, On);
         var proposal = client.Propose<long>(new Add(1));
-        ExpectCall(1, SessionAct.Open);
+        ExpectCall(1, SessionAction.Open);
 
         Pass(Timeout);
 
@@ -365,13 +365,13 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     {
         var client = NewClientOf(leader: 1, term: 7, On);
         _ = client.Propose<long>(new Add(1));
-        var old = ExpectCall(1, SessionAct.Open);
+        var old = ExpectCall(1, SessionAction.Open);
         Hint(from: 3, leader: 2, term: 8);
-        var open = ExpectCall(2, SessionAct.Open);
+        var open = ExpectCall(2, SessionAction.Open);
 
         Reply(1, leader: 2, term: 8, Granted(old, 39));
         var close = Node(2).ExpectMsg<ProposeBatch>();
-        (close.Call, close.Session!.Value.Id).ShouldBe((new SessionCall(0, SessionAct.Close), new LogIndex(39)));
+        (close.Call, close.Session!.Value.Id).ShouldBe((new SessionCall(0, SessionAction.Close), new LogIndex(39)));
         ExpectNothingSent(1, 2, 3);
 
         Reply(2, 2, 8, Granted(open, 40));
@@ -386,17 +386,17 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         {
             ExpectNothingSent(1, 2, 3);
             Pass(Lease / 3);
-            var keep = ExpectCall(1, SessionAct.Keep);
+            var keep = ExpectCall(1, SessionAction.Keep);
             Reply(1, 1, 7, new ClientReply(keep, ClientOutcome.Ok, new LogIndex(50 + third), null, null));
         }
 
         Pass(Lease / 3);
-        ExpectCall(1, SessionAct.Close).ShouldBe(0);
+        ExpectCall(1, SessionAction.Close).ShouldBe(0);
         Pass(Lease);
         ExpectNothingSent(1, 2, 3);
 
         _ = client.Propose<long>(new Add(1));
-        ExpectCall(1, SessionAct.Open);
+        ExpectCall(1, SessionAction.Open);
     }
 
     [Fact]
@@ -408,9 +408,9 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         Hint(from: 1, leader: 1, term: 7);
         _ = client.Propose<long>(new Add(1));
 
-        ExpectCall(1, SessionAct.Keep);
-        ExpectCall(1, SessionAct.Keep);
-        ExpectCall(1, SessionAct.Open);
+        ExpectCall(1, SessionAction.Keep);
+        ExpectCall(1, SessionAction.Keep);
+        ExpectCall(1, SessionAction.Open);
     }
 
     [Fact]
@@ -418,13 +418,13 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
     {
         var client = NewClientIn(session: 40);
         Pass(Lease / 3);
-        Reply(1, 1, 7, new ClientReply(ExpectCall(1, SessionAct.Keep), ClientOutcome.SessionExpired, new LogIndex(50),
+        Reply(1, 1, 7, new ClientReply(ExpectCall(1, SessionAction.Keep), ClientOutcome.SessionExpired, new LogIndex(50),
             null, "gone"));
         ExpectNothingSent(1, 2, 3);
 
         var proposal = client.Propose<long>(new Add(1));
 
-        Reply(1, 1, 7, Granted(ExpectCall(1, SessionAct.Open), 90));
+        Reply(1, 1, 7, Granted(ExpectCall(1, SessionAction.Open), 90));
         Reply(1, 1, 7, Ok(Commands(1).Requests.Single(), 91, 5L));
         ResultOf(proposal).ShouldBe(5);
     }
@@ -455,7 +455,7 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         WaitFor(client.DisposeAsync().AsTask());
 
         FailureOf<OutcomeUnknownException>(sent);
-        ExpectCall(1, SessionAct.Close);
+        ExpectCall(1, SessionAction.Close);
     }
 
     [Fact, Trait("RaftBug", "B85")]

@@ -190,7 +190,7 @@ public sealed class DiagnosisTests
         missing.Verdict.ShouldEndWith("Fix the storage of node 3: then it serves again without a restart. Restart "
             + "node 2, or check the network connection.");
         missing.Evidence.Single(e => e.Node == Id(3)).Fact.ShouldBe(
-            "its journals have failed for 90.0 s, 3 times in a row; it tries again in 400 ms; last failure: a write: disk full");
+            "its journals have failed for 90.0 s, 3 times in a row; it retries in 400 ms; last failure: a write: disk full");
     }
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class DiagnosisTests
         var told = Diagnosis.Of([ByLeader(waitedMs: 30, stored: [9, 8, 8]), By(2).Follows(1), By(3).Follows(1)], Told.Nobody);
 
         told.IsWell.ShouldBeTrue();
-        told.CommitStuck.Verdict.ShouldBe("Commits go on: entry 9 is the first that is not committed, and has waited 30 ms.");
+        told.CommitStuck.Verdict.ShouldBe("Commits progress: entry 9 is the first that is not committed, and has waited 30 ms.");
     }
 
     [Fact]

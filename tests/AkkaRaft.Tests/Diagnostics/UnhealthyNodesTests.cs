@@ -49,7 +49,7 @@ public sealed class UnhealthyNodesTests
             + "its oldest write has been in flight for 7.0 s)" },
         { RaftCause.SnapshotFails, "Node 3 could not take its last snapshot, so that its log grows. Fix the cause; "
             + "the node retries automatically. (node 3: no room)" },
-        { RaftCause.NodeWasRemoved, "Node 3 is no member any more, and still runs. Stop it; its data folder is no longer needed. (node 3: was removed from the group)" },
+        { RaftCause.NodeWasRemoved, "Node 3 is no longer a member, and still runs. Stop it; its data folder is no longer needed. (node 3: was removed from the group)" },
     };
 
     [Theory, MemberData(nameof(Odd))]

@@ -90,8 +90,8 @@ public sealed class GroupAddressesTests : IAsyncLifetime
         await RunStopAndMove();
         await Offline(1, offline =>
         {
-            Refusal(new RaftMember(new NodeId("7"), "10.0.0.7:4051")).ShouldContain("Node 7 is no member");
-            Refusal(new RaftMember(new NodeId("2"), "10.0.0.2")).ShouldContain("is no address of a member");
+            Refusal(new RaftMember(new NodeId("7"), "10.0.0.7:4051")).ShouldContain("Node 7 is not a member");
+            Refusal(new RaftMember(new NodeId("2"), "10.0.0.2")).ShouldContain("is not an address of a member");
             Refusal(Members[1], Members[1]).ShouldContain("named twice");
             Refusal(new RaftMember(new NodeId("2"), Members[2].Address), Members[2])
                 .ShouldContain("Nodes 2 and 3 would both be at");

@@ -137,14 +137,14 @@ public sealed class GroupRecoveryTests : IAsyncLifetime
             (await Should.ThrowAsync<ArgumentException>(node.Recover(new NodeId("1"))))
                 .Message.ShouldContain("not among the survivors");
             (await Should.ThrowAsync<ArgumentException>(node.Recover(new NodeId("2"), new NodeId("7"))))
-                .Message.ShouldContain("Node 7 is no member");
+                .Message.ShouldContain("Node 7 is not a member");
             node.Report.ShouldBe(before);
         });
 
         (await _cluster.Offline(2, async (system, settings) =>
         {
             (await Should.ThrowAsync<RaftStorageException>(RaftOfflineNode.Open(system,
-                settings.WithDataDir("/nowhere/at/all")))).Message.ShouldContain("is no data folder of group");
+                settings.WithDataDir("/nowhere/at/all")))).Message.ShouldContain("is not a data folder of group");
             (await Should.ThrowAsync<RaftStorageException>(RaftOfflineNode.Open(system,
                 settings.WithNodeId(new NodeId("9"))))).Message.ShouldContain("was made for test/default/2");
             (await Should.ThrowAsync<RaftSettingsException>(RaftOfflineNode.Open(system, settings.WithDataDir(""))))

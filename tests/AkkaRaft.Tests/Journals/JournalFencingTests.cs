@@ -208,7 +208,7 @@ public sealed class JournalFencingTests : JournalTestKit
         Begun(JournalKind.Log);
 
         (_disk.HighestOf(LogId) + _disk.HighestOf(TermId)).ShouldBe(events);
-        _claim.OthersSpeakFor.ShouldBe(Validity / 2, Rounding);
+        _claim.PredecessorLease.ShouldBe(Validity / 2, Rounding);
         _claim.WaitForSnapshots.ShouldBe(Validity / 2, Rounding);
     }
 

@@ -148,7 +148,7 @@ public sealed class AnswerBackpressureTests(ITestOutputHelper output) : NodeTest
 
     static void Ask(IActorRef node, IActorRef client, int queries, QueryOptions? terms = null) =>
         node.Tell(new QueryBatch(Cluster, GroupName, [.. Enumerable.Range(0, queries)
-            .Select(i => new ClientRequest(i, TextCodec.Of("big")))]) { Terms = terms ?? QueryOptions.AtLeader }, client);
+            .Select(i => new ClientRequest(i, TextCodec.Of("big")))]) { Options = terms ?? QueryOptions.AtLeader }, client);
 
     (Taker Taker, IActorRef Ref) FarClient(int number)
     {

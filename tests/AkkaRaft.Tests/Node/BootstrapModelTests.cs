@@ -45,7 +45,7 @@ public sealed class BootstrapModelTests
     {
         var third = new AcceptedAttempts(Id(3), new StorageId("3a"),
             [Attempt(1, "1a", "2a", "3a"), Attempt(2, "1b", "2a", "3a")]);
-        var holdsFirst = new JoinReport(JoinData.Stored, History: 1, 0, Term.Zero);
+        var holdsFirst = new JoinReport(JoinData.Stored, RecoveryEpoch: 1, 0, Term.Zero);
 
         third.Hear(Id(1), new StorageId("1a"), holdsFirst);
         third.Follows.ShouldBe(2UL);

@@ -90,7 +90,7 @@ public sealed class NodeAddressHintsTests : NodeTestKit
         Peers[Address(3)].ExpectMsg<Handshake>().IsReply.ShouldBeFalse();
         Peers[Address(2)].HasMessages.ShouldBeFalse();
         node.Tell(new PeerAddressHint(Node(9), Moved));
-        _there.HasMessages.ShouldBeFalse("who is no member is not greeted");
+        _there.HasMessages.ShouldBeFalse("who is not a member is not greeted");
     }
 
     /// <summary>One of the two moved peers has not come back yet.</summary>

@@ -86,7 +86,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
         var terms = new QueryOptions(ReadConsistency.Lease) { AnyNode = true };
 
         Client.Send(node, new QueryBatch(Cluster, GroupName,
-            [.. Enumerable.Range(1, 5).Select(id => new ClientRequest(id, TextCodec.Of("how")))]) { Terms = terms });
+            [.. Enumerable.Range(1, 5).Select(id => new ClientRequest(id, TextCodec.Of("how")))]) { Options = terms });
 
         var request = Leader.ExpectMsg<PeerMessage>().Message.ShouldBeOfType<ReadIndexRequest>();
         request.ByLease.ShouldBeTrue();
@@ -154,5 +154,5 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : NodeTestKit(outpu
             .Queries.Single().ReadId, new LogIndex(1), TextCodec.Of(text), null)]));
 
     static QueryBatch Query(QueryOptions terms) =>
-        new(Cluster, GroupName, [new ClientRequest(5, TextCodec.Of("how"))]) { Terms = terms };
+        new(Cluster, GroupName, [new ClientRequest(5, TextCodec.Of("how"))]) { Options = terms };
 }

@@ -9,9 +9,9 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
         new(Cluster, GroupName, [new ClientRequest(requestId, TextCodec.Of(command)) { Sequence = sequence }])
             { Session = new BatchSession(Session, lowest) };
 
-    static ProposeBatch Calling(long requestId, SessionAct act) => new(Cluster, GroupName, [])
+    static ProposeBatch Calling(long requestId, SessionAction act) => new(Cluster, GroupName, [])
     {
-        Session = act == SessionAct.Open ? null : new BatchSession(Session, 4), Call = new SessionCall(requestId, act),
+        Session = act == SessionAction.Open ? null : new BatchSession(Session, 4), Call = new SessionCall(requestId, act),
     };
 
     LogEntry Committed()
@@ -36,7 +36,7 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
             .WithMaxSessionResults(8).WithMaxSessionResultBytes(9));
         CommitNoOp();
 
-        Client.Send(node, Calling(17, SessionAct.Open));
+        Client.Send(node, Calling(17, SessionAction.Open));
 
         var entry = Committed().ShouldBeOfType<OpenSessionEntry>();
         entry.Limits.ShouldBe(new SessionLimits(TimeSpan.FromMilliseconds(90_001), 7, 8, 9));
@@ -102,12 +102,12 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
         var node = StartLeader(Settings(1));
         CommitNoOp();
 
-        Client.Send(node, Calling(17, SessionAct.Keep));
+        Client.Send(node, Calling(17, SessionAction.Keep));
         var kept = Committed().ShouldBeOfType<KeepSessionEntry>();
         (kept.Session, kept.LowestUnanswered, kept.Closes).ShouldBe((Session, 4, false));
         Answered(new EntryResult(kept.Id, null, null)).Outcome.ShouldBe(ClientOutcome.Ok);
 
-        Client.Send(node, Calling(0, SessionAct.Close));
+        Client.Send(node, Calling(0, SessionAction.Close));
         var closed = Committed().ShouldBeOfType<KeepSessionEntry>();
         closed.Closes.ShouldBeTrue();
         Machine.Send(Child("machine"), new EntriesApplied(closed.Index, [new EntryResult(closed.Id, null, null)]));
@@ -120,7 +120,7 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
         var node = StartLeader(Settings(3));
         ExpectAppend();
         Client.Send(node, InSession(17, 5, "a"));
-        Client.Send(node, Calling(18, SessionAct.Open));
+        Client.Send(node, Calling(18, SessionAction.Open));
         Client.HasMessages.ShouldBeFalse();
 
         node.Tell(FromPeer(2, new AppendEntries(Node(2), new Term(9), 1, EntryId.Zero, [], LogIndex.Zero)));
@@ -136,7 +136,7 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
         OpenChildren();
         Recover(Settings(3), term: 4);
 
-        Client.Send(node, Calling(17, SessionAct.Open));
+        Client.Send(node, Calling(17, SessionAction.Open));
 
         var reply = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
         (reply.RequestId, reply.Outcome).ShouldBe((17, ClientOutcome.NotLeader));

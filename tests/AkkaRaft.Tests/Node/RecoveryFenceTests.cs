@@ -84,7 +84,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     {
         var node = StartJoining(new LogJournalRecovered(Storage, [OldEntry]) { History = kept });
 
-        EventFilter.Warning(contains: "This node must not go on with its data")
+        EventFilter.Warning(contains: "This node must not continue with its data")
             .ExpectOne(() => node.Tell(Feeds(Mark, Heartbeat)));
 
         StatusOf(node).Dropped.ShouldHaveSingleItem().Reason.ShouldContain("another history");
@@ -98,7 +98,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
     {
         var node = Start(Settings(3), Recovered());
 
-        EventFilter.Warning(contains: "Node \"2\" must not go on with its data").ExpectOne(() =>
+        EventFilter.Warning(contains: "Node \"2\" must not continue with its data").ExpectOne(() =>
             node.Tell(new Handshake(HeaderOf(2) with { HasData = true }, IsReply: true)));
 
         StatusOf(node).Dropped.ShouldHaveSingleItem()

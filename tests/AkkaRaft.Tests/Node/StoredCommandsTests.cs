@@ -1,5 +1,3 @@
-using AkkaRaft.Tests.Consensus;
-
 namespace AkkaRaft.Tests.Node;
 
 public sealed class StoredCommandsTests

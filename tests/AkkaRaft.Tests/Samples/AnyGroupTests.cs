@@ -56,7 +56,7 @@ public sealed class AnyGroupTests : IDisposable
     [InlineData("Which cluster?", "status", "--peers", "1=a:1")]
     [InlineData("Where are its nodes?", "status", "--cluster", "c")]
     [InlineData("Where are its nodes?", "members", "remove", "1", "--cluster", "c")]
-    [InlineData("\"1\" is no member", "status", "--cluster", "c", "--peers", "1,2")]
+    [InlineData("\"1\" is not a member", "status", "--cluster", "c", "--peers", "1,2")]
     [InlineData("Which cluster?", "recover", "1", "--data", "d")]
     [InlineData("Where is the node's data?", "recover", "1", "--cluster", "c")]
     public void A_missing_setting_is_reported_once(string question, params string[] args) =>

@@ -67,7 +67,7 @@ public sealed class ConfigFileTests : IDisposable
         var message = Should.Throw<FormatException>(() => ConfigFile.Read(PathOf("my.conf"), Blocks)).Message;
 
         Encoding.ASCII.GetByteCount(message).ShouldBe(Encoding.UTF8.GetByteCount(message));
-        message.ShouldContain("no text");
+        message.ShouldContain("not text");
     }
 
     [Fact]

@@ -311,7 +311,7 @@ public sealed class FormatTests : IDisposable
         { "newer version", "VQ", $"format version is {Formats.Newest + 1}" },
         { "no header", "VQ", "no header" },
         { "empty cluster", "VQ", "cluster id is empty" },
-        { "bad node id", "VQ", "no node id" },
+        { "bad node id", "VQ", "not a node id" },
         { "endless node id", "VQ", "longer than 64" },
         { "bad storage id", "VQ", "storage id" },
         { "address that leaves the path", "VQ", "host:port" },
@@ -331,7 +331,7 @@ public sealed class FormatTests : IDisposable
         { "member twice", "AE", "twice" },
         { "member with a bad storage", "AE", "storage id" },
         { "voter that is a learner too", "AE", "twice" },
-        { "outgoing voter that is no member", "AE", "still a member" },
+        { "outgoing voter that is not a member", "AE", "still a member" },
         { "request without body", "PB", "no command" },
         { "unknown outcome", "CR", "no client outcome 99" },
         { "session in a batch of version 1", "PB", "format version is 1" },
@@ -392,7 +392,7 @@ public sealed class FormatTests : IDisposable
             case "voter that is a learner too":
                 append.Entries[2].Configuration.Learners.Add(append.Entries[2].Configuration.Voters[1]);
                 return append;
-            case "outgoing voter that is no member": append.Entries[2].Configuration.Outgoing.Add("9"); return append;
+            case "outgoing voter that is not a member": append.Entries[2].Configuration.Outgoing.Add("9"); return append;
             case "request without body":
                 var batch = Proto.ClientRequestBatch.Parser.ParseFrom(_wire.ToBinary(Messages.Wire["propose-batch"]));
                 batch.Requests[0].Body = null;

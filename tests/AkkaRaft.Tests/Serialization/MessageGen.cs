@@ -151,8 +151,8 @@ internal static class MessageGen
                 Confirmed = known ? new Confirmed(t) { IsVote = r, Stored = i, Incarnation = h.Incarnation } : null }),
         Gen.Select(Name, Name, Requests, (c, g, r) =>
             (IRaftWireMessage)new ProposeBatch(ClusterId.Parse(c), GroupId.Parse(g), r)),
-        Gen.Select(Name, Name, Requests, Gen.Long[1, Max], Gen.Enum<SessionAct>(), (c, g, r, s, act) =>
-            (IRaftWireMessage)(act == SessionAct.Open
+        Gen.Select(Name, Name, Requests, Gen.Long[1, Max], Gen.Enum<SessionAction>(), (c, g, r, s, act) =>
+            (IRaftWireMessage)(act == SessionAction.Open
             ? new ProposeBatch(ClusterId.Parse(c), GroupId.Parse(g), r) { Call = new SessionCall(s, act) }
             : new ProposeBatch(ClusterId.Parse(c), GroupId.Parse(g),
                 [.. r.Select((request, i) => request with { Sequence = s + i })])
@@ -162,7 +162,7 @@ internal static class MessageGen
         Gen.Select(Name, Name, Requests, (c, g, r) =>
             (IRaftWireMessage)new QueryBatch(ClusterId.Parse(c), GroupId.Parse(g), r)),
         Gen.Select(Name, Name, Requests, Terms, (c, g, r, t) =>
-            (IRaftWireMessage)new QueryBatch(ClusterId.Parse(c), GroupId.Parse(g), r) { Terms = t }),
+            (IRaftWireMessage)new QueryBatch(ClusterId.Parse(c), GroupId.Parse(g), r) { Options = t }),
         Gen.Select(Node, Hint, Reply.Array[0, 5], (n, h, r) => (IRaftWireMessage)new ClientReplyBatch(n, h, r)),
         Gen.Select(Name, Name, (c, g) => (IRaftWireMessage)new WhoLeadsRequest(ClusterId.Parse(c), GroupId.Parse(g))),
         Gen.Select(Name, Name, (c, g) => (IRaftWireMessage)new StatusRequest(ClusterId.Parse(c), GroupId.Parse(g))),

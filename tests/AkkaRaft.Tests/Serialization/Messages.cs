@@ -246,15 +246,15 @@ internal static class Messages
         ["propose-batch-in-session"] =
             new ProposeBatch(Header.Cluster, Header.Group, [new ClientRequest(1, Command) { Sequence = 300 }])
         {
-            Session = new BatchSession(new LogIndex(6), 250), Call = new SessionCall(2, SessionAct.Keep),
+            Session = new BatchSession(new LogIndex(6), 250), Call = new SessionCall(2, SessionAction.Keep),
         },
         ["propose-batch-traced"] = new ProposeBatch(Header.Cluster, Header.Group,
             [new ClientRequest(1, Command) { Trace = Span }]),
         ["propose-batch-open-session"] = new ProposeBatch(Header.Cluster, Header.Group, [])
-            { Call = new SessionCall(1, SessionAct.Open) },
+            { Call = new SessionCall(1, SessionAction.Open) },
         ["propose-batch-close-session"] = new ProposeBatch(Header.Cluster, Header.Group, [])
         {
-            Session = new BatchSession(new LogIndex(6), 1), Call = new SessionCall(0, SessionAct.Close),
+            Session = new BatchSession(new LogIndex(6), 1), Call = new SessionCall(0, SessionAction.Close),
         },
         ["query-batch"] = new QueryBatch(Header.Cluster, Header.Group, [new ClientRequest(3, Command)]),
         ["client-reply-batch"] = new ClientReplyBatch(Header.From, Hint, [
@@ -321,11 +321,11 @@ internal static class Messages
         }),
         ["query-batch-lease"] = new QueryBatch(Header.Cluster, Header.Group, [new ClientRequest(3, Command)])
         {
-            Terms = new QueryOptions(ReadConsistency.Lease) { AnyNode = true },
+            Options = new QueryOptions(ReadConsistency.Lease) { AnyNode = true },
         },
         ["query-batch-local"] = new QueryBatch(Header.Cluster, Header.Group, [new ClientRequest(3, Command)])
         {
-            Terms = new QueryOptions(ReadConsistency.Local)
+            Options = new QueryOptions(ReadConsistency.Local)
             {
                 AnyNode = true, MinIndex = new LogIndex(9), MaxStaleness = TimeSpan.FromMilliseconds(250),
                 MaxWait = TimeSpan.FromSeconds(3),

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Akka.Actor;
 using Akka.Serialization;
 using AkkaRaft;
 

@@ -41,7 +41,7 @@ public sealed class HoconFileTests : IDisposable
     public void Another_encoding_is_named()
     {
         Should.Throw<HoconFileException>(() => Read([.. "a = 1\nb = "u8, 0xE9, 0x0A, 0x0A]))
-            .Message.ShouldContain("line 2: it is no text in UTF-8");
+            .Message.ShouldContain("line 2: it is not text in UTF-8");
         Should.Throw<HoconFileException>(() => Read(Encoding.Unicode.GetBytes("a = 1"))).Message
             .ShouldContain("UTF-16 without a byte order mark");
         Should.Throw<HoconFileException>(() => Read([0xFF, 0xFE, 0, 0, .. Encoding.UTF32.GetBytes("a = 1")])).Message

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Akka.Actor.Setup;
 using AkkaRaft.Settings;
 
 namespace AkkaRaft.Tests.Settings;

@@ -61,11 +61,11 @@ public sealed class JournalClaimTests
     public void The_previous_process_may_send_and_store_snapshots_until_it_must_have_seen_the_start_id()
     {
         Begin(JournalKind.Term);
-        _claim.OthersSpeakFor.ShouldBe(Validity, Moment);
+        _claim.PredecessorLease.ShouldBe(Validity, Moment);
         _claim.WaitForSnapshots.ShouldBe(Validity, Moment);
         _time.Advance(Validity / 2);
         Begin(JournalKind.Log);
-        _claim.OthersSpeakFor.ShouldBe(Validity / 2, Moment);
+        _claim.PredecessorLease.ShouldBe(Validity / 2, Moment);
 
         _time.Advance((Validity / 2) - Moment);
         _claim.Saw(JournalKind.Term, _claim.Now);
@@ -73,7 +73,7 @@ public sealed class JournalClaimTests
         _claim.WaitForSnapshots.ShouldBeGreaterThan(TimeSpan.Zero);
         _time.Advance(2 * Moment);
 
-        _claim.OthersSpeakFor.ShouldBe(TimeSpan.Zero);
+        _claim.PredecessorLease.ShouldBe(TimeSpan.Zero);
         _claim.WaitForSnapshots.ShouldBe(TimeSpan.Zero);
         _time.Advance(Validity);
         _claim.WaitForSnapshots.ShouldBe(_claim.PollInterval, "another process may have begun");
@@ -85,7 +85,7 @@ public sealed class JournalClaimTests
         _claim.Begin(JournalKind.Term, _claim.Now, isEmpty: true);
         _claim.Begin(JournalKind.Log, _claim.Now, isEmpty: true);
 
-        _claim.OthersSpeakFor.ShouldBe(TimeSpan.Zero);
+        _claim.PredecessorLease.ShouldBe(TimeSpan.Zero);
         _claim.WaitForSnapshots.ShouldBe(TimeSpan.Zero);
     }
 
@@ -95,7 +95,7 @@ public sealed class JournalClaimTests
         var claim = new JournalClaim();
 
         claim.IsCurrent.ShouldBeTrue();
-        claim.OthersSpeakFor.ShouldBe(TimeSpan.Zero);
+        claim.PredecessorLease.ShouldBe(TimeSpan.Zero);
         claim.WaitForSnapshots.ShouldBe(TimeSpan.Zero);
     }
 

@@ -1,8 +1,6 @@
 using System.Data.Common;
 using System.Runtime.Serialization;
-using Akka.Configuration;
 using Akka.Pattern;
-using AkkaRaft.Tests.Journals;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Tests.Storage;

@@ -1,4 +1,3 @@
-using AkkaRaft.TestSupport;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Transport;

@@ -46,5 +46,5 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
 
     public static QueryBatch Queries(RaftClientSettings settings, IReadOnlyList<ClientRequest> requests,
         QueryOptions terms) =>
-        new(settings.ClusterId, settings.GroupId, requests) { Terms = terms, HighestFormat = Formats.Newest };
+        new(settings.ClusterId, settings.GroupId, requests) { Options = terms, HighestFormat = Formats.Newest };
 }

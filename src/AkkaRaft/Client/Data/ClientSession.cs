@@ -55,7 +55,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         var requestId = Opening is null ? table.NextRequestId() : _openRequest.RequestId;
         var retries = Opening is null ? 0 : _openRequest.Retries + 1;
         _openRequest = (requestId, retries, now + Backoff(retries));
-        Opening = router.NewAttempt(Call(SessionAct.Open, requestId, null), now);
+        Opening = router.NewAttempt(Call(SessionAction.Open, requestId, null), now);
         router.SendToLeader(Opening.Message, now);
         return false;
     }
@@ -143,7 +143,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     public void ExpireIfRecovered(NodeId from)
     {
         var isRecovered = router.View.Term.Value - _openedInTerm.Value >= ManualRecovery.TermsAhead / 2;
-        if (isRecovered && _id is { } id && id < Proposals.LowestDrawnName)
+        if (isRecovered && _id is { } id && id < Proposals.LowestRandomSessionId)
             OnExpired(from, "The group was recovered since then.");
     }
 
@@ -161,7 +161,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         _sentAt = now;
         if (router.View.Address is null) return;   // a keep-alive is not worth a search for the leader
         _keepAlive = (table.NextRequestId(), now);
-        router.SendToLeader(Call(SessionAct.Keep, _keepAlive.RequestId, Header), now);
+        router.SendToLeader(Call(SessionAction.Keep, _keepAlive.RequestId, Header), now);
     }
 
     /// <summary>When <see cref="OnTime"/> next has work.</summary>
@@ -255,10 +255,10 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     void SendClose(BatchSession session)
     {
         if (router.View.Address is { } leader)
-            router.Send(leader, Call(SessionAct.Close, 0, session), wantsReply: false);
+            router.Send(leader, Call(SessionAction.Close, 0, session), wantsReply: false);
     }
 
-    ProposeBatch Call(SessionAct act, long requestId, BatchSession? session) =>
+    ProposeBatch Call(SessionAction act, long requestId, BatchSession? session) =>
         new(settings.ClusterId, settings.GroupId, []) { Session = session, Call = new SessionCall(requestId, act) };
 
     void Forget()

@@ -69,7 +69,7 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
         NextAskAt = now + settings.LeaderPollInterval;
         var asked = new List<NodeAddress>(3);
         if (view.Address is { } leader) asked.Add(leader);
-        if (view.Suspect is { } suspect)
+        if (view.AddressToProbe is { } suspect)
         {
             asked.Add(suspect);
             view.SuspectAsked();

@@ -23,7 +23,7 @@ internal sealed class LeaderView
     public string? LastRefusal { get; private set; }
 
     /// <summary>The address to ask next: another node still names a leader there that this client has lost.</summary>
-    public NodeAddress? Suspect { get; private set; }
+    public NodeAddress? AddressToProbe { get; private set; }
 
     /// <summary>Applies a hint; true if there is a new leader.</summary>
     public bool OnHint(NodeId from, LeaderHint hint, Func<NodeId, NodeAddress?> known)
@@ -40,7 +40,7 @@ internal sealed class LeaderView
         if (hint.Term == Term && Leader is not null) return false;
         if (hint.Term == Term && _trustsOnlyLeader && from != leader)
         {
-            Suspect = address;
+            AddressToProbe = address;
             return false;
         }
 
@@ -48,7 +48,7 @@ internal sealed class LeaderView
         Leader = leader;
         Address = address;
         LastKnown = new LeaderInfo(Term, leader, address.ToString());
-        Suspect = null;
+        AddressToProbe = null;
         LastRefusal = null;
         _trustsOnlyLeader = false;
         return true;
@@ -68,5 +68,5 @@ internal sealed class LeaderView
         _trustsOnlyLeader = true;
     }
 
-    public void SuspectAsked() => Suspect = null;
+    public void SuspectAsked() => AddressToProbe = null;
 }

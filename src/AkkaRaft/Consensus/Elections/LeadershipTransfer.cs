@@ -24,7 +24,7 @@ internal static class LeadershipTransfer
         {
             var what = node.Quorum.Contains(named)
                 ? "a voter for the moment only, and about to leave"
-                : "no voter of this group";
+                : "not a voter of this group";
             effects.Add(new TransferEnded(request.RequestId, TransferOutcome.NotAVoter, named,
                 $"node {named} is {what}"));
         }

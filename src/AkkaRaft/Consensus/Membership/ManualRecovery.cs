@@ -24,14 +24,14 @@ internal static class ManualRecovery
                 + $"({string.Join(", ", survivors)}). Nothing was changed. Name it too.", nameof(survivors));
         if (state.Configuration.Find(state.Self) is null)
         {
-            throw new ArgumentException($"By its own log node {state.Self} is no member of the group "
+            throw new ArgumentException($"By its own log node {state.Self} is not a member of the group "
                 + $"({string.Join(", ", state.Configuration.Members)}): it was removed, or was not added yet. Nothing "
                 + "was changed. Recover on a member.", nameof(survivors));
         }
 
         if (survivors.FirstOrDefault(id => state.Configuration.Find(id) is null) is { Value: not null } unknown)
         {
-            throw new ArgumentException($"Node {unknown} is no member that the log here knows "
+            throw new ArgumentException($"Node {unknown} is not a member in this node's log "
                 + $"({string.Join(", ", state.Configuration.Members)}). Nothing was changed. Recover without it, and "
                 + "add it afterwards.", nameof(survivors));
         }

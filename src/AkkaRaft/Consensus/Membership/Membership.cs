@@ -174,7 +174,7 @@ internal static class Membership
         var id = new EntryId(node.Log.Last.Index.Next, node.Term);
         var next = MemberStorages.Bind(node, configuration);
         if (node.LastMoment.Format >= Formats.AutoJoin) next = next.After(node.Configuration);
-        var entry = new ConfigurationEntry(id, Proposals.Stamp(node), next) { Moment = GroupClock.Next(node) };
+        var entry = new ConfigurationEntry(id, Proposals.Timestamp(node), next) { Moment = GroupClock.Next(node) };
         LeaderReplication.Append(node, [entry], effects);
     }
 

@@ -30,7 +30,7 @@ internal static class FormatSwitch
 
     /// <summary>A leader's first entry of a format.</summary>
     public static NoOpEntry NoOp(NodeState node, int format) =>
-        new(new EntryId(node.Log.Last.Index.Next, node.Term), Proposals.Stamp(node))
+        new(new EntryId(node.Log.Last.Index.Next, node.Term), Proposals.Timestamp(node))
         {
             Moment = GroupClock.Next(node) with { Format = format },
             Seed = format >= Formats.Tables ? node.Seed : 0,

@@ -39,7 +39,7 @@ internal static class GroupClock
         var moment = Next(node);
         if (moment.Clock - node.LastMoment.Clock < CheckpointInterval) return;
         var id = new EntryId(node.Log.Last.Index.Next, node.Term);
-        LeaderReplication.Append(node, [new NoOpEntry(id, Proposals.Stamp(node)) { Moment = moment }], effects);
+        LeaderReplication.Append(node, [new NoOpEntry(id, Proposals.Timestamp(node)) { Moment = moment }], effects);
     }
 
     /// <summary>Where a new leader starts. Below its last entry, the clock would freeze until it caught up.</summary>

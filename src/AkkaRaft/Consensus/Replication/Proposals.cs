@@ -21,7 +21,7 @@ internal static class Proposals
         }
 
         var entries = new List<LogEntry>(propose.Proposals.Count);
-        var (time, moment) = (Stamp(node), GroupClock.Next(node));
+        var (time, moment) = (Timestamp(node), GroupClock.Next(node));
         var next = node.Log.Last.Index.Next;
         // Entries count until they are applied and durable here: so a slow state machine or local disk also causes
         // backpressure, and memory stays bounded.
@@ -56,7 +56,7 @@ internal static class Proposals
     {
         OpenSession open =>
             new OpenSessionEntry(id, time, open.Limits)
-                { Moment = moment, Name = moment.Format < Formats.GroupClock ? null : DrawName(node) },
+                { Moment = moment, Name = moment.Format < Formats.GroupClock ? null : RandomSessionId(node) },
         KeepSession keep =>
             new KeepSessionEntry(id, time, keep.Session, keep.LowestUnanswered, keep.Closes) { Moment = moment },
         _ when proposal.Agreement is { } gained => new AgreementEntry(id, time, gained) { Moment = moment },
@@ -68,12 +68,13 @@ internal static class Proposals
     /// The lowest random session id. Ids have 56 bits, like a log index, with the top bit set, so they never collide
     /// with the log indexes that format 1 uses as session ids.
     /// </summary>
-    public static readonly LogIndex LowestDrawnName = new(1L << 55);
+    public static readonly LogIndex LowestRandomSessionId = new(1L << 55);
 
-    static LogIndex DrawName(NodeState node) => new(LowestDrawnName.Value | (long)(node.Random.Next() >> 9));
+    static LogIndex RandomSessionId(NodeState node) =>
+        new(LowestRandomSessionId.Value | (long)(node.Random.Next() >> 9));
 
     /// <summary>The leader's wall clock in whole milliseconds; it never decreases along the log (B84).</summary>
-    public static DateTimeOffset Stamp(NodeState node)
+    public static DateTimeOffset Timestamp(NodeState node)
     {
         var now = DateTimeOffset.FromUnixTimeMilliseconds(node.Now.Utc.ToUnixTimeMilliseconds());
         if (node.Log.Last.Index == node.Log.Base.Index) return now;

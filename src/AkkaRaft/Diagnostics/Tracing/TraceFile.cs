@@ -38,7 +38,7 @@ internal sealed class TraceFile(SafeFileHandle file, string path, TraceLines lin
                 var aside = $"{path}.{end.Stamp}";
                 file.Dispose();
                 Storage.DurableRename.Move(path, aside, overwrite: false);
-                report($"The trace {path} is of an earlier boot of this machine, and its clock began anew: the trace "
+                report($"The trace {path} is of an earlier boot of this machine, and its clock restarted: the trace "
                     + $"is {aside} now, and a new one begins.");
                 file = Hold(path);
                 end = TraceEnd.OfNothing;
@@ -116,7 +116,7 @@ internal sealed class TraceFile(SafeFileHandle file, string path, TraceLines lin
 
         file.Dispose();
         report($"The trace {Path} of node {node} ends too early: a line could not be written ({problem}). Missing are "
-            + $"{Start(lost)} and all later events of this process; the node itself goes on. Correct the cause, and "
+            + $"{Start(lost)} and all later events of this process; the node itself continues. Correct the cause, and "
             + "move the file elsewhere before you restart the node: a trace with a gap cannot be checked.");
     }
 

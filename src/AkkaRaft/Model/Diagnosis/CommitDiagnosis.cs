@@ -21,7 +21,7 @@ internal static class CommitDiagnosis
                 + "committed.", []);
         var waiting = commit.WaitingFor ?? TimeSpan.Zero;
         if (waiting < leader.ElectionTimeoutMin)
-            return new RaftAnswer($"Commits go on: entry {first.Index} is the first that is not committed, and has "
+            return new RaftAnswer($"Commits progress: entry {first.Index} is the first that is not committed, and has "
                 + $"waited {Phrase.Time(waiting)}.", []);
 
         return new RaftAnswer($"Entry {first.Index} of term {first.Term} has waited {Phrase.Time(waiting)} to be "

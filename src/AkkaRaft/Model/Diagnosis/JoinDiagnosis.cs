@@ -36,7 +36,7 @@ internal static class JoinDiagnosis
         [
             new RaftFinding(RaftCause.MajorityLost,
                 $"Of {latest.Quorum.Voters.Length} voters, {Phrase.Nodes(lost.Select(node => node.Node))} no longer "
-                + $"{(lost.Count == 1 ? "has its" : "have their")} data, and the others are no majority.",
+                + $"{(lost.Count == 1 ? "has its" : "have their")} data, and the others are not a majority.",
                 $"Bring back the old storage, or stop node {latest.Status.Node} and run recover there "
                 + "(docs/recovery.md): the empty nodes then join by themselves. Writes that only the lost storage had "
                 + "are lost."

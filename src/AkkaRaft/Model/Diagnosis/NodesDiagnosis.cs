@@ -97,7 +97,7 @@ internal static class NodesDiagnosis
             yield return Finding(RaftCause.NodeWaitsToJoin, "is not a member yet.",
                 "It joins by itself, unless the reason names something to do.", waiting);
         if (status.IsRemoved)
-            yield return Finding(RaftCause.NodeWasRemoved, "is no member any more, and still runs.",
+            yield return Finding(RaftCause.NodeWasRemoved, "is no longer a member, and still runs.",
                 "Stop it; its data folder is no longer needed.", "was removed from the group");
 
         RaftFinding Finding(RaftCause cause, string what, string toDo, string fact) =>

@@ -35,9 +35,9 @@ internal sealed record ProposeBatch(ClusterId Cluster, GroupId Group, IReadOnlyL
 internal readonly record struct BatchSession(LogIndex Id, long LowestUnanswered);
 
 /// <summary>Opens, keeps alive or closes a session. The request id is 0 if the client wants no reply.</summary>
-internal readonly record struct SessionCall(long RequestId, SessionAct Act);
+internal readonly record struct SessionCall(long RequestId, SessionAction Action);
 
-internal enum SessionAct
+internal enum SessionAction
 {
     Open,
 
@@ -53,7 +53,7 @@ internal sealed record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyLis
 {
     public IEnumerable<long> RequestIds => Requests.Select(request => request.RequestId);
 
-    public QueryOptions Terms { get; init; } = QueryOptions.AtLeader;
+    public QueryOptions Options { get; init; } = QueryOptions.AtLeader;
 
     /// <summary>The newest format that the client reads.</summary>
     public int HighestFormat { get; init; } = Formats.First;

@@ -20,12 +20,12 @@ internal sealed record JoinProbe(PeerHeader Header, bool IsReply, JoinReport Rep
 
 /// <summary>What a node has durably stored.</summary>
 /// <param name="Data">Whether it has entries.</param>
-/// <param name="History">
+/// <param name="RecoveryEpoch">
 /// The recovery epoch of its entries; if it is empty, that of the attempt that it accepted last.
 /// </param>
 /// <param name="Attempts">How many bootstrap attempts it has accepted.</param>
 /// <param name="Term">Its term.</param>
-internal sealed record JoinReport(JoinData Data, ulong History, int Attempts, Term Term)
+internal sealed record JoinReport(JoinData Data, ulong RecoveryEpoch, int Attempts, Term Term)
 {
     public bool HasData => Data >= JoinData.Stored;
 }

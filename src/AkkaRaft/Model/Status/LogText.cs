@@ -59,7 +59,7 @@ internal static class LogText
 
     public static string OutageOf(RaftJournalStatus journal) =>
         $"its journals have failed for {Time(journal.FailingFor ?? TimeSpan.Zero)}, {journal.Failures} times in a row"
-        + (journal.RetryIn is { } retry ? $"; it tries again in {Time(retry)}" : "")
+        + (journal.RetryIn is { } retry ? $"; it retries in {Time(retry)}" : "")
         + $"; last failure: {journal.Trouble}";
 
     public static string Of(RaftExplanation explanation)

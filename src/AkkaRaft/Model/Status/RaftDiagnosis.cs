@@ -161,7 +161,7 @@ public enum RaftCause
     /// <summary>A node with auto-join is not a member yet.</summary>
     NodeWaitsToJoin,
 
-    /// <summary>So many voters have lost their storage that the others are no majority.</summary>
+    /// <summary>So many voters have lost their storage that the others are not a majority.</summary>
     MajorityLost,
 
     /// <summary>Timers or outbox messages wait for an operator after a restore or a recovery.</summary>

@@ -40,7 +40,7 @@ internal sealed class JournalFailures(NodeContext context)
         if (failingFor == TimeSpan.Zero)
         {
             context.Log.Error(cause, "node {0}: a journal failed ({1}); the node takes no part until its journals "
-                + "work. It tries again after {2}, later every {3}{4}", context.Id, error, Phrase.Time(Outage.Pause),
+                + "work. It retries after {2}, later every {3}{4}", context.Id, error, Phrase.Time(Outage.Pause),
                 Phrase.Time(_settings.JournalRestartBackoffMax), Limit);
         }
         else if (failingFor is { } time)

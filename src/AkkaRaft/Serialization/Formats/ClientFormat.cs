@@ -33,7 +33,7 @@ internal static class ClientFormat
     public static Proto.ClientRequestBatch Write(QueryBatch m)
     {
         var written = WriteBatch(m.Cluster, m.Group, m.HighestFormat);
-        ReadFormat.Write(m.Terms, written);
+        ReadFormat.Write(m.Options, written);
         return written;
     }
 
@@ -61,7 +61,7 @@ internal static class ClientFormat
         var m = Parser<Proto.ClientRequestBatch>.Read(parts.Head.Span);
         WireChecks.Version(m.Version);
         return new QueryBatch(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(parts.Elements, "query"))
-            { Terms = ReadFormat.Read(m), HighestFormat = WireChecks.ReadFormatNumber(m.HighestFormat) };
+            { Options = ReadFormat.Read(m), HighestFormat = WireChecks.ReadFormatNumber(m.HighestFormat) };
     }
 
     public static ClientReplyBatch ReadReplies(byte[] bytes)

@@ -342,7 +342,7 @@ internal static class EntryFormat
     {
         if (milliseconds < DateTimeOffset.MinValue.ToUnixTimeMilliseconds()
             || milliseconds > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
-            throw WireChecks.Bad($"an entry's time {milliseconds} ms is no date");
+            throw WireChecks.Bad($"an entry's time {milliseconds} ms is not a date");
         return DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
     }
 

@@ -10,7 +10,7 @@ internal static class JoinFormat
         Header = PeerFormat.Write(probe.Header),
         IsReply = probe.IsReply,
         Data = WireEnum<JoinData, Data>.Write(probe.Report.Data, "state of data"),
-        History = probe.Report.History,
+        History = probe.Report.RecoveryEpoch,
         Attempts = (uint)probe.Report.Attempts,
         Term = WireChecks.Term(probe.Report.Term.Value).Value,
         Offer = probe.Offer is { } offer ? EntryFormat.Write(offer.Attempt) : null,

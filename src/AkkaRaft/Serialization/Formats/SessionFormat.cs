@@ -126,7 +126,7 @@ internal static class SessionFormat
         }
 
         if (batch.Call is { } call)
-            written.SessionCall = new Proto.SessionCall { RequestId = call.RequestId, Act = Write(call.Act) };
+            written.SessionCall = new Proto.SessionCall { RequestId = call.RequestId, Act = Write(call.Action) };
     }
 
     public static ProposeBatch Read(Proto.ClientRequestBatch written, ProposeBatch batch)
@@ -157,7 +157,7 @@ internal static class SessionFormat
             throw WireChecks.Bad("it has a sequence and no session");
         }
 
-        if (batch.Call is { } call && (call.Act == SessionAct.Open) != (batch.Session is null))
+        if (batch.Call is { } call && (call.Action == SessionAction.Open) != (batch.Session is null))
             throw WireChecks.Bad("it opens a session while in one, or keeps or closes a session without naming it");
         return batch;
     }
@@ -195,7 +195,9 @@ internal static class SessionFormat
 
     static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(365);
 
-    static Proto.SessionAct Write(SessionAct act) => WireEnum<SessionAct, Proto.SessionAct>.Write(act, "session act");
+    static Proto.SessionAct Write(SessionAction act) =>
+        WireEnum<SessionAction, Proto.SessionAct>.Write(act, "session act");
 
-    static SessionAct Read(Proto.SessionAct act) => WireEnum<SessionAct, Proto.SessionAct>.Read(act, "session act");
+    static SessionAction Read(Proto.SessionAct act) =>
+        WireEnum<SessionAction, Proto.SessionAct>.Read(act, "session act");
 }

@@ -163,5 +163,5 @@ internal sealed class HyperionGrid(Type type) : HyperionContainer
     }
 
     public override object Read(ref HyperionReader reader, int count, byte tag) =>
-        throw new NotSupportedException("Only arrays of one dimension have one mark for all elements.");
+        throw new NotSupportedException("Only arrays of one dimension have one type tag for all elements.");
 }

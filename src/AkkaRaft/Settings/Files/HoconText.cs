@@ -52,7 +52,7 @@ internal static class HoconText
         catch (DecoderFallbackException problem)
         {
             var line = bytes.AsSpan(0, Math.Clamp(problem.Index, 0, bytes.Length)).Count((byte)'\n') + 1;
-            throw new HoconFileException(path, $"line {line}: it is no text in UTF-8; save it as UTF-8");
+            throw new HoconFileException(path, $"line {line}: it is not text in UTF-8; save it as UTF-8");
         }
     }
 
@@ -64,7 +64,7 @@ internal static class HoconText
         if (at < 0) return;
         var why = text[at] == '\0'
             ? "it has NUL characters, as UTF-16 without a byte order mark has; save it as UTF-8"
-            : "it is no text: it has control characters";
+            : "it is not text: it has control characters";
         throw new HoconFileException(path, $"line {text.AsSpan(0, at).Count('\n') + 1}: {why}");
     }
 }

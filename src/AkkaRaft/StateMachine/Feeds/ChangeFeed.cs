@@ -52,7 +52,7 @@ public readonly record struct ChangePosition
     /// <summary>Reads the text of <see cref="ToString"/>.</summary>
     /// <exception cref="FormatException">The text is not a position.</exception>
     public static ChangePosition Parse(string text) => TryParse(text, out var position) ? position
-        : throw new FormatException($"\"{text}\" is no position of a change feed, such as {Beginning}.");
+        : throw new FormatException($"\"{text}\" is not a position of a change feed, such as {Beginning}.");
 
     /// <summary>Reads the text of <see cref="ToString"/>; false if it is not a position.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out ChangePosition position)

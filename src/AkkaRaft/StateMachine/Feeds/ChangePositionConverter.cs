@@ -8,7 +8,7 @@ internal sealed class ChangePositionConverter : JsonConverter<ChangePosition>
 {
     public override ChangePosition Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         ChangePosition.TryParse(reader.GetString(), out var position) ? position
-        : throw new JsonException($"This is no position of a change feed, such as {ChangePosition.Beginning}.");
+        : throw new JsonException($"This is not a position of a change feed, such as {ChangePosition.Beginning}.");
 
     public override void Write(Utf8JsonWriter writer, ChangePosition value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());

@@ -102,7 +102,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
                 ? Base64Url.DecodeFromChars(continuation)[sizeof(uint)..]
                 : [];
             if (ContinuationAfter(last) != continuation)
-                throw new ArgumentException("This is no continuation of a page. Pass the previous page's "
+                throw new ArgumentException("This is not a continuation of a page. Pass the previous page's "
                     + "Continuation unchanged, or null for the first page.", nameof(continuation));
             return (_isDescending ? Within(null, last) : Within(Successor(last), null)).Page(size);
         }

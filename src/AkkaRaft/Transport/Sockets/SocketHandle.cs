@@ -254,7 +254,7 @@ internal sealed class SocketHandle : AssociationHandle
         {
             Abort($"{broken.Message}, and {SocketSettings.Section}.{SocketSettings.FrameKey} is "
                 + $"{SettingText.OfBytes(Settings.MaxFrame)} here. It must be the same on all nodes and clients. Or "
-                + "this is no ActorSystem, or one with TLS.");
+                + "this is not an ActorSystem, or one with TLS.");
         }
         catch (Exception failed)
         {

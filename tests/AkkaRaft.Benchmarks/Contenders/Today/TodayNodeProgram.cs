@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Configuration;
 using AkkaRaft.Benchmarks.Workers;
 using ClusterExtension = Akka.Cluster.Cluster;
 

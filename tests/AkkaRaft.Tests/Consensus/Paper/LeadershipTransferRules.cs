@@ -158,7 +158,7 @@ public sealed class LeadershipTransferRules
 
         var leader = Core.Leader(term: 3, log: "1 3 3", commit: 2);
         leader.Receives(To(1)).Did("transfer 1 ended: LeadsAlready, node 1 leads already");
-        leader.Receives(To(9)).Did("transfer 1 ended: NotAVoter, node 9 is no voter of this group");
+        leader.Receives(To(9)).Did("transfer 1 ended: NotAVoter, node 9 is not a voter of this group");
         leader.Receives(To(2, request: 1)).DidNothing();
         leader.Receives(To(3, request: 2)).Did("transfer 2 ended: Busy, leadership is being handed over to node 2");
         leader.Receives(To(2, request: 3), new TransferLeadership(4, null)).DidNothing();

@@ -48,7 +48,7 @@ public sealed class QuorumLossRules
 
     [Theory]
     [InlineData("4", "is not among the survivors")]
-    [InlineData("2,9", "Node 9 is no member")]
+    [InlineData("2,9", "Node 9 is not a member")]
     public void Survivors_that_cannot_be_are_refused_by_name(string survivors, string why)
     {
         var state = State(Members(5), "1", term: 1);
@@ -61,7 +61,7 @@ public sealed class QuorumLossRules
     {
         var state = State(new Configuration(Members(3).Voters.Where(voter => voter.Id != Id(2))), "1", term: 1);
 
-        Should.Throw<ArgumentException>(() => ManualRecovery.Plan(state, [Id(2)], Mark, Now)).Message.ShouldContain("no member of the group");
+        Should.Throw<ArgumentException>(() => ManualRecovery.Plan(state, [Id(2)], Mark, Now)).Message.ShouldContain("not a member of the group");
     }
 
     [Fact]

@@ -1,7 +1,3 @@
-using AkkaRaft.Tests.Consensus;
-using Shouldly;
-using Xunit;
-
 namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
 /// <summary>The example of docs/trace.md is a run.</summary>

@@ -1,5 +1,4 @@
 using AkkaRaft.Diagnostics;
-using AkkaRaft.Tests.Consensus;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaRaft.Tests.Diagnostics.Tracing;

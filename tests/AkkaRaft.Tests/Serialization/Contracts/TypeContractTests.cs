@@ -231,7 +231,7 @@ public sealed class TypeContractTests
 
     sealed record Strictest(string Id, int Level = 7)
     {
-        public string Id { get; } = Id?.Contains('@') == true ? Id : throw new ArgumentException("It is no address.");
+        public string Id { get; } = Id?.Contains('@') == true ? Id : throw new ArgumentException("It is not an address.");
     }
 
     sealed class Journal

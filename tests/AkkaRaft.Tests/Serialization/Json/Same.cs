@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Collections.Immutable;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.Serialization.Json;

@@ -1,5 +1,3 @@
-using AkkaRaft.Tests.Journals;
-
 namespace AkkaRaft.Tests.Storage.Files;
 
 /// <summary>The Windows code path, with simulated results of MoveFileEx.</summary>

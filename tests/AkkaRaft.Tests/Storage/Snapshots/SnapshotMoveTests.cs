@@ -1,5 +1,4 @@
 using AkkaRaft.Tests.Journals;
-using static AkkaRaft.Tests.Journals.JournalTestKit;
 
 namespace AkkaRaft.Tests.Storage.Snapshots;
 

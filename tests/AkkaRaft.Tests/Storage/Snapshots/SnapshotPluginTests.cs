@@ -1,5 +1,4 @@
 using Akka.Persistence;
-using AkkaRaft.Tests.Journals;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaRaft.Tests.Storage.Snapshots;

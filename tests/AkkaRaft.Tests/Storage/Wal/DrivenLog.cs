@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using AkkaRaft.Tests.Journals;
 
 namespace AkkaRaft.Tests.Storage.Wal;
 

@@ -74,7 +74,7 @@ public sealed class SocketSettingsTests
         says.ShouldAllBe(text => error.Contains(text));
     }
 
-    /// <summary>At once: Akka.Remote would wait for its time-out.</summary>
+    /// <summary>At once: Akka.Remote would wait for its timeout.</summary>
     [Fact]
     public async Task System_with_ssl_does_not_start()
     {

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Akka.Remote.Transport;
 using AkkaRaft.Sockets;
 using AkkaRaft.Transport;

@@ -95,13 +95,13 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
                 || !connections.MayDelay(connection))
                 replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
             else if (FitsBuffer(client, request.RequestId, isQuery: true))
-                reads.Add(Pending(request, client, decoded, batch.HighestFormat, batch.Terms));
+                reads.Add(Pending(request, client, decoded, batch.HighestFormat, batch.Options));
         }
     }
 
     PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, int format,
         QueryOptions? terms) => new(++_lastId, client, request.RequestId, decoded)
-        { HighestFormat = format, Terms = terms, Trace = context.Traced.Arrived(request.Trace) };
+        { HighestFormat = format, Options = terms, Trace = context.Traced.Arrived(request.Trace) };
 
     /// <summary>Refuses a request that is too large, and starts the download of one that has a reference.</summary>
     bool HasBody(IClientBatch batch, ClientRequest request, IActorRef client)

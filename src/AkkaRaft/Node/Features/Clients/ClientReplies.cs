@@ -24,9 +24,9 @@ internal sealed class PendingRequest(long id, IActorRef client, long requestId, 
     public int HighestFormat { get; init; } = Formats.Newest;
 
     /// <summary>A query's consistency options; null for any other request.</summary>
-    public QueryOptions? Terms { get; init; }
+    public QueryOptions? Options { get; init; }
 
-    public bool IsQuery => Terms is not null;
+    public bool IsQuery => Options is not null;
 
     /// <summary>The request's trace; null unless the client records traces.</summary>
     public TracedCommand? Trace { get; init; }

@@ -40,7 +40,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
     void OnRequests(IClientBatch batch, IActorRef sender)
     {
         if (node.State.Role != RaftRole.Leader && !transfers.HoldsRequests
-            && batch is not QueryBatch { Terms.AnyNode: true })
+            && batch is not QueryBatch { Options.AnyNode: true })
             sender.Tell(batch.Refuse(context.Id, hints.Current, $"Node {context.Id} does not lead."));
         // The client can ask another node, and its retries must not pile up behind the stalled handler.
         else if (node.State is { Role: not RaftRole.Leader, Machine: RaftMachineCondition.Stalled })

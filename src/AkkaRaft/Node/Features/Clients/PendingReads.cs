@@ -24,7 +24,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     public void Add(PendingRequest query)
     {
         _pending.Add(query.Id, query);
-        _batch.Add(query.Id, query.Terms!);
+        _batch.Add(query.Id, query.Options!);
     }
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();
@@ -66,7 +66,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         _mayResume = true;
         if (!_pending.Remove(answered.ReadId, out var query)) return;
         connections.Release(connections.Of(query.Client));
-        if (node.State.IsStateSuspect && !query.Terms!.AcceptsAnyState)
+        if (node.State.IsStateSuspect && !query.Options!.AcceptsAnyState)
             replies.Fail(query, ClientOutcome.NotLeader, $"The state of node {context.Id} may lack acknowledged "
                 + "writes. The query was not answered. Ask another node; akkaraft explain says what is wrong.");
         else if (answered.Error is { } error) replies.Fail(query, ClientOutcome.QueryFailed, error);
@@ -83,7 +83,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         foreach (var run in connections.TakeReady())
         {
             var query = _pending[run.ReadId];
-            if (query.Terms!.MaxStaleness is null)
+            if (query.Options!.MaxStaleness is null)
             {
                 context.Machine.Add(run);
                 continue;
@@ -91,7 +91,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
             // The state may have become too stale meanwhile, so the core checks it again.
             query.HasReservation = true;
-            _batch.Add(query.Id, query.Terms);
+            _batch.Add(query.Id, query.Options);
         }
 
         context.Machine.RunQueries();
@@ -135,7 +135,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (refused.Reason == RequestRefusal.NotLeader && node.WasTransferring)
         {
             // It waits here until the next leader is known.
-            _batch.Add(query.Id, query.Terms!);
+            _batch.Add(query.Id, query.Options!);
             return;
         }
 

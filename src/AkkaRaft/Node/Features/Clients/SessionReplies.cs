@@ -6,9 +6,9 @@ namespace AkkaRaft.Node;
 internal static class SessionReplies
 {
     public static SessionRequest ProposalOf(SessionCall call, BatchSession? session,
-        RaftSettings settings) => call.Act == SessionAct.Open
+        RaftSettings settings) => call.Action == SessionAction.Open
         ? new OpenSession(LimitsOf(settings))
-        : new KeepSession(session!.Value.Id, session.Value.LowestUnanswered, call.Act == SessionAct.Close);
+        : new KeepSession(session!.Value.Id, session.Value.LowestUnanswered, call.Action == SessionAction.Close);
 
     public static ClientReply Opened(long requestId, LogIndex session, SessionLimits limits) =>
         new(requestId, ClientOutcome.Ok, session, null, null)

@@ -52,8 +52,8 @@ internal sealed class AcceptedAttempts(NodeId self, StorageId storage, IReadOnly
     {
         if (All.Count == 0 || !report.HasData) return;
         var isCommitted = report.Data == JoinData.Committed;
-        var later = All.Reverse().TakeWhile(attempt => attempt.RecoveryEpoch != report.History);
+        var later = All.Reverse().TakeWhile(attempt => attempt.RecoveryEpoch != report.RecoveryEpoch);
         if (isCommitted || (!_followsCommitted && later.All(attempt => attempt.Names(from, fromStorage))))
-            (Follows, _followsCommitted) = (report.History, isCommitted);
+            (Follows, _followsCommitted) = (report.RecoveryEpoch, isCommitted);
     }
 }

@@ -47,7 +47,8 @@ internal sealed class BootstrapRounds(Configuration initial)
     public void Hear(NodeId from, StorageId storage, JoinReport report)
     {
         if (report.Data == JoinData.Committed) _committed ??= from;
-        if (report.Data == JoinData.Empty && report.History == Attempt?.RecoveryEpoch && Attempt.Names(from, storage))
+        if (report.Data == JoinData.Empty && report.RecoveryEpoch == Attempt?.RecoveryEpoch
+            && Attempt.Names(from, storage))
             _accepted.TryAdd(from, report.Term);
         var isKnown = _reports.TryGetValue(from, out var known);
         var isLate = isKnown && known.Storage == storage && !report.HasData
@@ -80,5 +81,5 @@ internal sealed class BootstrapRounds(Configuration initial)
 
     bool HasFailed(Configuration attempt) => attempt.Members.Any(member => _reports[member.Id] is var (storage, report)
         && (storage != member.Storage
-            || (report.Attempts > _offeredAfter[member.Id] && report.History != attempt.RecoveryEpoch)));
+            || (report.Attempts > _offeredAfter[member.Id] && report.RecoveryEpoch != attempt.RecoveryEpoch)));
 }

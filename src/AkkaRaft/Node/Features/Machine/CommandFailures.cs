@@ -140,7 +140,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
         var others = _unreported - 1;
         _unreported = 0;
         context.Log.Error(thrown.Cause, "node {0}: command {1} at index {2} threw. If only on this node, a warning "
-            + "follows, and the node replays it. Otherwise it failed, and the group goes on: {3}{4}",
+            + "follows, and the node replays it. Otherwise it failed, and the group continues: {3}{4}",
             context.Id, thrown.Type, thrown.Entry.Index, thrown.Failure.Effect == FailureEffect.Partial
                 ? "what its handler changed before it threw stays. Register any fix of the handler for a new Version."
                 : "its writes were rolled back. A fix that refuses such a command by its result needs nothing more. "

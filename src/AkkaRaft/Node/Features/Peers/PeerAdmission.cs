@@ -101,7 +101,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
             return new(RaftDroppedMessages.OfOtherHistory(header.From),
                 $"{MessageOf(header)} was dropped: group \"{me.Group}\" of cluster \"{me.Cluster}\" was recovered or "
                 + "restored, and the two nodes have different histories since then (the epoch there is "
-                + $"{EpochText(header.RecoveryEpoch)}, here {EpochText(own)}). {leftBehind} must not go on with its "
+                + $"{EpochText(header.RecoveryEpoch)}, here {EpochText(own)}). {leftBehind} must not continue with its "
                 + "data: empty its folder, start it with akka.raft.join = on, and add it to the members of the other "
                 + "one.");
         }
