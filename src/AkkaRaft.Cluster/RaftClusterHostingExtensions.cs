@@ -9,7 +9,7 @@ public static class RaftClusterHostingExtensions
 {
     /// <summary>Runs Akka.Cluster, and attaches each group that <c>WithRaft</c> starts.</summary>
     /// <remarks>
-    /// <para>Call it before <c>WithRaft</c>, which then leaves Akka.Remote as the cluster needs it.</para>
+    /// <para>Call it before <c>WithRaft</c>, which then picks Akka.Remote defaults that suit a cluster.</para>
     /// <para>HOCON has the seed nodes and this member's roles. The host does not start if the roles do not fit the
     /// node.</para>
     /// </remarks>

@@ -49,13 +49,16 @@ public sealed record RaftClusterSettings
     /// <summary>The role of members that run a node of the group. Default <c>raft</c>.</summary>
     public string Role { get; private init; }
 
-    /// <summary>The prefix of the role with a member's node id. Default <c>raft-node-</c>.</summary>
+    /// <summary>
+    /// The prefix of the Akka.Cluster role that carries a member's node id: <c>raft-node-3</c> is node 3. Default
+    /// <c>raft-node-</c>.
+    /// </summary>
     public string NodeRolePrefix { get; private init; }
 
     /// <summary>The role of members that stay learners; empty for none. Default <c>raft-learner</c>.</summary>
     public string LearnerRole { get; private init; }
 
-    /// <summary>Whether members' addresses help to find nodes. Default true.</summary>
+    /// <summary>Whether the addresses of Akka.Cluster's members are used to find moved nodes. Default true.</summary>
     public bool AddressHints { get; private init; }
 
     /// <summary>Whether a leader transfers leadership when its member is Leaving. Default true.</summary>
@@ -70,7 +73,7 @@ public sealed record RaftClusterSettings
     /// <summary>How long a learner must be healthy before its promotion. Default 10 s.</summary>
     public TimeSpan StableAfter { get; private init; }
 
-    /// <summary>How many entries a learner may lack for its promotion. Default 1000.</summary>
+    /// <summary>How many entries a learner may lag behind and still be promoted. Default 1000.</summary>
     public int MaxLag { get; private init; }
 
     /// <summary>Whether dead members are removed or replaced. Default true.</summary>

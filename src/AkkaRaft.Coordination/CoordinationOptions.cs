@@ -22,7 +22,7 @@ public sealed record CoordinationOptions
     public string Owner { get; set; } =
         string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}:{Environment.ProcessId}");
 
-    /// <summary>The monotonic clock by which ownership ends.</summary>
+    /// <summary>The monotonic clock by which this process decides that its locks and leases have expired.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
     /// <summary>Gets warnings about outages, lost leases and leaked handles. Default: the host's, or none.</summary>

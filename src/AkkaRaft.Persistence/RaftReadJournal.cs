@@ -130,7 +130,7 @@ public sealed class RaftReadJournal : IPersistenceIdsQuery, ICurrentPersistenceI
             // To resume after an error would skip a page.
             .WithAttributes(ActorAttributes.CreateSupervisionStrategy(Deciders.StoppingDecider))
             .SelectMany(page => page)
-            // It reads ahead, so a query starts and completes without demand.
+            // The buffer reads ahead, so a query starts and completes even without downstream demand.
             .Buffer(1, OverflowStrategy.Backpressure);
     }
 

@@ -6,7 +6,10 @@ using AkkaRaft.Coordination.Leases;
 
 namespace AkkaRaft.Coordination.AkkaLeases;
 
-/// <summary>The connection shared by Akka leases with equal settings. Starts a <see cref="LeaseTrial"/>.</summary>
+/// <summary>
+/// The connection to the coordination group, shared by Akka leases with equal settings. At its start it acquires and
+/// releases a test lease (<see cref="LeaseTrial"/>), to reveal a wrong setup early.
+/// </summary>
 internal sealed class LeaseSource
 {
     static readonly TimeSpan NoWait = TimeSpan.FromMilliseconds(1);

@@ -12,10 +12,13 @@ namespace AkkaRaft.Coordination;
 [SuppressMessage("Design", "CA1033", Justification = "A derived class has StartAsync and StopAsync for its own work.")]
 public abstract class LeaderService(RaftLocks locks, string election) : BackgroundService, IHostedLifecycleService
 {
-    /// <summary>What observers see of this process, such as its address. Null for the options' owner.</summary>
+    /// <summary>
+    /// What observers see of this process, such as its address. Null to use <see cref="CoordinationOptions.Owner"/>.
+    /// </summary>
     protected virtual string? Owner => null;
 
-    // Resigns before any service stops. After the ActorSystem's stop, a successor would wait for the lease.
+    // Releases the lock before any hosted service stops. Once the ActorSystem has stopped that is impossible, and a
+    // successor would have to wait for the lease to expire.
     Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken) =>
         base.StopAsync(cancellationToken);
 

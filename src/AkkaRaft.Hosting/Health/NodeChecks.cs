@@ -21,7 +21,7 @@ internal static class NodeChecks
         {
             EndsWithHost = true,
         });
-        // Neither a restart nor less traffic would help.
+        // These two only report Degraded, because neither a restart nor less traffic would help.
         Add("state", new NodeCheck(declared, WhyStateIsUnhealthy), HealthStatus.Degraded);
         Add("actions", new NodeCheck(declared, WhyOperatorIsNeeded), HealthStatus.Degraded);
 

@@ -13,7 +13,7 @@ internal sealed record SnapshotDraw(int Entries, long Bytes, int TrailingEntries
         var random = new SimulationRandom(seed, "snapshot settings");
         var takes = random.Chance(0.85);
         var entries = random.Pick(2, 3, 5, 10, 20, 60);
-        // Sometimes the bytes decide.
+        // In a fifth of the runs, the size of the log can trigger a snapshot before the entry count does.
         var bytes = random.Chance(0.2) ? random.Between(200, 4000) : long.MaxValue / 4;
         var trailing = random.Pick(0, 0, 1, 3, 20);
         var chunk = random.Pick(50, 200, 700, 2000);

@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.TestKit;
 
-/// <summary>Defines runs of a simulated cluster (<see cref="Simulate"/>). Seeds decide the rest.</summary>
+/// <summary>
+/// Describes a randomized test of a simulated cluster, for <see cref="Simulate"/>. Whatever is not set here is a
+/// default, or is chosen at random from each run's seed.
+/// </summary>
 public sealed class Scenario
 {
     readonly List<ScenarioCheck> _checks = [];
@@ -87,7 +90,7 @@ public sealed class Scenario
 
     /// <summary>
     /// The application's next release, for <see cref="TestKit.Faults.Upgrades"/>. At the end all nodes have it, and the
-    /// group must use its capabilities.
+    /// group must have switched to its command types and version.
     /// </summary>
     /// <param name="make">As in <see cref="StateMachine"/>.</param>
     /// <param name="code">Set by the compiler.</param>

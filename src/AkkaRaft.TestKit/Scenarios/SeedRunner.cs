@@ -29,7 +29,7 @@ internal sealed class SeedRunner(Scenario scenario, string test)
     public int Threads { get; init; } = (int)Math.Min(
         Simulate.Number("AKKARAFT_THREADS") ?? (ulong)Environment.ProcessorCount, 256);
 
-    /// <summary>The page and trace to write; for a single run only.</summary>
+    /// <summary>The HTML report and the protocol trace to write; for a single run only.</summary>
     public RunFiles? Files { get; init; }
 
     /// <summary>See <see cref="ClusterOptions.WatchThreads"/>.</summary>
@@ -91,7 +91,7 @@ internal sealed class SeedRunner(Scenario scenario, string test)
         lock (_gate)
         {
             _counters.Add(result.Counters);
-            // The lowest seed, whatever the threads do.
+            // Keep the failure with the lowest seed, whichever thread finishes first.
             if (result.Failure is not null && (_failed is null || result.Plan.Seed < _failed.Plan.Seed))
                 _failed = result;
             Ended?.Invoke(result);

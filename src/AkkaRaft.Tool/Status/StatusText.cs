@@ -54,7 +54,7 @@ public static class StatusText
         return (text + Releases(told)).TrimEnd('\n');
     }
 
-    /// <summary>All answers with causes and evidence.</summary>
+    /// <summary>The verdicts on a missing leader, a stuck commit and odd nodes, with causes and evidence.</summary>
     public static string Diagnosis(RaftDiagnosis told)
     {
         ArgumentNullException.ThrowIfNull(told);

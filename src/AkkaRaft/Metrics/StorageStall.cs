@@ -12,7 +12,10 @@ internal sealed class StorageStall
     long _hungFor;
     (TimeSpan Since, LogIndex Durable)? _waiting;
 
-    /// <summary>The stall's length. A failure counts by the clock: a node has no ticks while it recovers.</summary>
+    /// <summary>
+    /// The stall's length. A hang is sampled at each tick; a failure is measured up to <paramref name="now"/>,
+    /// because a recovering node gets no ticks.
+    /// </summary>
     public TimeSpan At(TimeSpan now) => TimeSpan.FromTicks(Math.Max(Volatile.Read(ref _hungFor),
         Volatile.Read(ref _failingSince) is not Never and var since ? now.Ticks - since : 0));
 
@@ -24,7 +27,10 @@ internal sealed class StorageStall
 
     public void Recovered() => Volatile.Write(ref _failingSince, Never);
 
-    /// <summary>Measures a hang at each tick. A busy node is always writing, so only progress counts.</summary>
+    /// <summary>
+    /// Called at each tick. A hang is the time for which a write is pending and the durable index does not move: a
+    /// pending write alone proves nothing, since a busy node always has one.
+    /// </summary>
     public void Sample(NodeState state)
     {
         var (now, durable) = (state.Now.Monotonic, state.Log.Durable);

@@ -2,7 +2,10 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Client;
 
-/// <summary>Lists or changes timers or outbox messages at the leader. Both are safe to retry.</summary>
+/// <summary>
+/// Asks the leader to list timers or outbox messages ("actions") or, if <c>order</c> is set, to resume or drop them.
+/// Either request is safe to retry.
+/// </summary>
 internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? order)
     : RequestOperation<ActionsReply>
 {

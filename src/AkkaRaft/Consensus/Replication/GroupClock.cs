@@ -7,17 +7,20 @@ namespace AkkaRaft.Consensus;
 /// <remarks>
 /// <para>The clock is never early: between two entries of one log it advances by at most the time that has passed.
 /// Within a term that is so because one monotonic clock stamps both. A new leader starts at its last entry's clock, or
-/// at a later reading by the leader of that entry's term. Reading and entry come from the same monotonic clock, so
-/// their difference has really passed, and it passed before the election.</para>
+/// at a later "reading": a value of the clock that the leader of that entry's term reported, such as in a heartbeat.
+/// Both come from the same monotonic clock, so that much time has really passed before the election.</para>
 /// <para>A reading of any other term never counts. Heartbeats are not durable, so the leader that wrote the last entry
 /// may have started far below an earlier leader's reading, and the difference would be a jump.</para>
 /// </remarks>
 internal static class GroupClock
 {
-    /// <summary>How often an idle leader logs the clock: the most that a restart of all nodes loses.</summary>
+    /// <summary>
+    /// How often an idle leader appends a no-op to store the clock. A restart of all nodes sets the clock back by at
+    /// most this much.
+    /// </summary>
     public static readonly TimeSpan CheckpointInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>The moment of an entry that this leader appends now.</summary>
+    /// <summary>The format version and the group clock to stamp on an entry that this leader appends now.</summary>
     public static LogMoment Next(NodeState node)
     {
         var last = node.LastMoment;
@@ -42,7 +45,10 @@ internal static class GroupClock
         LeaderReplication.Append(node, [new NoOpEntry(id, Proposals.Timestamp(node)) { Moment = moment }], effects);
     }
 
-    /// <summary>Where a new leader starts. Below its last entry, the clock would freeze until it caught up.</summary>
+    /// <summary>
+    /// The value at which a new leader starts the clock. It is never below that of its last entry: stamps cannot
+    /// decrease, so the clock would stand still until it had caught up.
+    /// </summary>
     public static TimeSpan Latest(NodeState node)
     {
         var (term, reading) = node.ClockReading;

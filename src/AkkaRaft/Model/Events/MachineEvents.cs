@@ -6,7 +6,7 @@ namespace AkkaRaft.Events;
 /// <param name="Entry">The command's entry.</param>
 /// <param name="CommandType">Its type.</param>
 /// <param name="Cause">What the handler threw.</param>
-/// <param name="Unreported">Failures since the last such event that had none of their own.</param>
+/// <param name="Unreported">How many failures since the previous event were suppressed by that rate limit.</param>
 public sealed record CommandFailed(EntryId Entry, string CommandType, Exception Cause, long Unreported) : RaftEvent;
 
 /// <summary>A comparison of the replicas' states has found that they differ, or that they no longer do.</summary>

@@ -3,7 +3,10 @@ using System.Text.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Reads the shared objects of <see cref="IdentityWriter"/>, each at its first reference.</summary>
+/// <summary>
+/// Restores object identity in JSON. <see cref="IdentityWriter"/> puts objects that are referenced more than once
+/// into a table; this class deserializes each at its first reference, and reuses it for later ones.
+/// </summary>
 internal sealed class IdentityReader
 {
     public const string Graph = "graph";
@@ -52,7 +55,7 @@ internal sealed class IdentityReader
         if (type.IsInstanceOfType(entry.Value)) return entry.Value;
         if (entry.IsOpen) throw Unrestorable(type, "contains itself");
 
-        // A member whose type has changed since gets its own copy of the object.
+        // The first reference, or a member whose type has changed since the payload was written: it gets its own copy.
         var inside = JsonInput.ReaderOf(entry.Bytes.Span);
         if (IsReference(inside)) throw new TypeMismatchException(ref inside, type);
         (entry.IsOpen, _awaited) = (true, (entry, type));

@@ -4,8 +4,9 @@ using AkkaRaft.Serialization.Json;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Serializes what a handler puts into the state: rows, cells, timers, outbox messages and changes.</summary>
-/// <remarks>A refusal fails the command, so all replicas must refuse alike, in any release. That is why the format of
-/// the entry selects the rules, and why format 6 takes its types from the group's agreement.</remarks>
+/// <remarks>A value that cannot be serialized fails the command, so all replicas must reject the same values, whatever
+/// release they run. So the rules depend on the entry's format version. From format 6 on, the allowed types are those
+/// that the log records as supported by all members (the "agreement"), not those registered on this node.</remarks>
 internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, ReplicatedState state)
 {
     const int AkkaProtobufId = 2;
@@ -15,7 +16,7 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
     IPayloadCodec Codec => IsStrict ? codec.Under(state.Agreed) : codec;
 
     /// <param name="value">Not null.</param>
-    /// <param name="borrows">See <see cref="IPayloadCodec.EncodeStored"/>.</param>
+    /// <param name="borrows">Whether the result may share the application's array; then copy it at once.</param>
     /// <exception cref="PayloadUnwritableException">The value is refused.</exception>
     public Payload Write(object value, bool borrows)
     {
@@ -42,7 +43,10 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         ? !IsStrict || ExtendedJson.IsMarked(stored.Manifest) || !Codec.AlwaysReadsBack(value.GetType())
         : IsStrict && value is not (string or int or long or byte[]) && stored.SerializerId != AkkaProtobufId;
 
-    /// <summary>Decodes a value as later readers will. A failure now fails one command; later, all nodes.</summary>
+    /// <summary>
+    /// Decodes a value that was just encoded, as a check. An unreadable value found now fails only this command; once
+    /// stored, it would fail on every node that reads it.
+    /// </summary>
     /// <exception cref="PayloadUnreadableException">It cannot be read.</exception>
     /// <exception cref="PayloadUnwritableException">The decoded value is not of the declared type.</exception>
     public object ReadBack(Payload stored, object value, Type declared)

@@ -16,7 +16,7 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
 
     static readonly TimeSpan MaxIdle = TimeSpan.FromSeconds(30);
 
-    // Sorted: answers must leave in the same order in each run.
+    // Sorted, so that the order of the replies is deterministic.
     readonly SortedDictionary<long, Request> _requests = [];
     readonly Queue<(long Id, LogIndex AtLeast)> _wanted = [];
 
@@ -28,7 +28,7 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
         if (_requests.Values.FirstOrDefault(each => each.RequestId == request.RequestId
             && each.Client.Equals(client)) is { } known)
         {
-            // The client repeats its request more often than it is answered.
+            // A repeated poll. Keep the time of the oldest unanswered one, so that repeats do not delay a keep-alive.
             (known.AskedAt, known.HeardAt) = (known.AskedAt ?? now, now);
             if (known.Ready is not null) Answer(known, known.Ready, self);
             return null;
@@ -49,7 +49,7 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
         return _last;
     }
 
-    /// <summary>The read has completed. <see cref="TakeWanted"/> returns the request next.</summary>
+    /// <summary>Queues a request whose read has completed: it now needs a snapshot that reaches this index.</summary>
     public void OnRead(long id, LogIndex index) => _wanted.Enqueue((id, index));
 
     public (long Id, LogIndex AtLeast)? TakeWanted()
