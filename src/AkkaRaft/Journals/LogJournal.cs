@@ -218,7 +218,8 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
         Enqueue(request);
     }
 
-    // Replaces the log in a repair. A crash midway leaves a shorter log, which the VoteFloor covers too.
+    // Replaces the log in a repair. A crash midway leaves a shorter log, which is safe: the VoteFloor, the last entry
+    // that the node may have acknowledged, is already stored.
     void Rewrite(RewriteLog request)
     {
         (_storage, _keepsOldData) = (request.Storage, true);

@@ -18,7 +18,7 @@ internal sealed class LogReplay
 
     public ulong? History { get; private set; }
 
-    /// <summary>The start id (<see cref="JournalClaim.Start"/>) of the process that wrote last.</summary>
+    /// <summary>The last writer's start id: a random number per process start, which reveals a second writer.</summary>
     public ulong Start { get; private set; }
 
     public LogOutline Outline { get; } = new();

@@ -54,7 +54,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
     /// <summary>Ends the replay, and returns the message that reports the recovered state to the node.</summary>
     protected abstract object Recovered();
 
-    /// <summary>The start id (<see cref="JournalClaim.Start"/>) of the process that wrote last.</summary>
+    /// <summary>The last writer's start id: a random number per process start, which reveals a second writer.</summary>
     protected abstract ulong LastStart { get; }
 
     /// <summary>Writes the journal's state again with this process's start id.</summary>

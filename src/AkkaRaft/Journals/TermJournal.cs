@@ -6,7 +6,7 @@ namespace AkkaRaft.Journals;
 
 /// <summary>
 /// Stores a node's identity, term and vote (Raft figure 2). Each change is one event, so no crash can separate a term
-/// from its vote (B05). From format 5 on, each change is also written to the <see cref="VoteFile" />, and is
+/// from its vote (B05). From format version 5 on, each change is also written to the <c>VoteFile</c>, and is
 /// acknowledged when both have it, so either copy alone has every promise that the node ever made.
 /// </summary>
 internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node, JournalOptions options)
@@ -127,8 +127,9 @@ internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node,
     protected override void WriteNext()
     {
         if (_deleting) return;
-        // A vote is written to both copies in parallel. A VoteFloor is written to the file first, because any new event
-        // in the WAL hides that its end was lost.
+        // A vote is written to both copies in parallel. A VoteFloor (the last entry that the node may have acknowledged
+        // before it lost data) is written to the file first, because any new event in the WAL hides that its end was
+        // lost.
         if ((_mustRewrite || _newestTerm is null) && NextCopy() is { } copy)
         {
             Write(copy);
@@ -173,7 +174,8 @@ internal sealed class TermJournal(ClusterId cluster, GroupId group, NodeId node,
         _lossToStore = _attemptsToStore = _stateToStore = _mustRewrite = false;
     }
 
-    // The state to store. A node with a RepairBasis has committed entries, and needs no bootstrap attempts.
+    // The state to store. A node with a RepairBasis (the facts that it needs to repair itself) has committed entries,
+    // and needs no bootstrap attempts.
     TermChanged Changed => _state with { Start = ThisStart, Attempts = _state.Basis is null ? _state.Attempts : null };
 
     string? Contradiction(JournalEvent stored) => stored switch

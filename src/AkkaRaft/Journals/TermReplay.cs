@@ -2,7 +2,9 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Journals;
 
-/// <summary>Rebuilds a node's identity, term and vote from the term journal's events and the vote file.</summary>
+/// <summary>
+/// Rebuilds a node's identity, term and vote from the term journal's events and their copy, the vote file.
+/// </summary>
 internal sealed class TermReplay
 {
     public NodeIdentity? Identity { get; private set; }
@@ -10,7 +12,7 @@ internal sealed class TermReplay
     /// <summary>The newest state in the journal.</summary>
     public TermChanged State { get; private set; } = new(Term.Zero, null);
 
-    /// <summary>The <see cref="JournalClaim.Start"/> of the newest event.</summary>
+    /// <summary>The random id of the process start that wrote the newest event.</summary>
     public ulong Start { get; private set; }
 
     /// <summary>The number of states since the identity was last written.</summary>

@@ -4,8 +4,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Calls the hooks of a node's features. Frequent hooks go only to the features that implement them, and a message or
-/// effect goes first to the feature that last accepted its type.
+/// Calls the hooks of a running node's parts (<c>INodeFeature</c>). Frequent hooks go only to the features that
+/// implement them, and a message or effect goes first to the feature that last accepted its type.
 /// </summary>
 internal sealed class FeatureSet
 {

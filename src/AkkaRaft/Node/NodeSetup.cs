@@ -9,7 +9,7 @@ internal sealed class NodeSetup : Setup
 {
     public INodeObserver? Observer { get; init; }
 
-    /// <summary>The highest format that the nodes advertise.</summary>
+    /// <summary>The highest wire and log format version that the nodes advertise.</summary>
     public int HighestFormat { get; init; } = Formats.Newest;
 
     public static NodeSetup Of(ActorSystem system) => system.Settings.Setup.Get<NodeSetup>().GetOrElse(new());

@@ -10,9 +10,9 @@ internal interface IProposer
 }
 
 /// <summary>
-/// The only way into the log for client writes, fragments and the node's own entries. Proposals are appended in the
-/// order in which they were added. A callback reports each append or refusal; it may run before or after
-/// <see cref="Submit"/> returns, and callers must work either way.
+/// The only way into the log for client writes, fragments of large commands and the node's own entries. Proposals are
+/// appended in the order in which they were added. A callback reports each append or refusal; it may run before or
+/// after <see cref="Submit"/> returns, and callers must work either way.
 /// </summary>
 internal sealed class ProposalQueue(ActiveNode node) : INodeFeature
 {

@@ -58,7 +58,7 @@ internal static class BackupRestore
                 $"What was written to {stores.DataPath} differs from the backup. Empty it and try again.");
         await stores.Begin(storage).NoContext();
         await stores.Append(new RestartLog(0, last)).NoContext();
-        // The jump ensures that no later entry of the old cluster has the id of an entry of this one.
+        // The jump in terms ensures that no later entry of the old cluster has the id of an entry of this one.
         await stores.Persist(new PersistTerm(new Term(last.Term.Value + ManualRecovery.TermsAhead), null)).NoContext();
     }
 

@@ -13,7 +13,7 @@ internal sealed record ActionsRequest(ClusterId Cluster, GroupId Group, long Req
         new ActionsReply(from, leader, RequestId) { IsRefused = true };
 }
 
-/// <summary>Node to client: the page of timers or outbox messages, or the result of the order.</summary>
+/// <summary>Node to client: the page of timers or outbox messages, or how many were resumed or dropped.</summary>
 internal sealed record ActionsReply(NodeId From, LeaderHint Leader, long RequestId) : INodeReply
 {
     /// <summary>Whether the node refused the request because it is not the leader.</summary>
@@ -28,7 +28,7 @@ internal sealed record ActionsReply(NodeId From, LeaderHint Leader, long Request
     /// <summary>The leader's wall clock.</summary>
     public long UtcTicks { get; init; }
 
-    /// <summary>How many timers or messages the order resumed or dropped.</summary>
+    /// <summary>How many timers or messages the request resumed or dropped.</summary>
     public long Changed { get; init; }
 }
 
@@ -70,7 +70,10 @@ internal sealed record ChangesReply(NodeId From, long Reader, ActionOrdinal Afte
 /// <summary>Follower to leader, each second while it has readers of a feed: announce commits at once.</summary>
 internal sealed record ReadersWaiting(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
-/// <summary>Former leader to leader, from format 6: delivering this outbox message did not crash me.</summary>
+/// <summary>
+/// Former leader to leader, from wire format version 6: delivering this outbox message did not crash me. Without this
+/// report, the attempt counts as a crash.
+/// </summary>
 internal sealed record AttemptSurvived(ClusterId Cluster, GroupId Group, ActionOrdinal Message) : IGroupRequest;
 
 /// <summary>Leader to voter: asks for its wall clock, while a timer waits for a time of day.</summary>

@@ -24,7 +24,7 @@ internal sealed record ProposeBatch(ClusterId Cluster, GroupId Group, IReadOnlyL
 
     public SessionCall? Call { get; init; }
 
-    /// <summary>The newest format that the client reads.</summary>
+    /// <summary>The newest wire format version that the client reads.</summary>
     public int HighestFormat { get; init; } = Formats.First;
 }
 
@@ -55,7 +55,7 @@ internal sealed record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyLis
 
     public QueryOptions Options { get; init; } = QueryOptions.AtLeader;
 
-    /// <summary>The newest format that the client reads.</summary>
+    /// <summary>The newest wire format version that the client reads.</summary>
     public int HighestFormat { get; init; } = Formats.First;
 }
 

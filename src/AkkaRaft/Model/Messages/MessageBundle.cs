@@ -2,7 +2,7 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;
 
-/// <summary>Messages of any groups from one process to another, in order. Since format 5.</summary>
+/// <summary>Messages of any groups from one process to another, in order. Since wire format version 5.</summary>
 internal sealed record MessageBundle(IReadOnlyList<BundledMessage> Messages) : IRaftWireMessage;
 
 /// <summary>One message of a <see cref="MessageBundle"/>.</summary>

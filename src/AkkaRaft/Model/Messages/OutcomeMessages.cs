@@ -1,8 +1,9 @@
 namespace AkkaRaft.Model;
 
 /// <summary>
-/// Asks what these committed commands, which threw at the sender, did at the receiver. Sent between a leader and a
-/// member that reads format 6, and retried until it is answered. The commands are in log order.
+/// Asks whether these committed commands, whose handlers threw at the sender, changed the receiver's state. Sent
+/// between a leader and a member that reads wire format version 6, and retried until it is answered. The commands are
+/// in log order.
 /// </summary>
 internal sealed record OutcomeRequest(
     ClusterId Cluster, GroupId Group, NodeId From, Term Term, IReadOnlyList<LogIndex> Commands) : IGroupRequest;

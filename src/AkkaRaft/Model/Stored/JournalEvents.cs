@@ -19,7 +19,7 @@ internal sealed record TermChanged(Term Term, NodeId? VotedFor) : JournalEvent
     /// <summary>Set if the database has lost rows. No node then runs on it: an operator must decide.</summary>
     public LostRows? Lost { get; init; }
 
-    /// <summary>What a repair needs; null before format 5. If set, the <see cref="VoteFile"/> has a copy.</summary>
+    /// <summary>What a self-repair needs; null before format version 5. If set, the vote file has a copy.</summary>
     public RepairBasis? Basis { get; init; }
 
     /// <summary>Counts the changes that are copied to the vote file, to tell which of the two is newer.</summary>

@@ -6,5 +6,5 @@ namespace AkkaRaft.Model;
 internal sealed record NodeIdentity(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage,
     Configuration FirstConfiguration);
 
-/// <summary>The content of a <see cref="VoteFile"/>; <paramref name="Group"/> is its number in the log.</summary>
+/// <summary>The vote file's copy of identity, term and vote. <c>Group</c> is the group's number in the WAL.</summary>
 internal sealed record VoteCopy(ulong Group, NodeIdentity Identity, TermChanged State);

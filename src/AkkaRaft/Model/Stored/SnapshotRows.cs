@@ -2,7 +2,10 @@ using AkkaRaft.Journals;
 
 namespace AkkaRaft.Model;
 
-/// <summary>A node's snapshots in one row, so each appears atomically (B60). The highest version wins.</summary>
+/// <summary>
+/// The list of a node's stored snapshots. Their bytes take many journal events ("rows"), but this list is a single one,
+/// so each snapshot appears atomically (B60). The list with the highest version counts.
+/// </summary>
 internal sealed record SnapshotDirectory(long Version, IReadOnlyList<SnapshotSlot> Slots) : JournalEvent
 {
     /// <summary>Slots that are being written. Their rows are discarded after a restart.</summary>

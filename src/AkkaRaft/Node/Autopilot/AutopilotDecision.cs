@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>The autopilot's next membership change and its reason; without a step, what it waits for.</summary>
+/// <summary>The next automatic membership change and its reason; without a step, what it waits for.</summary>
 internal sealed record AutopilotDecision(AutopilotStep? Step, string Reason);
 
 /// <summary>One membership change, with its description.</summary>

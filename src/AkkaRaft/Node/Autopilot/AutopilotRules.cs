@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>The limits of <see cref="AutopilotPolicy"/>. By default it only handles requests to join.</summary>
+/// <summary>Limits on automatic membership changes. By default only requests to join are handled.</summary>
 internal sealed record AutopilotRules
 {
     public int MinVoters { get; init; } = 1;

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>The input of one decision of <see cref="AutopilotPolicy"/>.</summary>
+/// <summary>What <c>AutopilotPolicy</c> knows when it decides on an automatic membership change.</summary>
 internal sealed record AutopilotView
 {
     /// <summary>This node's status. On a leader it includes the health of the peers.</summary>

@@ -77,8 +77,9 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     }
 
     /// <summary>
-    /// Stores the basis (the facts that a repair needs) once format 5 is committed and in the node's own log: then no
-    /// earlier release opens its data or leads it. During a repair the log is too old to derive the basis from.
+    /// Stores the basis (the facts that a repair needs) once the switch to log format version 5 is committed and in the
+    /// node's own log: then no earlier release opens its data or leads it. During a repair the log is too old to derive
+    /// the basis from.
     /// </summary>
     public void UpdateBasis(NodeState state, ulong history)
     {

@@ -44,7 +44,7 @@ internal sealed class RepairPlan
     /// <summary>Plans a repair from what the stores have recovered; null if all is intact.</summary>
     /// <param name="term">What the term journal found. It must have an identity.</param>
     /// <param name="log">What the log journal found.</param>
-    /// <param name="snapshot">The newest one that the directory names.</param>
+    /// <param name="snapshot">The newest one in the directory, the stored list of snapshots.</param>
     /// <param name="unreadable">What the snapshot store could not read.</param>
     /// <param name="remembered">The log that the node had in memory when it found the fault.</param>
     public static RepairPlan? Of(TermJournalRecovered term, LogJournalRecovered log, StoredSnapshot? snapshot,

@@ -7,7 +7,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Serves operators on a leader: it lists timers and outbox messages, and appends their orders, such as a retry.
+/// Serves operators on a leader: it lists timers and outbox messages, and appends an entry to resume or drop some.
 /// </summary>
 internal sealed class ActionRequests(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints)
 {

@@ -4,8 +4,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Runs timers, the outbox and change feeds. Any node serves feed readers; only a leader fires timers, delivers
-/// messages and trims feeds.
+/// Runs the state machine's "actions": timers, the outbox and change feeds. Any node serves feed readers; only a leader
+/// fires timers, delivers messages and trims feeds.
 /// </summary>
 internal sealed class NodeActions(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
     LeaderHints hints, GroupUpgrades upgrades, MachineTypes types, SortedSet<ActionOrdinal> survivedAttempts)

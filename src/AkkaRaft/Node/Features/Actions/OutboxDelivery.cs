@@ -139,7 +139,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
             _parked.Clear();
             while (_backingOff.TryDequeue(out var early, out _))
             {
-                // The order may be about another message, so the early attempt does not count.
+                // An operator's resume or drop may be for another message, so the early attempt does not count.
                 early.Attempts = Math.Max(0, early.Attempts - 1);
                 waiting.Add(early);
             }

@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// One state check, at the leader. All members hash their state. If two differ, it narrows the range of rows with those
-/// two until one row is left. It uses no actor and no clock.
+/// One comparison of the replicas (a "check"), at the leader. All members hash their state. If two differ, it narrows
+/// the range of rows with those two until one row is left. It uses no actor and no clock.
 /// </summary>
 internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, LogIndex equalAt)
 {

@@ -4,7 +4,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// A member's part in <see cref="StateChecks"/>: it keeps the captured state, and sends its digests to the leader.
+/// A member's part in a check, which compares the replicas' states at one log entry (<c>StateChecks</c> is the leader's
+/// part). It keeps the state captured at that entry, and sends its hashes to the leader.
 /// </summary>
 internal sealed class ReplicaDigests(NodeContext context, ActiveNode node) : INodeFeature
 {

@@ -25,7 +25,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
     public void AfterMessage()
     {
         ScheduleFlush();
-        // If another process has claimed this node's journal, a read could be stale.
+        // If another process has taken over this node's journal, a read could be stale.
         if (context.Options.Claim.IsCurrent) SendReplies(hints.Current);
         if (reads.ResumeDelayed()) ScheduleFlush();
     }

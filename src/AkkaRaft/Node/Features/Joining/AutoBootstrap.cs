@@ -4,7 +4,10 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Forms a new group by auto-join, under the rules of <see cref="AcceptedAttempts"/>.</summary>
+/// <summary>
+/// Forms a new group from empty nodes. The first initial member proposes a first configuration (an "attempt"), and an
+/// election begins once all initial members have accepted it. <c>AcceptedAttempts</c> has the safety rules.
+/// </summary>
 internal sealed class AutoBootstrap(NodeContext context, ActiveNode node, PeerAdmission admission,
     HistoryTracker history, StartupStep.Ready start)
 {

@@ -45,7 +45,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         {
             var state = node.State;
             if (state.IsRemoved || state is { Leader: not null, LeaderIsAlive: true }) return false;
-            // Before format 5 no configuration remembers that such a node was removed.
+            // Before log format version 5, no configuration remembers that such a node was removed.
             if (state.LastMoment.Format < Formats.AutoJoin && admission.HasData
                 && state.Configurations.WasEverMember(context.Id, state.Storage)) return false;
             return !IsMember || state.IsLeaderlessAt(context.Now.Monotonic);

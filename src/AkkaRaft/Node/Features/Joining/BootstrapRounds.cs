@@ -2,8 +2,8 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// The peers' reports to an empty node, and the two rounds that the first initial member runs: all initial members
-/// report that they are empty, and all accept a first configuration with their storage ids
-/// (<see cref="AcceptedAttempts"/>). It does no I/O, and never treats a timeout as an answer.
+/// report that they are empty, and all accept a first configuration with their storage ids (an "attempt" to form the
+/// group). It does no I/O, and never treats a timeout as an answer.
 /// </summary>
 internal sealed class BootstrapRounds(Configuration initial)
 {

@@ -39,7 +39,8 @@ internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerL
 
     int Answer(OutcomeRequest request, int answered)
     {
-        // A replica whose own state is in doubt answers after its replay. Abstaining would let the leader decide alone.
+        // A replica whose own state may lack a write (is in doubt) answers after it has replayed its log. Abstaining
+        // would let the leader decide alone.
         if (doubt is { IsInDoubt: true, IsPersistent: false }) return answered;
         var abstains = node.State.IsStateSuspect;
         if (answered == request.Commands.Count || (!abstains && request.Commands[answered] > _applied)) return answered;

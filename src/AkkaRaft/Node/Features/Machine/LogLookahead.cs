@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Scans the committed log ahead of the state machine, and annotates entries with what later ones record about them: a
-/// failure, or the end of a state check.
+/// Scans the committed log ahead of the state machine, and annotates entries with what later ones record about them:
+/// that a command's handler threw, or that a comparison of the replicas has ended.
 /// </summary>
 /// <param name="knownCommitted">The commit point before an internal restart, which resets the core's.</param>
 internal sealed class LogLookahead(EntryId knownCommitted)

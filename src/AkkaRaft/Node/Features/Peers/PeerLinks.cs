@@ -160,7 +160,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         header.FromAddress != peer.Address && header.FromAddress != peer.FormerAddress
         && admission.StorageOf(header.From) == header.FromStorage;
 
-    /// <summary>Sends a handshake to a node of another history or cluster, which then logs the reason.</summary>
+    /// <summary>Sends a handshake to a node of another recovery epoch or cluster, which then logs the reason.</summary>
     public void SendOwnHistory(PeerHeader header, TimeSpan now, IActorRef self)
     {
         if (admission.NeedsOwnHistory(header) && MayRefuse(header.From, now))

@@ -114,7 +114,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
                 < ElectionsBeforeGivingUp * context.Settings.ElectionTimeoutMax);
 
     // During a repair the configuration here is too old to tell whether the peer lags. A storage that has never
-    // been a member waits to be added: the peer may lag, or be of a history that a recovery has ended.
+    // been a member waits to be added: the peer may lag, or still have data from before a forced recovery.
     public RaftNodeException? WhyReplaced(IdentityRefused refused) => node.State.Repair is not null
         || !node.State.Configurations.WasEverMember(context.Id, node.State.Storage) ? null
         : admission.WhyReplaced(

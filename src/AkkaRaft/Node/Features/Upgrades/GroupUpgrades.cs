@@ -4,8 +4,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// A leader's part in an upgrade: it appends what all members support to the log (<see cref="Agreement"/>), and
-/// proposes only commands that all can apply.
+/// A leader's part in a rolling upgrade: it appends an "agreement", an entry with the command types and state machine
+/// version that all members support, and proposes only commands that all can apply.
 /// </summary>
 internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
     ProposalQueue proposals, TransferRequests transfers) : INodeFeature

@@ -40,7 +40,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     bool IsAsBefore(Capabilities? agreed) => agreed is not null && agreed.Commands.IsSubsetOf(_mine.Commands)
         && _mine.Members.All(type => agreed.MembersOf(type.Key).SetEquals(type.Value));
 
-    /// <summary>All agreements, and the first command of each kind.</summary>
+    /// <summary>All agreements (entries that list what all members support), and each kind's first command.</summary>
     static List<LogEntry> Kinds(EntryList entries)
     {
         List<LogEntry> kinds = [];
