@@ -3,7 +3,7 @@ using AkkaRaft.Hosting;
 
 namespace AkkaRaft.Persistence.Setup;
 
-/// <summary>How the persistence group's defaults differ from those of <c>akka.raft</c>.</summary>
+/// <summary>The defaults of the Raft group behind the plug-ins, where they differ from <c>akka.raft</c>.</summary>
 internal static class GroupDefaults
 {
     public const string Group = "persistence";
@@ -19,7 +19,7 @@ internal static class GroupDefaults
         (nameof(RaftOptions.SnapshotTrailingBytes), "snapshot.trailing-bytes", "16MiB"),
         // The log for a peer that receives a snapshot may reach 768 MiB, as with the usual defaults.
         (nameof(RaftOptions.SnapshotMaxIntervals), "snapshot.max-intervals", "48"),
-        // The feed only wakes queries, which lose nothing if it has been trimmed.
+        // The change feed only wakes queries, which lose nothing if it has been trimmed.
         (nameof(RaftOptions.FeedMaxChanges), "feed.max-changes", "2048"),
         // Each flush writes all of the feed.
         (nameof(RaftOptions.FeedMaxBytes), "feed.max-bytes", "512KiB"),

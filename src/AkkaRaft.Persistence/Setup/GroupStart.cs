@@ -6,7 +6,7 @@ using AkkaRaft.Persistence.Plugins;
 
 namespace AkkaRaft.Persistence.Setup;
 
-/// <summary>Starts or finds an ActorSystem's node or client of the group, and refuses what cannot work.</summary>
+/// <summary>Starts or finds the Raft node or client that the plug-ins use, and rejects invalid setups.</summary>
 internal static class GroupStart
 {
     public static Func<TimeSpan, CancellationToken, Task<RaftClient>> For(ActorSystem system)

@@ -4,10 +4,13 @@ using SimulatedFolder = AkkaRaft.TestKit.Storage.SimulatedFolder;
 
 namespace AkkaRaft.TestKit.Cluster;
 
-/// <summary>Mirrors each durable change of a node's disk into its disk view, and checks the invariants.</summary>
+/// <summary>Copies each durable change of a node's disk to its <c>DiskView</c>, and checks the invariants.</summary>
 internal sealed class DiskMonitor(SimulatedWorld world, SimulatedNode node)
 {
-    /// <summary>Ends the snapshot directory's persistence id. A slot's chunks append a slash and its number.</summary>
+    /// <summary>
+    /// Ends the persistence id of the directory, the row that lists a node's snapshots. The chunks of a slot (a place
+    /// for one snapshot) append a slash and its number.
+    /// </summary>
     const string DirectorySuffix = "/snapshots";
 
     public void Attach()

@@ -320,7 +320,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
     {
         var folder = node.Disk.Data.Snapshots(world.GroupId);
         var silence = 3 * world.Settings.ElectionTimeoutMax;
-        // After the sync of the last chunk the store replaces its directory, and no longer abandons the transfer.
+        // After the sync of the last chunk the store lists the snapshot, and no longer abandons the transfer.
         folder.Synced = _ =>
         {
             if (node.FailInstall is not null) folder.BeforeFailingReplace = Hang;

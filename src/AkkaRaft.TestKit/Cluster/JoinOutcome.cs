@@ -1,7 +1,8 @@
 namespace AkkaRaft.TestKit.Cluster;
 
 /// <summary>
-/// Determines how a cluster with auto-join ends after its faults: all joined, or waiting for a recovery.
+/// Determines how a cluster with auto-join (empty nodes join by themselves) ends after its faults: all have joined, or
+/// a majority has lost its disks and the cluster waits for a forced recovery.
 /// </summary>
 internal sealed class JoinOutcome(SimulatedWorld world)
 {
@@ -28,7 +29,7 @@ internal sealed class JoinOutcome(SimulatedWorld world)
 
     IEnumerable<NodeState> States => world.Nodes.Select(node => node.View.State).OfType<NodeState>();
 
-    // Uses the configuration of the newest log, or an accepted bootstrap if all logs are empty.
+    // Uses the configuration of the newest log, or an accepted first configuration if all logs are empty.
     bool IsMajorityLost => States.Where(state => state.Log.Last != EntryId.Zero)
         .MaxBy(state => (state.Log.Last.Term, state.Log.Last.Index)) is { } latest
             ? LacksMajority(latest.Configuration)

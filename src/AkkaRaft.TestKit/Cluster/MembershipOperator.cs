@@ -132,7 +132,7 @@ internal sealed class MembershipOperator(SimulatedWorld world, NodeProcesses pro
         });
     }
 
-    /// <summary>After a recovery, earlier requests can no longer take effect.</summary>
+    /// <summary>After a forced recovery, earlier requests can no longer take effect.</summary>
     public void ForgetRequests() => _requests.Clear();
 
     static void ReplaceDisk(SimulatedNode node)

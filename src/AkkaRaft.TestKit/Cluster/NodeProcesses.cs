@@ -111,7 +111,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         return false;
     }
 
-    /// <summary>Whether a node that a recovery left behind may start. It must never serve its old state.</summary>
+    /// <summary>Whether a node that a forced recovery excluded may start. It must never serve its old state.</summary>
     bool MayReturn(SimulatedNode node) =>
         world.Nodes.All(other => !other.IsLeftBehind || other.Host is null) && !ServesAlone(node);
 

@@ -104,7 +104,7 @@ internal sealed class RecoveryOperator(SimulatedWorld world, NodeProcesses proce
         }
     }
 
-    /// <summary>Begins a new history (recovery epoch) for the survivor and the nodes without data.</summary>
+    /// <summary>Begins a new history (the log until the next recovery) for the survivor and the empty nodes.</summary>
     void BeginHistory(SimulatedNode survivor)
     {
         world.Counters.Recoveries++;

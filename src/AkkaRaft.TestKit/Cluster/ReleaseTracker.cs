@@ -13,7 +13,8 @@ internal sealed class ReleaseTracker
         leader.Machine is { Replicated.Agreed: { } agreed } machine && CapabilitiesOf(machine).IsWithin(agreed);
 
     /// <summary>
-    /// Before the first agreement entry a leader accepts commands that all members report; after it, only agreed ones.
+    /// An agreement entry records the command types and version (capabilities) that all members share. Before the first
+    /// one a leader accepts commands that all members report; after it, only agreed ones.
     /// </summary>
     public void OnAppended(SimulatedNode leader, IReadOnlyList<LogEntry> entries)
     {

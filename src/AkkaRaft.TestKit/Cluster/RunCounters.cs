@@ -60,7 +60,7 @@ public sealed record RunCounters
     /// <summary>Leadership transfers that succeeded.</summary>
     public long TransfersDone { get; set; }
 
-    /// <summary>Committed configurations, also joint ones and new storage ids.</summary>
+    /// <summary>Committed configurations, also joint ones and those that record a disk's new id.</summary>
     public long Reconfigurations { get; set; }
 
     /// <summary>Wiped disks.</summary>
@@ -141,7 +141,7 @@ public sealed record RunCounters
     /// <summary>Blocks and files that were corrupted.</summary>
     public long Corruptions { get; set; }
 
-    /// <summary>Repairs that nodes completed after they had stored a vote floor.</summary>
+    /// <summary>Repairs that nodes completed after they had lost entries that they may have acknowledged.</summary>
     public long Repairs { get; set; }
 
     /// <summary>Runs that ended waiting, because corruption had left no majority that could elect a leader.</summary>

@@ -126,7 +126,7 @@ internal sealed class SimulatedClient
             // The outcome is unknown if only the result was lost, or if the network duplicated the request, which
             // Akka.Remote never does.
             var isDefinite = refused.Outcome == RaftOutcome.NotApplied && DuplicatesOf(command) == duplicates;
-            // A recovery may have lost the record of a failure, and kept the command.
+            // A forced recovery may have lost the record of a failure, and kept the command.
             var failedAt = (refused as CommandFailedException)?.Index;
             isDefinite &= failedAt is null || !MayBeOfAnotherHistory(started);
             var outcome = isDefinite ? OperationOutcome.NotDone : OperationOutcome.Unknown;

@@ -71,7 +71,7 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>Whether it has never lost its disk.</summary>
     public bool HasFirstDisk { get; private set; } = true;
 
-    /// <summary>The bootstrap attempts on its disk.</summary>
+    /// <summary>The first configurations that it has accepted and stored while auto-join forms the cluster.</summary>
     public IReadOnlyList<Configuration> Attempts { get; set; } = [];
 
     /// <summary>Whether a forced recovery excluded this node, so that it may stop when it starts.</summary>
@@ -126,7 +126,7 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>Whether it refused to start because it is the only voter and its data is corrupt.</summary>
     public bool IsBeyondRepair { get; set; }
 
-    /// <summary>The persistence id of its snapshot directory.</summary>
+    /// <summary>The persistence id of the row that lists its snapshots.</summary>
     public string? SnapshotsId { get; set; }
 
     public LogIndex AppliedUpTo { get; private set; }

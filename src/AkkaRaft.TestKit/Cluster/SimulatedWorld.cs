@@ -223,7 +223,7 @@ internal sealed class SimulatedWorld : IDisposable
             Counters.Count(state.Log[index]);
             if (state.Log[index] is not ConfigurationEntry change) continue;
             Counters.Reconfigurations++;
-            // Removed and added again: the log names its new storage id.
+            // Removed and added again: the log names the id of its new disk.
             foreach (var node in Nodes.Where(node => node.IsWiped && node.View.State?.Storage is { } storage
                 && change.Configuration.Find(node.Id)?.Storage == storage))
                 node.IsWiped = false;

@@ -13,7 +13,7 @@ internal sealed class ClientBook
     LogIndex _highest;
     int _history;
 
-    /// <summary>The form in which a command is counted: nodes log it in the group's format.</summary>
+    /// <summary>The payload under which a command is counted: nodes may log it in another encoding.</summary>
     public Payload AsCounted(Payload command) => _counted.GetValueOrDefault(command, command);
 
     public void CountAs(Payload form, Payload command) => _counted.TryAdd(form, command);

@@ -3,7 +3,7 @@ namespace AkkaRaft.TestKit.Invariants;
 /// <summary>
 /// A leader commits with an entry of its own term on a majority of disks (Raft 5.3, 5.4.2). Each disk keeps it from
 /// then on, in its log or a snapshot. If corruption takes it, the disk has a vote floor that covers it until it is
-/// back.
+/// back: the node votes only for logs that reach that floor.
 /// </summary>
 internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvariant
 {
@@ -24,7 +24,7 @@ internal sealed class CommittedOnQuorum(CommittedLog committed) : ClusterInvaria
         var before = past.Held;
         if (node.Disk.Snapshots.DirectoryVersion != past.Directory)
         {
-            // Which part of the log counts depends on the directory. A snapshot that the node does not know yet may
+            // Which part of the log counts depends on the list of snapshots. One that the node does not know yet may
             // vanish with a failed write.
             past.Held = LogIndex.Zero;
             past.Directory = node.Disk.Snapshots.DirectoryVersion;

@@ -5,7 +5,7 @@ internal sealed class DiskView
 {
     readonly List<LogEntry> _log = [];
 
-    // The event of each entry.
+    // For each entry, the sequence number of the journal event that stores it.
     readonly List<long> _events = [];
 
     public Term Term { get; private set; }

@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// A client is told that its command was rolled back only when a record of that is committed. A record names only
-/// commands of its own term, and none that was acknowledged.
+/// When a command's handler throws, a client is told that the command was rolled back only once a log entry that
+/// records the failure is committed. A record names only commands of its own term, and none that was acknowledged.
 /// </summary>
 internal sealed class FailuresAreFinal(CommittedLog committed) : ClusterInvariant
 {

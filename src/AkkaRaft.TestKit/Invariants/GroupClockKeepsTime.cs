@@ -1,8 +1,9 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// Under one leader the group clock advances exactly as that leader's machine clock: it is never frozen and never
-/// early. From one term to the next it advances by at most the time for which the earlier leader remained the leader.
+/// Under one leader the group clock (the time that log entries carry) advances exactly as that leader's machine clock:
+/// it is never frozen and never early. From one term to the next it advances by at most the time for which the earlier
+/// leader remained the leader.
 /// </summary>
 internal sealed class GroupClockKeepsTime : ClusterInvariant
 {

@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// After a forced recovery, older timers and outbox messages are held: none fires or is delivered until an operator
-/// orders it.
+/// After a forced recovery from quorum loss, older timers and outbox messages are paused ("held"): none fires or is
+/// delivered until an operator resumes it.
 /// </summary>
 internal sealed class HeldAfterRecovery(CommittedLog committed) : ClusterInvariant
 {

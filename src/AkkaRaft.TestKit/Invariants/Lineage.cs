@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// Splits a run into histories, the logs between forced recoveries. Each begins with the survivor's data: acknowledged
-/// commands may be lost, and others may count again.
+/// Splits a run into histories, the logs between forced recoveries from quorum loss. Each begins with the survivor's
+/// data: acknowledged commands may be lost, and others may count again.
 /// </summary>
 internal sealed class Lineage
 {

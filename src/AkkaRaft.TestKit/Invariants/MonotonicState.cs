@@ -51,7 +51,7 @@ internal sealed class MonotonicState : ClusterInvariant
     {
         var past = _past[node];
         var (term, vote) = (node.Disk.Term, node.Disk.VotedFor);
-        // A node acts on a vote only when both copies have it, so corruption may take one that only the journal had.
+        // A node acts on a vote only once journal and vote file have it, so corruption may take a journal-only one.
         if (node.Disk.SecondCopy == (term, vote)) (past.StoredTerm, past.StoredVote) = (term, vote);
         if (term == past.StoredTerm && vote == past.StoredVote) return;
         Holds(term >= past.StoredTerm, cluster,

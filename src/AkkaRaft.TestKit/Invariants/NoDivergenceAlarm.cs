@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// The group's own check never reports a divergence. If it does, the state machine is not deterministic, or the alarm
-/// is false.
+/// The group's own comparison of its replicas' states never reports a divergence. If it does, the state machine is not
+/// deterministic, or the alarm is false.
 /// </summary>
 internal sealed class NoDivergenceAlarm : ClusterInvariant
 {

@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// With auto-join, only one bootstrap ever commits an entry, and no storage id that was removed is added again by its
-/// own request.
+/// With auto-join (empty nodes form and join the cluster by themselves), only one first configuration ever commits an
+/// entry, and no storage id (a disk's random id) that was removed is added again by its own request.
 /// </summary>
 internal sealed class OneCluster : ClusterInvariant
 {

@@ -2,7 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>What the invariants see of a disk's snapshots: those that its newest snapshot directory lists.</summary>
+/// <summary>What the invariants see of a disk's snapshots: those in its newest directory (list) of them.</summary>
 internal sealed class SnapshotRows
 {
     readonly SortedDictionary<long, SnapshotDirectory> _directories = [];

@@ -33,7 +33,7 @@ internal sealed class StateMachineSafety(CommittedLog committed) : ClusterInvari
     public override void OnEffect(NodeView node, Effect effect, ClusterView cluster)
     {
         var past = PastOf(node);
-        // The next machine is made after this, and asked before.
+        // The new state machine is created later, but restore requests for it may come before that.
         if (effect is RenewMachine) past.Reset(past.Machine + 1);
         else if (effect is BeginReceiving { FeedsMachine: true } coming) past.Asked.Enqueue(coming.Snapshot.Last);
         else if (effect is RestoreMachine { HasBegun: false } restore) past.Asked.Enqueue(restore.Snapshot.Last);

@@ -1,6 +1,9 @@
 namespace AkkaRaft.TestKit.Invariants;
 
-/// <summary>Each turn of a timer runs its handler at one index, and no leader fires it before its time.</summary>
+/// <summary>
+/// Each firing of a timer runs its handler at one index, and no leader fires it before its time: a time of day, or a
+/// time of the group clock, which log entries carry.
+/// </summary>
 internal sealed class TimersFireOnce(CommittedLog committed) : ClusterInvariant
 {
     /// <summary>Separates due times: no group clock gets this far, and no time of day is earlier.</summary>

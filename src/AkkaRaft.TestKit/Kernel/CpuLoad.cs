@@ -3,8 +3,8 @@ using Akka.Dispatch;
 namespace AkkaRaft.TestKit.Kernel;
 
 /// <summary>
-/// Stands in for the worker pools of busy processes. The library then defers sends and log writes to batch them, and
-/// skips ticks.
+/// Simulates processes that are short of CPU. The library then defers sends and log writes to batch them, and skips
+/// ticks.
 /// </summary>
 internal sealed class CpuLoad(SimulationKernel kernel)
 {

@@ -1,6 +1,9 @@
 namespace AkkaRaft.TestKit.Network;
 
-/// <summary>Message delays, for checking stale reads. Time in a paused process's socket does not count.</summary>
+/// <summary>
+/// Records the delays of slow messages, which the check of a read's maximum staleness must allow for. Time in a paused
+/// process's socket does not count.
+/// </summary>
 internal sealed class LateArrivals
 {
     /// <summary>Faster messages are not recorded.</summary>

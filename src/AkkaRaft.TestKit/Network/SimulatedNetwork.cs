@@ -103,7 +103,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
             ? null
             : sender.Path.ToSerializationFormatWithAddress(from.Address);
         var link = LinkOf(from.Name, to.Address.Host!);
-        // The wait for a bundle counts as transit: the receiver cannot measure either.
+        // The wait to be bundled with other messages counts as transit: the receiver cannot measure either.
         var packet = new Packet(++_packets, link, senderPath is null ? null : sender!.Path, to, message, bytes,
             kernel.Load.DeferredAt ?? kernel.Now);
         counters.MessagesSent++;

@@ -4,7 +4,7 @@ using Akka.Remote;
 
 namespace AkkaRaft.TestKit.Network;
 
-/// <summary>An actor of another host. It is a remote reference, because only those get bundles.</summary>
+/// <summary>An actor of another host. A remote reference, because only messages to those are batched.</summary>
 internal sealed class SimulatedRef(SimulatedProvider provider, ActorPath path)
     : RemoteActorRef(null, provider.Host.Address, path, null, null, null)
 {

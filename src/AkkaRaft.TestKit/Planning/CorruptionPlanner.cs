@@ -45,6 +45,7 @@ internal sealed class CorruptionPlanner(SimulationRandom random, int nodes, Time
         [Crash(at, node), Corrupt(at, node, file), Restart(at + Milliseconds(1, 1500), node)];
 
     // Another node lags, and the rest stay down: only the vote floor keeps these two from electing a stale leader.
+    // (The corrupted node votes only for logs that reach the last entry that it may have lost.)
     IReadOnlyList<PlannedAction> WithoutGoodCopies(TimeSpan at, int node)
     {
         var (lagging, down) = (AnyNode(), at + Milliseconds(100, 800));

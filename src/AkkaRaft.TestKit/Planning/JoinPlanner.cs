@@ -1,6 +1,9 @@
 namespace AkkaRaft.TestKit.Planning;
 
-/// <summary>Plans the faults of auto-join: late starts, lost disks at any time, and removals by an operator.</summary>
+/// <summary>
+/// Plans the faults of auto-join, where empty nodes form and join the cluster by themselves: late starts, lost disks at
+/// any time, and removals by an operator.
+/// </summary>
 internal sealed class JoinPlanner(SimulationRandom random, int initial, int nodes, TimeSpan duration)
     : Planner(random, nodes, duration)
 {

@@ -46,7 +46,7 @@ internal static class RunPlanner
         };
         plan = new GapPlanner(new SimulationRandom(seed, "gaps"), nodes + spares)
             .Insert(plan, scenario.FaultProfile.Kinds);
-        // A run of hours has the default's scrubs; more would cost most of its time.
+        // A scrub verifies the stored checksums. In a run of hours, frequent ones would cost most of its time.
         var scrubsOften = (scenario.FaultProfile.Kinds & FaultKinds.Corruption) != 0
             && plan.Duration < TimeSpan.FromMinutes(1) && new SimulationRandom(seed, "scrub").Chance(0.5);
         return !scrubsOften ? plan : plan with

@@ -4,7 +4,7 @@ namespace AkkaRaft.TestKit.Planning;
 internal static class SettingsPlanner
 {
     /// <summary>
-    /// <paramref name="mayHoldFormat"/> lets a group stay at an old format, without new capabilities.
+    /// <paramref name="mayHoldFormat"/> lets a group stay at an old storage and wire format, without newer features.
     /// </summary>
     public static IReadOnlyList<PlannedSetting> Plan(ulong seed, bool mayHoldFormat = true)
     {

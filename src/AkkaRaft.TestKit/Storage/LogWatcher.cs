@@ -6,8 +6,8 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
-/// Reads each batch of a simulated log when it is durable, and reports its new events. Events that were moved to
-/// another segment are not reported again.
+/// Reads each batch of a simulated disk's write-ahead log when it is durable, and reports its new journal events.
+/// Events that were moved to another segment are not reported again.
 /// </summary>
 internal sealed class LogWatcher(SimulatedDisk disk)
 {

@@ -65,7 +65,7 @@ internal sealed class SimulatedDataFolder(Func<string, SimulatedFolder> make) : 
         Lost.Add(name);
     }
 
-    // The file may be ahead of the slot, and only its latest version says what it should have.
+    // The file may be newer than the listed snapshot, and only its latest version says what it should have.
     string? WhyNotInTables(GroupId group, SnapshotSlot slot, string name)
     {
         var folder = Snapshots(group);

@@ -4,8 +4,9 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.TestKit.Storage;
 
 /// <summary>
-/// A file of tables that outlives its process: an immutable sorted map for each version. A commit takes time, may fail,
-/// and is atomic across a crash. Reading what <see cref="IRowFile.CollectGarbage"/> may have deleted fails the run.
+/// A simulated file of a state machine's tables, which outlives its process: an immutable sorted map for each version.
+/// A commit takes time, may fail, and is atomic across a crash. Reading what <see cref="IRowFile.CollectGarbage"/> may
+/// have deleted fails the run.
 /// </summary>
 internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom random)
 {
