@@ -1,8 +1,9 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// Where a state machine is in its group's history, the same on every node. A restore or a recovery begins a new
-/// history, in which log indexes can repeat. Revisions do not, so they can serve as fencing tokens and versions.
+/// Where a state machine is in its group's history, the same on every node. A history is the log since the bootstrap,
+/// the last restore of a backup or the last forced recovery. Log indexes can repeat in a new history. Revisions do not,
+/// so they can serve as fencing tokens and versions.
 /// </summary>
 /// <remarks>
 /// A revision is the log index plus an offset, which makes the first revision of a history at least its Unix time in

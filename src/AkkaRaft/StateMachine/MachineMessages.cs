@@ -70,7 +70,7 @@ internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult)
     /// <summary>The command's failure, if a later committed entry records one.</summary>
     public CommandFailure? Recorded { get; init; }
 
-    /// <summary>For the entry that begins a state check: the check has ended, so no capture is needed.</summary>
+    /// <summary>For the entry that begins a comparison of replicas: it has ended, so no capture is needed.</summary>
     public bool IsCheckOver { get; init; }
 }
 

@@ -81,7 +81,8 @@ internal sealed record LogJournalRecovered(StorageId? Storage, IReadOnlyList<Log
 }
 
 /// <summary>
-/// Node to LogJournal: store the <see cref="Configuration.RecoveryEpoch"/>; answered by <see cref="HistoryKept"/>.
+/// Node to LogJournal: store the recovery epoch, a fencing number that changes with a forced recovery or a restore.
+/// Answered by <c>HistoryKept</c>.
 /// </summary>
 internal sealed record KeepHistory(ulong History) : INoSerializationVerificationNeeded;
 

@@ -2,12 +2,16 @@ using Akka.Actor;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Node to TermJournal, from format 5 on: store what a repair needs if the log is lost.</summary>
+/// <summary>
+/// Node to TermJournal, from storage format 5 on: store what a repair (refetching lost data from peers) needs if the
+/// log is lost. This "basis" is the recovery epoch, and whether the node is the only voter.
+/// </summary>
 internal sealed record StoreBasis(RepairBasis Basis) : INoSerializationVerificationNeeded;
 
 /// <summary>
-/// Node to TermJournal: write term and vote again to the journal and the vote file, with this vote floor and, unless
-/// null, this repair basis. Answered by <see cref="Rewritten"/>.
+/// Node to TermJournal: write term and vote again to the journal and the vote file, with this vote floor (the last
+/// entry that the node may have acknowledged before it lost data) and, unless null, this repair basis. Answered by
+/// <see cref="Rewritten"/>.
 /// </summary>
 internal sealed record RewriteTerm(VoteFloor? Floor, RepairBasis? Basis = null) : INoSerializationVerificationNeeded;
 

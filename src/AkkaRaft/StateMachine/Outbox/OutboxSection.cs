@@ -4,7 +4,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The undelivered outbox messages, in the order in which they were sent.</summary>
+/// <summary>The part of the replicated state that holds the undelivered outbox messages, oldest first.</summary>
 internal sealed class OutboxSection : IStateSection
 {
     readonly long[] _counts = new long[3];

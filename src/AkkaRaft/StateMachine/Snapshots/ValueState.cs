@@ -4,7 +4,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Snapshots in the simple form: the state is one object, which the payload serializer writes.</summary>
+/// <summary>Takes and restores snapshots of a state that is one object, which the payload serializer writes.</summary>
 internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserState where T : notnull
 {
     bool _hasComparers;

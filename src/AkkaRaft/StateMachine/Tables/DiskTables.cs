@@ -3,7 +3,10 @@ using Google.Protobuf;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The state machine's side of tables on disk: their file, and the flush in flight.</summary>
+/// <summary>
+/// The state machine's side of tables on disk: their file, and the flush in flight. A flush is an incremental snapshot:
+/// it writes the changed rows to the file as a new version.
+/// </summary>
 internal sealed class DiskTables(ICollection<StoredTable> tables)
 {
     /// <summary>The least amount of freed disk space that is worth an extra flush.</summary>
@@ -55,14 +58,14 @@ internal sealed class DiskTables(ICollection<StoredTable> tables)
             SnapshotLayout.Capture(group).Prepend(TableSnapshots.Header(changed.Count)), changed);
     }
 
-    /// <summary>Keeps this <see cref="Version"/> readable until the state check ends or the leader changes.</summary>
+    /// <summary>Keeps this version readable until the comparison of replicas ends or the leader changes.</summary>
     public void KeepFor(LogIndex check, ReplicatedState group)
     {
         _check = (check, group.Seed);
         _file?.Pin(this, Version, tables.Select(table => table.Rows.Id).Where(id => id > 0));
     }
 
-    /// <summary>Forgets the file and the flush. A state check that reads that file keeps its version.</summary>
+    /// <summary>Forgets the file and the flush. A replica comparison reading that file keeps its version.</summary>
     public void Reset(TableVersion? version)
     {
         _file?.EndReads();

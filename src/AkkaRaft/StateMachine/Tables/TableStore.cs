@@ -284,7 +284,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     static object? Decode(Payload? stored, IPayloadCodec codec) => stored is null ? null
         : ValueForm.Of(stored) == ValueForm.Bytes ? stored.Bytes.ToArray() : codec.Decode(stored);
 
-    /// <returns>False for a value of which format 5 has stored only the elements.</returns>
+    /// <returns>False for a value that is also a sequence, of which log format 5 stored only the elements.</returns>
     bool TryDecode(Payload? stored, Type type, out object? value)
     {
         value = Decode(stored, Codec);

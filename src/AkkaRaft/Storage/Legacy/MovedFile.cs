@@ -1,8 +1,8 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// A stub of the SQLite file in which releases before format 4 look for a node's journal. It makes such a release
-/// refuse to start, instead of starting empty, when the data is in the WAL.
+/// A stub of the SQLite file in which releases without the write-ahead log (WAL) look for a node's journal. It makes
+/// such a release refuse to start, instead of starting empty, when the data is in the WAL.
 /// </summary>
 internal static class MovedFile
 {

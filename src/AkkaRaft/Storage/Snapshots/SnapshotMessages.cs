@@ -55,7 +55,7 @@ internal sealed record BackupChunkRead(IActorRef Client, BackupChunkRequest Requ
 internal sealed record SnapshotWarning(string What, Exception? Cause, EntryId? Snapshot = null)
     : INoSerializationVerificationNeeded;
 
-/// <summary>SnapshotStore to node: a snapshot cannot be read; or the directory, if none is given.</summary>
+/// <summary>SnapshotStore to node: a snapshot is unreadable; if none is given, the directory (their list) is.</summary>
 internal sealed record SnapshotUnreadable(string What, Exception? Cause, StoredSnapshot? Snapshot = null)
     : INoSerializationVerificationNeeded
 {

@@ -10,7 +10,7 @@ internal sealed class SnapshotReceiver(
     /// <summary>Bounds the bytes that wait for the disk, because the log's syncs queue behind them.</summary>
     public const int MaxUnsynced = 16 * 1024 * 1024;
 
-    // Snapshots that are complete and verified, but the directory that lists them is not stored yet.
+    // Snapshots that are complete and verified, but not yet in the stored list of snapshots.
     readonly List<Incoming> _committing = [];
 
     Incoming? _receiving;

@@ -5,8 +5,8 @@ namespace AkkaRaft.Storage;
 
 /// <summary>
 /// The actor that stores a node's snapshots (Raft 7). It routes each request to the writer of the node's own snapshots,
-/// the receiver of a leader's, or the reader. These share one <see cref="ISlots"/> and one
-/// <see cref="SnapshotCatalog"/>, and run only on this actor.
+/// the receiver of a leader's, or the reader. These share the storage (<c>ISlots</c>) and the list of stored snapshots
+/// (<c>SnapshotCatalog</c>), and run only on this actor.
 /// </summary>
 internal sealed class SnapshotStore(string id, SnapshotOptions options) : UntypedActor, IWithTimers
 {

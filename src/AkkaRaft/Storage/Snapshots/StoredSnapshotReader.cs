@@ -4,8 +4,9 @@ using static AkkaRaft.Storage.SnapshotReporter;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Reads snapshots for peers, the state machine, backups and the scrubber. It holds a snapshot in the directory while
-/// one of the last three reads it, so that it is not deleted (B56), and reports any corruption to the node.
+/// Reads snapshots for peers, the state machine, backups and the scrubber (the background check for corruption). It
+/// pins a snapshot in the directory (the list of snapshots) while one of the last three reads it, so that it is not
+/// deleted (B56), and reports any corruption to the node.
 /// </summary>
 internal sealed class StoredSnapshotReader(
     ISlots slots, SnapshotCatalog catalog, SnapshotReporter node, IActorRef self, StoreTimer schedule)

@@ -2,7 +2,7 @@ namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Records which table files a node has found corrupt. It survives the node's restarts within the process: startup
-/// reads only a few rows, and must still know that the file needs a repair.
+/// reads only a few rows, and must still know that the file needs a repair from a peer.
 /// </summary>
 internal sealed class TableCorruption(TimeProvider time)
 {

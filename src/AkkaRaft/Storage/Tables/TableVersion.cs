@@ -19,8 +19,9 @@ internal sealed record TableVersion(TableFile File, long Index, ImmutableArray<T
         (sum, part) => sum + part.Sum + (part.Header is { } header ? SnapshotChecksum.OfMessage(header) : 0));
 
     /// <summary>
-    /// Opens the file of a directory's newest slot. A flush is committed before the directory lists it, so the file may
-    /// be ahead. Then that flush is the snapshot: like any other, it covers only durable, committed entries.
+    /// Opens the file of the newest slot (snapshot) in the directory, the stored list of snapshots. A flush of changed
+    /// rows is committed before the directory lists it, so the file may be ahead. Then that flush is the snapshot: like
+    /// any other, it covers only durable, committed entries.
     /// </summary>
     /// <exception cref="InvalidDataException">The file is missing, corrupt, too old, or another node's.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>

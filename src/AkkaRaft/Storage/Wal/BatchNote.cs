@@ -4,8 +4,9 @@ using System.Numerics;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Metadata of a WAL batch that distinguishes a torn write from corruption (<see cref="LogTail" />). It is stored as a
-/// stream record of the unused group 0 with trailing bytes; release 0.2 ignores both.
+/// Metadata of a batch (one synced write) of the write-ahead log that distinguishes a torn write from corruption
+/// (<see cref="LogTail" />). It is stored as a stream record of the unused group 0 with trailing bytes; release 0.2
+/// ignores both.
 /// </summary>
 /// <param name="IsClosing">The batch has no event and no deletion: nothing is lost with it.</param>
 /// <param name="Blankness">A score of its all-zero sectors as written (<see cref="BlanknessOf" />).</param>

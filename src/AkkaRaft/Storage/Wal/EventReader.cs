@@ -1,8 +1,8 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Reads and verifies a range of a stream's events. It copies their locations when it is created, so the WAL may be
-/// written meanwhile. <paramref name="name"/> is for error messages.
+/// Reads and verifies a range of one persistent actor's events (a stream). It copies their locations when it is
+/// created, so the WAL may be written meanwhile. <paramref name="name"/> is for error messages.
 /// </summary>
 internal sealed class EventReader(EventStream stream, string name, long from = 0, long to = long.MaxValue,
     long max = long.MaxValue)

@@ -4,7 +4,7 @@ using AkkaRaft.Dispatch;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>Sends the events of a stream to its persistent actor. The WAL may be written meanwhile.</summary>
+/// <summary>Replays a persistent actor's events (its stream) from the WAL, which may be written meanwhile.</summary>
 internal sealed class EventReplay
 {
     readonly ReplayMessages _request;

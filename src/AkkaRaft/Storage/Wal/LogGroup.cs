@@ -8,7 +8,7 @@ internal sealed record LogGroup(string Owner, ulong Number)
     /// <summary>Whether its first record is durable, so that the WAL must have data of it.</summary>
     public bool HasBegun { get; set; }
 
-    /// <summary>Whether its <see cref="LogMarker" /> records that, with a checksum.</summary>
+    /// <summary>Whether the marker file in the group's folder records that, with a checksum.</summary>
     public bool HasMarker { get; set; }
 
     /// <summary>Whether an offline tool opened it, which may read what is left of corrupt journals.</summary>

@@ -13,8 +13,8 @@ internal enum LogMarkerState
 }
 
 /// <summary>
-/// The marker file in a group's folder. It records that the node's data is in the shared WAL, and under which number.
-/// Emptying the folder therefore abandons that data.
+/// The marker file in a group's folder. It records that the node's data is in the shared WAL, and under which number:
+/// the random id in each of its records. Emptying the folder therefore abandons that data.
 /// </summary>
 internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState State)
 {

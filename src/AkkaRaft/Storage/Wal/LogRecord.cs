@@ -9,10 +9,10 @@ internal enum LogRecordKind : byte
 
     Event,
 
-    /// <summary>The highest number of a stream, and up to where its events are deleted.</summary>
+    /// <summary>The highest sequence number of a stream (one journal's events), and its deleted prefix.</summary>
     Stream,
 
-    /// <summary>The owner of a group number.</summary>
+    /// <summary>Maps a group's random number in the WAL to its owner: the ids of cluster, group and node.</summary>
     Group,
 }
 

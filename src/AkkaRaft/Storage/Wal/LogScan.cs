@@ -1,8 +1,9 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Reads a WAL as a crash or a power failure left it. Only the last batch can be torn; it was never acknowledged, and
-/// is dropped entirely (<see cref="LogTail" />). Anything else that is unreadable was once stored, and is corrupt.
+/// Reads a WAL as a crash or a power failure left it. It holds a stream of events per journal, written in batches of
+/// one sync each. Only the last batch can be torn; it was never acknowledged, and is dropped entirely
+/// (<see cref="LogTail" />). Anything else that is unreadable was once stored, and is corrupt.
 /// </summary>
 internal sealed class LogScan
 {
@@ -135,7 +136,7 @@ internal sealed class LogScan
             if (length <= SegmentLayout.Block || !bytes[SegmentLayout.Block..].ContainsAnyExcept((byte)0))
                 _unused.Add(name);
             else AddHeadless(name);
-            // It may have acknowledged batches, and no SegmentWitness. Only a later file can rule that out.
+            // It may have acknowledged batches, and no witness file that names it. Only a later file can rule that out.
             if (_isFirstBatchUnreadable) LostEnd = _corruptions[^1];
         }
         catch

@@ -28,7 +28,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     // The batches whose writes have failed since the WAL was last opened successfully.
     readonly HashSet<(int Segment, int At)> _failedWrites = [];
 
-    // The first read error while the WAL is being opened. A refusal that it may have caused must not be final.
+    // The first read error while the WAL is being opened. A refusal to open that it may have caused is not final.
     IOException? _readError;
     IDisposable? _lock;
     bool _isOpening;

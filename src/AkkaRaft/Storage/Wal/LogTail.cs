@@ -40,7 +40,7 @@ internal static class LogTail
                 continue;
             }
 
-            // Zeros inside an intact record are payload, even if the note that counts them is corrupt.
+            // Zeros inside an intact record are payload, even if the batch's count of blank sectors is corrupt.
             var sector = at / BatchNote.SectorBytes * BatchNote.SectorBytes;
             if (sector > checkedTo) hasHole |= BlanknessOfFirst(batch[sector..]) == BatchNote.Blank;
             checkedTo = sector;

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>The content of a <see cref="SegmentLog" />'s next batch, and the callbacks that wait for it.</summary>
+/// <summary>The records for the WAL's next synced write (a batch), and the callbacks that wait for it.</summary>
 internal sealed class PendingBatch
 {
     readonly List<Action<Exception?>> _waiting = [];

@@ -13,8 +13,8 @@ internal sealed record SegmentLogOptions
 }
 
 /// <summary>
-/// The write-ahead log (WAL): the events of many persistent actors, in segment files. Pending events are written as one
-/// batch with one sync; the next batch begins after that sync. Not thread-safe.
+/// The write-ahead log (WAL): the events of many persistent actors (a stream each), in segment files. Pending events
+/// are written as one batch with one sync; the next batch begins after that sync. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// A failed write or sync is final: reopen the WAL to learn what is stored. Each opening begins a new segment, and

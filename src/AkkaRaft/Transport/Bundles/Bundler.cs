@@ -39,7 +39,7 @@ internal sealed class Bundler : IExtension, IRunnable
     /// <summary>The system's bundler. From the first call on, the system also receives bundles.</summary>
     public static Bundler Of(ActorSystem system) => system.WithExtension<Bundler, Provider>();
 
-    /// <summary>Sends a message, bundled only if the receiver's highest known format has bundles.</summary>
+    /// <summary>Sends a message, bundled only if the receiver is known to support a wire format with bundles.</summary>
     public void Tell(ICanTell to, object message, IActorRef? sender, int highestFormat)
     {
         if (to is not RemoteActorRef remote)

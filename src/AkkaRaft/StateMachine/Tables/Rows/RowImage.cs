@@ -2,7 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>An immutable view of a table's rows: write buffer over flushing buffer over disk.</summary>
+/// <summary>An immutable view of <c>TableRows</c>: the write buffer, over the one being flushed, over disk.</summary>
 internal sealed class RowImage(long count, RowTree.Frozen recent, RowTree.Frozen? flushing,
     Func<KeyRange, IEnumerable<Row>>? disk)
 {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>Chooses the actual writer when the first bytes show whether the snapshot has tables.</summary>
+/// <summary>Defers the choice of a snapshot's writer until its first bytes show whether it has tables.</summary>
 internal sealed class DeferredWriter(Func<ReadOnlyMemory<byte>, ISlotWriter> choose) : ISlotWriter
 {
     ISlotWriter? _chosen;

@@ -52,7 +52,7 @@ internal sealed class FileSlots(IDiskFolder folder, SnapshotOptions options, Dis
         disk.Run(() => folder.Delete(SnapshotNames.OfSlot(slot)), done);
     }
 
-    // Deletes the files of earlier runs that the directory does not list. After a failure, the next start retries.
+    // Deletes files of earlier runs that are not in the stored list of snapshots. The next start retries a failure.
     public void DeleteStrays(Predicate<int> isStray)
     {
         List<int> slots = [];

@@ -3,7 +3,8 @@ namespace AkkaRaft.Storage;
 /// <summary>
 /// Stores snapshots in a folder. Each has a numbered slot, which is either a plain file (<see cref="FileSlots"/>) or a
 /// version in a <see cref="TableFile"/>. Both read as the same bytes, so peers, backups and in-memory state machines
-/// see no difference. <paramref name="owner"/> identifies the node.
+/// see no difference. The "directory" is the stored list of complete slots; a flush writes changed rows as a new
+/// version. <paramref name="owner"/> identifies the node.
 /// </summary>
 internal sealed class FolderSlots(string owner, IDiskFolder folder, SnapshotOptions options, DiskIoQueue disk) : ISlots
 {

@@ -33,7 +33,7 @@ internal static class SnapshotMove
         if (newest is null && existing is null) return;
         if (newest is null || existing?.Slots is not [var only] || only.Snapshot != newest.Snapshot)
         {
-            // An unused number: the old directory stays valid until the new one is stored.
+            // An unused number: the old list of snapshots stays valid until the new one is stored.
             var number = (existing?.LastSlot ?? 0) + 1;
             SnapshotSlot[] slots = newest is null ? [] : [Written(newest, number)];
             var next = existing = new SnapshotDirectory((existing?.Version ?? 0) + 1, slots) { LastSlot = number };

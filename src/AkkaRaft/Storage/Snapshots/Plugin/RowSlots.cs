@@ -1,6 +1,9 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>Keeps snapshots as rows of an Akka.Persistence snapshot-store plug-in.</summary>
+/// <summary>
+/// Keeps snapshots as rows of an Akka.Persistence snapshot-store plug-in. Each snapshot has a numbered slot with its
+/// own persistence id. The directory, which lists the complete slots, is stored under <c>id</c>.
+/// </summary>
 internal sealed class RowSlots(string id, SnapshotPlugin plugin, SnapshotOptions options, StoreTimer schedule) : ISlots
 {
     /// <summary>Bounds one deletion, so that other requests can run in between.</summary>
