@@ -2,7 +2,8 @@ using AkkaRaft.Analyzers.Flow;
 
 namespace AkkaRaft.Analyzers;
 
-/// <summary>Collects diagnostics, each once, and decides their severity.</summary>
+/// <summary>Collects diagnostics, each once. Unless <c>strict</c> (the build property AkkaRaftStrict) is set, those in
+/// a handler without tables or typed results have the severity Info.</summary>
 internal sealed class Findings(bool strict)
 {
     const int MaxQuoteLength = 60;
@@ -13,7 +14,7 @@ internal sealed class Findings(bool strict)
 
     public IEnumerable<Diagnostic> All => _found.Values;
 
-    /// <summary>Reports the operation of a site. An uncertain finding is at most a warning.</summary>
+    /// <summary>Reports an operation that a handler depends on. An uncertain finding is at most a warning.</summary>
     public void Add(DiagnosticDescriptor rule, Site site, string? subject = null, Fix? fix = null,
         bool certain = true) =>
         Add(rule, site.Handler, site.Operation.Syntax, subject, fix, certain && site.Reach == Reach.Direct);

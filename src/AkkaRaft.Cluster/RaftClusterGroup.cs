@@ -17,7 +17,7 @@ public sealed class RaftClusterGroup
     /// <summary>The settings that it was attached with.</summary>
     public RaftClusterSettings Settings { get; }
 
-    /// <summary>The current address book, its problems and the autopilot's last decision.</summary>
+    /// <summary>Which members run its nodes, errors in their roles, and the membership autopilot's decision.</summary>
     public RaftClusterStatus Status => _status;
 
     internal void SetStatus(RaftClusterStatus status) => _status = status;

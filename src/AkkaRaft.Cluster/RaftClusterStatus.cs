@@ -3,7 +3,7 @@ using Akka.Cluster;
 namespace AkkaRaft.Cluster;
 
 /// <summary>A cluster member that runs a node of the group.</summary>
-/// <param name="Id">The node that it claims.</param>
+/// <param name="Id">The node id that one of its roles names, such as <c>raft-node-3</c>.</param>
 /// <param name="Address">Canonical, <c>host:port</c>.</param>
 /// <param name="Status">Its status in the cluster.</param>
 /// <param name="IsReachable">As this node's cluster sees it.</param>

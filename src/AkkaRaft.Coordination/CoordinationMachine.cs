@@ -10,8 +10,8 @@ namespace AkkaRaft.Coordination;
 /// <para>Locks and keys belong to leases. A lease ends by a timer, one duration after the entry that granted or last
 /// renewed it. Its owner counts the same duration, less the drift bound, from before it sent that entry. So the owner
 /// gives up first.</para>
-/// <para>A restore or a recovery may have lost renewals and grants whose owners still run. After one, no older lease
-/// is renewed, and no lock is granted until the longest lease of a lock has passed.</para>
+/// <para>A restore from a backup or a forced recovery may have lost renewals and grants whose owners still run. After
+/// one, no older lease is renewed, and no lock is granted until the longest lease of a lock has passed.</para>
 /// </remarks>
 public sealed class CoordinationMachine : TableStateMachine
 {
@@ -61,7 +61,8 @@ public sealed class CoordinationMachine : TableStateMachine
 
     static string TimerOf(long lease) => string.Create(CultureInfo.InvariantCulture, $"lease {lease}");
 
-    /// <summary>Finds a lease, unless it predates a restore. Its id is the revision that granted it.</summary>
+    /// <summary>Finds a lease, unless it predates a restore. Its id is the revision that granted it: a log index plus
+    /// an offset that keeps it growing across restores.</summary>
     StoredLease? Live(long id) => id >= GroupHistory.FirstRevision ? _leases.GetValueOrDefault(id) : null;
 
     long Renew(long id, TimeSpan duration)

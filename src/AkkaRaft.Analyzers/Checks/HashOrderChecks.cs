@@ -132,7 +132,7 @@ internal sealed class HashOrderChecks(SourceCode code, Logging logging, Findings
             || reads.Any(read => !read.Ancestors().Contains(write) && !logging.IsOnlyLogged(read));
     }
 
-    // Whether all iterations use the same storage, unlike the element or a row that is looked up by it.
+    // Whether all iterations use the same variable or object, unlike the element or a row that is looked up by it.
     static bool IsShared(IOperation target, IForEachLoopOperation loop) => target switch
     {
         ILocalReferenceOperation or IParameterReferenceOperation => target.Variable() is { } variable

@@ -16,7 +16,7 @@ internal enum Reach
 /// <param name="Methods">The methods that run as part of the handler.</param>
 internal sealed record Site(Handler Handler, IOperation Operation, Reach Reach, ISet<ISymbol> Methods)
 {
-    /// <summary>Whether the operation names storage that outlives a call of the handler.</summary>
+    /// <summary>Whether the operation names the state machine or a variable that outlives a handler call.</summary>
     public bool Outlives(IOperation operation) => operation switch
     {
         IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } =>

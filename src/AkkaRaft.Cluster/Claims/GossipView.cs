@@ -2,7 +2,7 @@ using Akka.Cluster;
 
 namespace AkkaRaft.Cluster.Claims;
 
-/// <summary>The address book: maps Raft node ids to the cluster members that claim them by a role.</summary>
+/// <summary>Maps Raft node ids to the Akka.Cluster members that claim them by a role such as raft-node-3.</summary>
 /// <param name="Nodes">Nodes with exactly one claim.</param>
 /// <param name="Disputed">Ids with several claims, all ignored: any could be the mistake.</param>
 /// <param name="Problems">Errors in the claims, in a stable order.</param>

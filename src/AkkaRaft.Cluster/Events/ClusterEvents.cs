@@ -12,7 +12,7 @@ public sealed record ClusterProblemsChanged(IReadOnlyList<string> Problems) : Ra
         + (Problems.Count == 0 ? "the roles of the cluster's members are valid again" : string.Join("; ", Problems));
 }
 
-/// <summary>This node's autopilot requests a membership change.</summary>
+/// <summary>This node's autopilot, which manages the group's members automatically, requests a change.</summary>
 /// <param name="Action">The change.</param>
 /// <param name="Reason">Why.</param>
 public sealed record AutopilotActs(RaftAutopilotAction Action, string Reason) : RaftEvent;

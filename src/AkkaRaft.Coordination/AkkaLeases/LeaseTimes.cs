@@ -8,8 +8,8 @@ internal static class LeaseTimes
     const string Resolver = "akka.cluster.split-brain-resolver";
 
     /// <summary>
-    /// The nearest duration that the group grants. A lease's constructor must not throw: in the resolver that
-    /// terminates the ActorSystem, and the host fails without the reason.
+    /// The nearest duration that the group grants. A lease's constructor must not throw: in Akka's split-brain resolver
+    /// that terminates the ActorSystem, and the host fails without the reason.
     /// </summary>
     public static TimeSpan InRange(TimeSpan duration) =>
         new(Math.Clamp(duration.Ticks, TimeSpan.TicksPerSecond, CoordinationMachine.LongestLockLease.Ticks));

@@ -35,7 +35,7 @@ internal sealed class LeaseWait(RaftLocks locks, LeaseSettings settings)
                 }
                 catch (Exception error) when (Connection.IsTransient(error))
                 {
-                    // Wait for a leader: an exception would count as a refusal.
+                    // Wait for a leader: Akka would treat an exception as a denied lease.
                     lastError = error;
                 }
             }

@@ -3,7 +3,7 @@ namespace AkkaRaft.Coordination;
 /// <summary>A key with its value.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value.</param>
-/// <param name="Revision">The revision of its last write. Revisions only grow, also across a restore.</param>
+/// <param name="Revision">The store's version at its last write. Revisions only grow, also across a restore.</param>
 /// <param name="CreatedRevision">The revision in which the key was created.</param>
 /// <param name="Version">How often it was written since then, from 1.</param>
 /// <param name="Lease">The <see cref="KeyLease.Id"/> with which it ends; 0 for none.</param>

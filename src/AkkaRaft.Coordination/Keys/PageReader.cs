@@ -25,8 +25,8 @@ internal sealed class PageReader(Connection group)
         }
     }
 
-    /// <summary>Reads a one-entry page whose value fits only as raw bytes. An empty page gives its key.</summary>
-    /// <returns>Null if the key has changed since that page's revision.</returns>
+    /// <summary>Reads one entry that is too large for a page: its key from an empty page, then its raw row.</summary>
+    /// <returns>Null if the key was written or deleted between the two reads.</returns>
     async Task<KeyPage?> TryReadFirst(GetKeys none, CancellationToken cancel)
     {
         var page = await group.Query(none, cancel).NoContext();

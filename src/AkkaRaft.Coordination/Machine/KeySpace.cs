@@ -1,6 +1,6 @@
 namespace AkkaRaft.Coordination.Machine;
 
-/// <summary>The state machine's key-value store. A command publishes its changes as one revision.</summary>
+/// <summary>The state machine's key-value store. A command's changes share one version number (revision).</summary>
 internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(long Lease, string Key), bool> leased,
     Cell<long> used, Cell<long> quota, ChangeFeed<byte[]> changes)
 {
@@ -51,7 +51,7 @@ internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(
         if (Array.Find(operations, operation => operation.Lease > 0 && !isLive(operation.Lease)) is { } orphan)
             return new TransactOutcome(null, EndedLease: orphan.Lease);
 
-        // The writes are collected first, so that a refusal changes nothing.
+        // The writes are collected first, so that a rejected transaction changes nothing.
         SortedDictionary<string, StoredKey?> writes = new(StringComparer.Ordinal);
         List<KeyEntry?> read = [];
         var (deleted, readBytes) = (0L, 0L);

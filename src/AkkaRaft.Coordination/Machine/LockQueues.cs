@@ -1,7 +1,7 @@
 namespace AkkaRaft.Coordination.Machine;
 
 /// <summary>Each lock's queue of requests (claims), in log order. Only the first has a fencing token.</summary>
-/// <param name="queues">By the lock's name and the revision of the claim.</param>
+/// <param name="queues">By the lock's name and the claim's position in the log (its revision).</param>
 /// <param name="claims">By lease and request.</param>
 /// <param name="changes">Each change of a holder.</param>
 /// <param name="nextToken">Returns 0 while no lock may be granted.</param>

@@ -1,6 +1,7 @@
 namespace AkkaRaft.Coordination.Machine;
 
-// The messages and rows of CoordinationMachine. Their type and member names are stored in logs and snapshots.
+// The messages and rows of CoordinationMachine. Their type and member names are stored in logs and snapshots. A
+// revision is a log index plus an offset that keeps it growing across restores from a backup.
 
 /// <summary>Creates a lease, and returns its id.</summary>
 internal sealed record GrantLease(TimeSpan Duration) : IRaftCommand<long>;

@@ -7,8 +7,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AkkaRaft.Dashboard.Serving;
 
 /// <summary>
-/// Anti-forgery tokens. Only the page can read a token, which is valid for one user and a short time. The framework's
-/// IAntiforgery does the same with a cookie, and needs services that an application may not have.
+/// Anti-forgery tokens for the dashboard's buttons. Only the page can read one, and it is valid for one user and a
+/// short time. IAntiforgery does the same with a cookie, and needs services that an application may not have.
 /// </summary>
 internal sealed class ActTokens(IServiceProvider services)
 {

@@ -16,7 +16,7 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
     // The page then reconnects, so a viewer's authorization is checked again.
     static readonly TimeSpan LongestStream = TimeSpan.FromMinutes(10);
 
-    // The fallback for web servers that do not signal when they close connections, which is after the drain.
+    // Ends the streams at shutdown if the web server does not signal when it is about to close connections.
     readonly CancellationToken _stopping =
         services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
 

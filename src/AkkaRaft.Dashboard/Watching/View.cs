@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace AkkaRaft.Dashboard.Watching;
 
 /// <summary>
-/// What all viewers see, as a JSON array of the groups. A viewer that has the previous view needs only the delta:
+/// What all dashboard viewers see, as a JSON array of the groups. One that has the previous view needs only the delta:
 /// twenty groups with their events and the traffic of five minutes are nearly a megabyte.
 /// </summary>
 internal sealed class View

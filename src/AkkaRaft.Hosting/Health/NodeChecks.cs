@@ -21,7 +21,8 @@ internal static class NodeChecks
         {
             EndsWithHost = true,
         });
-        // These two only report Degraded, because neither a restart nor less traffic would help.
+        // Faults of the state machine, and stuck timers or outbox messages ("actions"). These two only report Degraded,
+        // because neither a restart nor less traffic would help.
         Add("state", new NodeCheck(declared, WhyStateIsUnhealthy), HealthStatus.Degraded);
         Add("actions", new NodeCheck(declared, WhyOperatorIsNeeded), HealthStatus.Degraded);
 
@@ -59,7 +60,7 @@ internal static class NodeChecks
 internal sealed class NodeCheck(DeclaredGroup declared, Func<RaftGroup?, CancellationToken, Task<string?>> whyNot)
     : IAkkaHealthCheck
 {
-    /// <summary>Whether the check also fails while the host drains.</summary>
+    /// <summary>Whether the check also fails once the host has been asked to stop.</summary>
     public bool EndsWithHost { get; init; }
 
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context,

@@ -42,7 +42,7 @@ internal static class Readiness
     {
         var status = progress.Status;
         if (status.Role == RaftRole.Stopping) return $"Node {status.Node} has stopped, or is about to.";
-        // Checked before the role, because between two retries the node briefly takes part.
+        // Checked before the role, because between two retries of its storage the node briefly takes part.
         if (status.Journal.Trouble is { } trouble) return $"Node {status.Node} waits for its storage: {trouble}";
         if (status.Role == RaftRole.Recovering) return $"Node {status.Node} replays its journals.";
         if (status.Repair.IsRepairingLog) return $"Node {status.Node} {status.Repair}.";

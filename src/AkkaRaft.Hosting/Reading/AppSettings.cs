@@ -4,7 +4,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace AkkaRaft.Hosting.Reading;
 
-/// <summary>Converts a service's configuration to HOCON, for the tool, which cannot see <c>WithRaft</c>.</summary>
+/// <summary>Converts a service's configuration to HOCON for the command-line tool, which cannot run it.</summary>
 internal static class AppSettings
 {
     const string UsualSection = "Raft";

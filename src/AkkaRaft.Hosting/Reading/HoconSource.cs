@@ -13,7 +13,8 @@ internal sealed class HoconSource(Config hocon, params IReadOnlyList<string> blo
     public string? PathOf(string key) =>
         hocon.IsEmpty ? null : blocks.Select(block => $"{block}.{key}").FirstOrDefault(hocon.HasPath);
 
-    /// <summary>The options, to override HOCON. Errors name a key as an option unless only HOCON sets it.</summary>
+    /// <summary>The options (from code or appsettings.json), to override HOCON. An error calls a setting by its
+    /// option's name, unless only HOCON sets it.</summary>
     public GivenSettings With(OptionSource options) => new(options.Values, options.Keys
         .Where(option => option.Scope == OptionScope.Group)
         .Where(option => options.Given.Contains(option) || PathOf(option.Key) is null)

@@ -23,7 +23,7 @@ internal sealed record OptionKey(string OwnName, Type Type, string Key, OptionSc
     /// <summary>The name of the section that contains the option, if any.</summary>
     public string? Parent { get; init; }
 
-    /// <summary>The declaration, if the option is a setting of a node.</summary>
+    /// <summary>The setting's entry in <c>SettingKeys</c>, if the option is a setting of a node.</summary>
     public SettingKey? Setting { get; init; }
 
     public string Name => Parent is null ? OwnName : $"{Parent}:{OwnName}";

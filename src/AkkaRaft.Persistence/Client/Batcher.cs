@@ -1,11 +1,11 @@
 namespace AkkaRaft.Persistence.Client;
 
-/// <summary>Batches the operations of many actors into one command. It never delays a command to fill it.</summary>
+/// <summary>Batches the writes of many persistent actors into one Raft command, but never waits to fill it.</summary>
 internal sealed class Batcher(GroupLink link, TimeProvider time)
 {
     /// <summary>
-    /// The most commands in flight; further operations accumulate. A second one would take only the first actor of each
-    /// round, at the cost of a whole command.
+    /// The most commands in flight; further operations accumulate. When a batch completes, its actors write again: a
+    /// second command would leave at once with only the first of these writes.
     /// </summary>
     const int Window = 1;
 
@@ -24,7 +24,7 @@ internal sealed class Batcher(GroupLink link, TimeProvider time)
     /// <param name="operation">It is not ordered with other operations in flight.</param>
     /// <param name="since">What <see cref="Now"/> was when it began to wait.</param>
     /// <param name="removedBytes">What it removes, which the machine also holds in memory during the command.</param>
-    /// <exception cref="WriterFencedException">The machine refused it.</exception>
+    /// <exception cref="WriterFencedException">The actor is stale: it has not seen the id's last event.</exception>
     public Task Send(string id, ReadOnlyMemory<byte> operation, long since, long removedBytes = 0)
     {
         var waiting = new Waiting(id, operation, since, operation.Length + sizeof(int) + removedBytes / 64);

@@ -4,12 +4,12 @@ using AkkaRaft.Persistence.Setup;
 
 namespace AkkaRaft.Persistence.Client;
 
-/// <summary>Sends commands and queries to the group, and retries them while that is safe.</summary>
+/// <summary>Sends commands and queries to the persistence group, and retries them while that is safe.</summary>
 /// <param name="find">Waits for this process's client of the group.</param>
 /// <param name="timeouts">How long to retry.</param>
 internal sealed class GroupLink(Func<TimeSpan, CancellationToken, Task<RaftClient>> find, Timeouts timeouts)
 {
-    /// <summary>The bytes that commands, rows and pages add to an operation.</summary>
+    /// <summary>The bytes that commands, rows and pages add to an operation (one write for a persistence id).</summary>
     const int Overhead = 4096;
 
     static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(50);

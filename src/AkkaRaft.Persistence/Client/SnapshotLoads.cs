@@ -6,7 +6,7 @@ namespace AkkaRaft.Persistence.Client;
 
 /// <summary>What an actor's snapshot load saw, so that its replay can detect a change in between.</summary>
 /// <param name="Newer">Lists the snapshots that it would have preferred.</param>
-/// <param name="History">Its <see cref="Page.History"/>, which a restore changes; null without a snapshot.</param>
+/// <param name="History">A number that changes when the group is restored; null without a snapshot.</param>
 internal sealed record SnapshotLoad(PageQuery Newer, long? History);
 
 /// <summary>Hands each actor's load to its replay, since Akka makes them two unrelated requests.</summary>

@@ -5,7 +5,8 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Client;
 
-/// <summary>The fencing state of one incarnation of a persistent actor: the events that it has seen.</summary>
+/// <summary>The events that one incarnation of a persistent actor has seen. Its writes carry the last one as a
+/// precondition (a fence), so that they are refused once another incarnation has written.</summary>
 internal sealed class Writer(string id)
 {
     LastEvent? _recovered;

@@ -36,7 +36,7 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
     public async Task<long> RequireEqual(string id)
     {
         var (highest, copied) = (await source.Highest(id).NoContext(), await target.Highest(id).NoContext());
-        // The highest number may be that of a snapshot after a rejection, which other journals do not count.
+        // The highest number may be that of a snapshot saved after a rejected event; other journals do not count it.
         if (highest != copied
             && (highest < copied || (await source.Replay(id, copied + 1, highest, 1).NoContext()).Events.Count > 0
             || (await source.Replay(id, 1, copied, 1).NoContext()).Events.Count == 0))

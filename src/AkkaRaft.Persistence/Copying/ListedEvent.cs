@@ -5,7 +5,7 @@ internal sealed record ListedEvent(string PersistenceId, long SequenceNr, string
     int Bytes)
 {
     /// <summary>Merges the event lists of all persistence ids into the journal's order.</summary>
-    /// <remarks>Some plug-ins return global offsets there. For the others, the timestamps decide.</remarks>
+    /// <remarks>Some plug-ins give global offsets in a query by id. For the others, the timestamps decide.</remarks>
     public static IEnumerable<ListedEvent> Merged(IReadOnlyCollection<IEnumerable<ListedEvent>> ids)
     {
         var byOffset = ids.SelectMany(events => events).Any(one => one.Offset > one.SequenceNr);

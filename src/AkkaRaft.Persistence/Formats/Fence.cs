@@ -1,8 +1,8 @@
 namespace AkkaRaft.Persistence.Formats;
 
 /// <summary>A write's precondition, which rejects stale persistent actors. The default admits anything.</summary>
-/// <param name="Seen">The last event that its state is based on. Null for code that has not recovered.</param>
-/// <param name="Writer">Its own <see cref="LastEvent.Writer"/>.</param>
+/// <param name="Seen">The last event that the actor's state is based on. Null for code that has not recovered.</param>
+/// <param name="Writer">The random token of the actor incarnation that sends the write.</param>
 internal readonly record struct Fence(LastEvent? Seen, ulong Writer)
 {
     public static Fence Read(ref ByteReader reader)

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>A row, at its offset or sequence number.</summary>
+/// <summary>A stored event, snapshot or persistence id, at its journal-wide offset or its sequence number.</summary>
 internal readonly record struct PageEntry(long Position, ReadOnlyMemory<byte> Bytes);
 
 /// <summary>The answer to a <see cref="PageQuery"/>. It can be empty although more follows.</summary>
@@ -8,16 +8,16 @@ internal readonly record struct PageEntry(long Position, ReadOnlyMemory<byte> By
 /// <param name="Entries">In the order of the query.</param>
 internal sealed record Page(long Cursor, IReadOnlyList<PageEntry> Entries)
 {
-    /// <summary>The group's first revision, which changes with a restore or a forced recovery.</summary>
+    /// <summary>A number that changes with a restore or a forced recovery, either of which may lose events.</summary>
     public long History { get; init; }
 
     /// <summary>The highest position that has been used so far.</summary>
     public long End { get; init; }
 
-    /// <summary>For the events of an id: as in its <see cref="Head"/>.</summary>
+    /// <summary>For the events of an id: the sequence number up to which they are deleted.</summary>
     public long DeletedTo { get; init; }
 
-    /// <summary>For the events of an id: as in its <see cref="LastEvent"/>.</summary>
+    /// <summary>For the events of an id: the token of the actor incarnation that wrote the last one.</summary>
     public ulong Writer { get; init; }
 
     public static Page Read(byte[] bytes)

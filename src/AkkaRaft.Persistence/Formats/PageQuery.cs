@@ -1,6 +1,7 @@
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>What a query reads. The values are sent between processes, and must not change.</summary>
+/// <summary>What a query reads. The values are sent between processes, and must not change. Positions are journal-wide
+/// offsets unless stated otherwise.</summary>
 internal enum PageKind
 {
     /// <summary>Positions are sequence numbers.</summary>

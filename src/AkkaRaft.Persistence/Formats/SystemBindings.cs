@@ -5,7 +5,7 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace AkkaRaft.Persistence.Formats;
 
-/// <summary>Looks up the system's bindings, including those added at run time, without changing them.</summary>
+/// <summary>Looks up Akka's serializer bindings, including those added at run time, without changing them.</summary>
 /// <remarks>Akka's lookup caches its answer as a binding, which would override the setting <c>serializer</c> of every
 /// other plug-in. So this reads Akka's private map, and uses the lookup only if a version of Akka lacks it.</remarks>
 internal sealed class SystemBindings(AkkaSerialization shared)

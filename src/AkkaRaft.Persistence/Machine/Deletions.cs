@@ -6,7 +6,7 @@ namespace AkkaRaft.Persistence.Machine;
 internal sealed record PurgeEvents;
 
 /// <summary>Deletes events: hides them at once, and removes their rows in steps of bounded size.</summary>
-/// <param name="heads">Have the number up to which an id is deleted.</param>
+/// <param name="heads">Have each persistence id's sequence number up to which its events are deleted.</param>
 /// <param name="chains">The events.</param>
 /// <param name="pending">The same number, for the ids that still have such rows.</param>
 internal sealed class Deletions(Heads heads, EventChains chains, Table<string, long> pending)
@@ -38,7 +38,8 @@ internal sealed class Deletions(Heads heads, EventChains chains, Table<string, l
         else pending[id] = head.DeletedTo;
     }
 
-    /// <summary>Removes deleted rows within the budget, but always a whole segment, to ensure progress.</summary>
+    /// <summary>Removes deleted rows within the budget, but always a whole run of up to 32 events (a segment), to
+    /// ensure progress.</summary>
     /// <returns>Whether none is left.</returns>
     bool RemoveRows(string id, Head head, CommandScope scope)
     {

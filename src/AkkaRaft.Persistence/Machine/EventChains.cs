@@ -3,8 +3,8 @@ using AkkaRaft.Persistence.Formats;
 namespace AkkaRaft.Persistence.Machine;
 
 /// <summary>
-/// The events, keyed by offset, so that each is added at the table's end. An event points to the previous one of its
-/// id. Only some have an index row, from which a reader walks back.
+/// The events, keyed by their position in the whole journal (offset), so that each is added at the table's end. Each
+/// points to the previous one of its persistence id. Only some have an index row, from which a reader walks back.
 /// </summary>
 internal sealed class EventChains(Heads heads, Table<long, ReadOnlyMemory<byte>> events,
     Table<(string Id, long Number), ReadOnlyMemory<byte>> index,

@@ -2,7 +2,7 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Machine;
 
-/// <summary>Stores the <see cref="Head"/> of each persistence id that ever had an event or a snapshot.</summary>
+/// <summary>Stores the head (last event and deletion mark) of each persistence id that was ever written.</summary>
 /// <param name="heads">By id.</param>
 /// <param name="ids">In the order of their first write, so that a live query needs only a position.</param>
 internal sealed class Heads(Table<string, ReadOnlyMemory<byte>> heads, Table<long, ReadOnlyMemory<byte>> ids)

@@ -7,7 +7,7 @@ internal static class Paging
 {
     public const int MaxRows = 1024;
 
-    /// <summary>A page's size limit: it then needs no fragments, and stays off the large object heap.</summary>
+    /// <summary>A page's size limit: it then fits one network message, and stays off the large object heap.</summary>
     const int MaxBytes = 60_000;
 
     /// <summary>For an entry's position and length.</summary>

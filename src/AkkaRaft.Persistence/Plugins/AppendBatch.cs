@@ -5,7 +5,7 @@ using AkkaRaft.Persistence.Formats;
 
 namespace AkkaRaft.Persistence.Plugins;
 
-/// <summary>Stores a batch of one actor's atomic writes in as few operations as their size allows.</summary>
+/// <summary>Stores one actor's batch of atomic writes in as few state machine operations as size allows.</summary>
 internal sealed class AppendBatch(PluginSerializer serializer, GroupLink link, Writer writer)
 {
     /// <summary>The most bytes to merge: operations commit one by one, but a larger one would delay others.</summary>
@@ -46,12 +46,12 @@ internal sealed class AppendBatch(PluginSerializer serializer, GroupLink link, W
         writer.Seen = new LastEvent(previous, writer.Token);
     }
 
-    /// <returns>The rejections, as given.</returns>
+    /// <returns><c>rejections</c>: for each write, the error that kept it out of the batch, if any.</returns>
     public async Task<IImmutableList<Exception?>?> Send(Batcher batcher, long since, Exception?[]? rejections)
     {
         for (var ordinal = 0; ordinal < _operations.Count; ordinal++)
         {
-            // The time that its predecessors took is no sign of overload.
+            // A later operation's timeout starts now: waiting for its predecessors is no sign of overload.
             var (bytes, highest) = _operations[ordinal];
             await batcher.Send(writer.Id, bytes.Written, ordinal == 0 ? since : batcher.Now).NoContext();
             writer.Confirm(highest);

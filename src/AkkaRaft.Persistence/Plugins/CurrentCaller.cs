@@ -2,7 +2,8 @@ using Akka.Actor;
 
 namespace AkkaRaft.Persistence.Plugins;
 
-/// <summary>The actor whose request a plug-in is handling. Fencing needs it; Akka does not pass it.</summary>
+/// <summary>The actor whose request a plug-in is handling. Akka does not pass it, but the write's precondition that
+/// rejects a stale actor (the fence) needs it.</summary>
 /// <remarks>
 /// It is known only if Akka calls the plug-in's method synchronously, within the request's message. A later call would
 /// see another actor, or none, and write without a fence. Such a call is on another thread or after

@@ -19,7 +19,8 @@ internal sealed class Replay(RaftPersistence shared, IActorRef actor, string id)
     {
         var head = await shared.Link.Read(PageQuery.HeadOf(id), cancel).NoContext();
         (_history, _deletedTo) = (head.History, head.DeletedTo);
-        // Events may be deleted without a snapshot. So a gap is an error only if another load would narrow it.
+        // Fail if the group was restored since the snapshot was loaded. Events may be deleted without a snapshot, so a
+        // gap after the loaded one is an error only if a newer snapshot exists now.
         if (_load is not null && ((_load.History ?? _history) != _history
             || (_deletedTo > after && await HasNewer(_load).NoContext()))) throw Overtaken();
         _writer.Recover(new LastEvent(head.End, head.Writer));

@@ -4,7 +4,7 @@ using AkkaRaft.Persistence.Machine;
 
 namespace AkkaRaft.Persistence.Queries;
 
-/// <summary>Wakes the live queries of an ActorSystem, with one reader of the machine's feed.</summary>
+/// <summary>Wakes an ActorSystem's live queries, by following the change feed of written ids and tags.</summary>
 internal sealed class Wakeups(GroupLink link, CancellationToken terminated)
 {
     /// <summary>The key of the queries that every write wakes. No name has this hash.</summary>
