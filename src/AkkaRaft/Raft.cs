@@ -74,7 +74,7 @@ public sealed class Raft : IExtension
         ArgumentNullException.ThrowIfNull(stateMachine);
         ArgumentNullException.ThrowIfNull(settings);
         RequireStateMachine(stateMachine);
-        ConfigWarnings.Tell(_system, settings.Warnings);   // before a refusal: they may explain it
+        ConfigWarnings.Tell(_system, settings.Warnings);   // first: they may explain a failed start
         settings.Validate();
         foreach (var warning in RemotingChecks.Check(_system, settings).Where(Notices.Of(_system).IsNew))
             _log.Warning("{0}", warning);

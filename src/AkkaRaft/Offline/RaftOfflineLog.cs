@@ -75,7 +75,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
         }
     }
 
-    /// <summary>One line for a log.</summary>
+    /// <summary>A one-line summary, for logging.</summary>
     public override string ToString() => FormattableString.Invariant(
         $"{Place}: {Bytes} bytes, {NeededBytes} of them needed; {string.Join("; ", Journals)}");
 
@@ -147,7 +147,7 @@ public sealed record RaftOfflineJournal(ClusterId Cluster, GroupId Group, NodeId
     /// <summary>What is corrupt or missing, with file and offset. Null if the journal is intact.</summary>
     public string? Damage { get; init; }
 
-    /// <summary>One line for a log.</summary>
+    /// <summary>A one-line summary, for logging.</summary>
     public override string ToString() => FormattableString.Invariant(
         $"node {Node} of group {Group} in cluster {Cluster}, {Name}: events {First} to {Last}, {Bytes} bytes")
         + (Damage is { } corruption ? $"; DAMAGED: {corruption}" : "");

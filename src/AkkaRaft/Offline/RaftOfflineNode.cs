@@ -127,7 +127,8 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(survivors);
         var entry = EntryOf(survivors);
         await FinishStartup().NoContext();
-        // The VoteFloor stays: the new entry reaches it, and without that entry the node must not start alone.
+        // Record that this node is the only voter, but keep its VoteFloor (the last entry that it may have acknowledged
+        // before losing data): the new entry reaches it, and without that entry the node must not start alone.
         if (_stores.Contents.Term.Basis is not null)
             await _stores.Rewrite(JournalKind.Term, new RewriteTerm(_recovered.Floor,
                 new RepairBasis(entry.Configuration.RecoveryEpoch, IsOnlyVoter: true))).NoContext();

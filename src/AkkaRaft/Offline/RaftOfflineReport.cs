@@ -37,7 +37,9 @@ public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId 
     /// <summary>Addresses from <see cref="RaftOfflineNode.ChangeAddresses"/> that the log does not have yet.</summary>
     public IReadOnlyList<RaftMember> Moved { get; init; } = [];
 
-    /// <summary>Confirmed data that the journals lost: the node refuses to start. Null if no loss is known.</summary>
+    /// <summary>
+    /// Durable data that the journals lost: the node refuses to start. Null if no loss is known.
+    /// </summary>
     public RaftLostRows? Lost { get; init; }
 
     /// <summary>What is corrupt, with file and offset, or null. The report covers the intact part.</summary>
@@ -49,7 +51,7 @@ public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId 
     /// </summary>
     public string? MayHaveAcknowledged { get; init; }
 
-    /// <summary>One line for a log.</summary>
+    /// <summary>A one-line summary, for logging.</summary>
     public override string ToString() => FormattableString.Invariant(
         $"node {Node} of group {Group} in cluster {Cluster}, storage {Storage}, {Place}: ")
         + FormattableString.Invariant($"term {Term}, last entry {LastEntry}, log begins behind {Base}")

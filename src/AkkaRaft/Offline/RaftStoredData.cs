@@ -56,7 +56,7 @@ public sealed class RaftStoredData : IDisposable
 
     /// <summary>The rows in the snapshot, by table and key. A state in fields is one row without a table.</summary>
     /// <param name="raw">As for <see cref="Entries"/>.</param>
-    /// <exception cref="RaftStorageException">The snapshot is corrupt, or has the streaming form.</exception>
+    /// <exception cref="RaftStorageException">The snapshot is corrupt, or is an application's byte stream.</exception>
     public async IAsyncEnumerable<RaftStoredRow> Rows(bool raw = false)
     {
         var rows = ReadRows(raw).GetAsyncEnumerator();
@@ -195,7 +195,7 @@ public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kin
 }
 
 /// <summary>A row of a stored snapshot.</summary>
-/// <param name="Table">Its table or cell; null for a state in fields.</param>
+/// <param name="Table">Its table or cell (a single stored value); null if the state machine has no tables.</param>
 /// <param name="Key">As JSON: an array for several parts, and null for a cell.</param>
 /// <param name="Type">The value's type, without its assembly; null for a null value.</param>
 /// <param name="Value">As JSON.</param>

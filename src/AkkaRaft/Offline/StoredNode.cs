@@ -17,7 +17,7 @@ internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
     public static LogScan Scan(DataFolder data) => LogScan.Read(data.Log,
         contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
 
-    /// <summary>The newest snapshot as a start would find it: a table file may be ahead of the directory.</summary>
+    /// <summary>The snapshot that a start would use: a table file may be newer than the listed one.</summary>
     public static SnapshotSlot? Newest(IDiskFolder folder, SnapshotSlot? named)
     {
         if (named?.Tables is null) return named;

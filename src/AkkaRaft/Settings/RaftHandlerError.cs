@@ -1,7 +1,8 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// What happens when a command handler of a machine with fields throws. Tables are always rolled back.
+/// What happens when a command handler throws in a state machine that keeps its state in its own fields. A state in
+/// tables (<c>TableStateMachine</c>) is always rolled back.
 /// </summary>
 public enum RaftHandlerError
 {

@@ -126,7 +126,7 @@ public sealed class RaftSettings
     /// <inheritdoc cref="ScrubInterval" />
     public RaftSettings WithScrubInterval(TimeSpan value) => With(SettingKeys.ScrubInterval, value);
 
-    /// <summary>What happens when a command handler of a machine with fields throws. Default: stop.</summary>
+    /// <summary>What happens when a command handler throws and the state is not in tables. Default: stop.</summary>
     public RaftHandlerError OnHandlerError => Get(SettingKeys.OnHandlerError);
 
     /// <inheritdoc cref="OnHandlerError" />
@@ -308,13 +308,13 @@ public sealed class RaftSettings
     /// <inheritdoc cref="ApplyMaxEntries" />
     public RaftSettings WithApplyMaxEntries(int value) => With(SettingKeys.ApplyMaxEntries, value);
 
-    /// <summary>The most messages of peers that wait for a durable term. Default 256.</summary>
+    /// <summary>The most peer messages queued while a new term is being persisted. Default 256.</summary>
     public int MaxDeferredMessages => Get(SettingKeys.MaxDeferredMessages);
 
     /// <inheritdoc cref="MaxDeferredMessages" />
     public RaftSettings WithMaxDeferredMessages(int value) => With(SettingKeys.MaxDeferredMessages, value);
 
-    /// <summary>The newest format that the group may use. Default 6, the newest.</summary>
+    /// <summary>The newest data format version that the group may switch to. Default 6, the newest.</summary>
     public int MaxFormat => Get(SettingKeys.MaxFormat);
 
     /// <inheritdoc cref="MaxFormat" />

@@ -4,7 +4,7 @@ namespace AkkaRaft;
 public enum RaftStateCheckMode
 {
     /// <summary>
-    /// For tables, for a machine that registers a checksum, and with <see cref="RaftHandlerError.FailCommand"/>.
+    /// On for a state in tables or with a registered checksum, and with <see cref="RaftHandlerError.FailCommand"/>.
     /// </summary>
     Auto,
 

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>One serialized field of a <see cref="TypeContract"/>. A backing field has its property's name.</summary>
+/// <summary>One serialized field of an application's type. A backing field has its property's name.</summary>
 internal sealed class ContractMember
 {
     public const BindingFlags Own =

@@ -7,7 +7,8 @@ namespace AkkaRaft.Serialization;
 internal sealed record Converter(Type Class, Type Type, Type Stored)
 {
     /// <summary>
-    /// Added to the shape of a converted type, so that converted data is never sent to a node without the converter.
+    /// Added to the description of a converted type that nodes exchange (<c>TypeShape</c>), so that converted data is
+    /// never sent to a node without the converter.
     /// </summary>
     public const string Shape = "~converted";
 

@@ -346,7 +346,7 @@ internal static class EntryFormat
         return DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
     }
 
-    /// <summary>The lowest version that can read these entries. Formats never decrease along a log.</summary>
+    /// <summary>The format version needed to read these entries. It never decreases along a log.</summary>
     public static uint VersionOf(IReadOnlyList<LogEntry> entries) =>
         entries.Count == 0 ? WireChecks.FormatVersion : (uint)entries[^1].Moment.Format;
 

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Maps snapshot messages, and the store's directory and chunks (rows), to and from Protobuf.</summary>
+/// <summary>Maps snapshot messages, the stored list of snapshots, and their chunks to and from Protobuf.</summary>
 internal static class SnapshotFormat
 {
     public static Proto.InstallSnapshot Write(InstallSnapshot m)
@@ -49,7 +49,7 @@ internal static class SnapshotFormat
         WireEnum<InstallOutcome, Proto.InstallOutcome>.Read(m.Outcome, "install outcome"), Offset(m.Next),
         WireChecks.Index(m.Match, "match index"));
 
-    /// <summary>The lowest version that can read the snapshot.</summary>
+    /// <summary>The format version needed to read the snapshot.</summary>
     public static uint VersionOf(StoredSnapshot snapshot) => (uint)snapshot.Meta.Moment.Format;
 
     public static Proto.StoredSnapshot Write(StoredSnapshot snapshot)

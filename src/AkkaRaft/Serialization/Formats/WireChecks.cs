@@ -4,7 +4,7 @@ using System.Runtime.Serialization;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Validates each value before it is written and after it is read.</summary>
+/// <summary>Validates each value of a Protobuf message before it is written and after it is read.</summary>
 /// <remarks>As a result, a node never sends or stores anything that it could not read back.</remarks>
 internal static class WireChecks
 {

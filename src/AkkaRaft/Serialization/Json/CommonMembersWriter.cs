@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Writes only those members of an object that all readers know (<see cref="JsonReaders"/>).</summary>
+/// <summary>Writes only those members of an object that every reading node's version of the type has.</summary>
 internal sealed class CommonMembersWriter<T>(TypeContract contract, IReadOnlyList<FieldForm<T>> fields)
 {
     /// <summary>Writes names and values, without the array around them.</summary>

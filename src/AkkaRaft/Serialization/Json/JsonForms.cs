@@ -7,8 +7,8 @@ using System.Runtime.CompilerServices;
 namespace AkkaRaft.Serialization;
 
 /// <summary>
-/// Creates and caches the <see cref="JsonForm"/> of each type. Registries with the same contracts share one instance,
-/// and thus its compiled code.
+/// Creates and caches the <see cref="JsonForm"/> (JSON writer and reader) of each type. Type registries with the same
+/// <c>TypeContracts</c> share one instance, and thus its compiled code.
 /// </summary>
 internal sealed class JsonForms(TypeContracts contracts)
 {

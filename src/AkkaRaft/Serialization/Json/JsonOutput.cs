@@ -40,7 +40,7 @@ internal sealed class JsonOutput
 
     /// <summary>
     /// Whether flags without a name for 0 write that value as a number. False where the bytes must equal those of
-    /// release 0.3, whose nodes compare canonical bytes and decide the outcome of commands.
+    /// release 0.3, whose nodes hash "canonical" bytes to compare replicas, and decide the outcome of commands.
     /// </summary>
     public bool WritesZeroFlagsAsNumber => !IsCanonical && (_writing.Format.IsLossless || Identities is not null);
 

@@ -4,7 +4,7 @@ using Akka.Serialization;
 
 namespace AkkaRaft.Serialization.Json;
 
-/// <summary>Writes and reads admitted types as JSON with the names of their members.</summary>
+/// <summary>Writes and reads the types that <c>PayloadTypes</c> allows, as JSON with member names.</summary>
 internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 {
     public const int Id = 7463;

@@ -2,7 +2,7 @@ namespace AkkaRaft.Serialization;
 
 /// <summary>The options for writing one JSON payload.</summary>
 /// <param name="Types">The registry of this process.</param>
-/// <param name="Format">The format that every reader reads.</param>
+/// <param name="Format">The data format version that all reading nodes support.</param>
 internal readonly record struct JsonWriting(PayloadTypes Types, PayloadFormat Format)
 {
     /// <summary>The readers' versions of the types; null if all have this node's.</summary>

@@ -52,7 +52,8 @@ internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T
         var (written, type) = StandInFor(output, value);
         var (name, form) = _others.GetOrAdd(type, Other);
 
-        // Canonical bytes omit the collection type, which depends on how the value was created or restored.
+        // Canonical bytes, which are hashed to compare replicas, omit the collection type: it depends on how the value
+        // was created or restored.
         if (type == _default || (output.IsCanonical && _isCollection))
         {
             output.WriteExact(form, written);

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>The value that is written in place of an object, and the admitted type that it is written as.</summary>
+/// <summary>What is serialized in place of an object, and as which type: a list for a LINQ query, say.</summary>
 internal readonly record struct StandIn(object Value, Type Type)
 {
     // Writing these as a list would lose the comparer.

@@ -9,8 +9,8 @@ internal static class EncodedResult
     public static Payload Of(IPayloadCodec codec, Payload result, int format, int maxSize)
     {
         var written = codec.Rewrite(result, format, maxSize);
-        // Random numbers are shorter with Hyperion than as compressed JSON. Falling back to it is safe for a reply,
-        // which is never replayed.
+        // Random numbers are shorter with Hyperion, the old serializer, than as compressed JSON. Falling back to it is
+        // safe for a reply, which is never replayed.
         return written.Size <= maxSize || !new PayloadFormat(format).IsExtended || NeedsJson(result)
             ? written : codec.Rewrite(result, PayloadFormat.FirstJson.Number, maxSize);
     }

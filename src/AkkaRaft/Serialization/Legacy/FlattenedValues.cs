@@ -1,8 +1,8 @@
 namespace AkkaRaft.Serialization;
 
 /// <summary>
-/// Recovers values that format 5 flattened: it stores any unregistered sequence as a list, even if the declared type
-/// cannot hold a list.
+/// Recovers values that version 5 of the data format "flattened": it stores any unregistered sequence as a list, even
+/// if the declared type cannot hold a list.
 /// </summary>
 internal static class FlattenedValues
 {

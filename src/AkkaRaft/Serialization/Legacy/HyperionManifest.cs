@@ -6,7 +6,7 @@ using System.Runtime.Serialization;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>A type's name and fields; Hyperion writes them before the first object of the type.</summary>
+/// <summary>A type's name and fields, which Hyperion, the old serializer, writes before its first object.</summary>
 internal sealed class HyperionManifest
 {
     static readonly string EntryName = TypeNames.Comparable(typeof(DictionaryEntry));

@@ -5,8 +5,8 @@ using Akka.Serialization;
 namespace AkkaRaft.Serialization;
 
 /// <summary>
-/// The payload serializer of formats 1 and 2. Writes a version byte, then Hyperion's bytes, and only for admitted
-/// types.
+/// The payload serializer of data format versions 1 and 2; later ones use JSON. Writes a version byte, then the bytes
+/// of the Hyperion library, and only for types that <c>PayloadTypes</c> allows.
 /// </summary>
 internal sealed class HyperionPayloadSerializer : SerializerWithStringManifest
 {

@@ -2,7 +2,7 @@ using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Converts payloads between JSON and Hyperion, for groups and clients in older formats.</summary>
+/// <summary>Converts payloads between JSON and Hyperion, the serializer of older groups and clients.</summary>
 internal static class LegacyPayloads
 {
     /// <summary>Implements <see cref="IPayloadCodec.Rewrite"/> for AkkaRaft's own serializers.</summary>

@@ -2,7 +2,10 @@ using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Encodes requests for groups that may need Hyperion, and those too large as plain JSON.</summary>
+/// <summary>
+/// Encodes requests for groups that may still use Hyperion, the serializer of data format versions 1 and 2, and
+/// requests that are too large as plain JSON.
+/// </summary>
 internal static class LegacyRequests
 {
     /// <summary>Encodes a request while the client does not know whether the group reads JSON.</summary>

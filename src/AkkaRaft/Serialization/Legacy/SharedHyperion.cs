@@ -3,7 +3,7 @@ using Akka.Actor.Setup;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>The types that <see cref="HyperionGate"/> lets through, and the error for any other.</summary>
+/// <summary>The types that Hyperion, the old serializer, may write, and the error for any other.</summary>
 internal interface IAdmittedTypes
 {
     PayloadTypeSet Compatible { get; }
@@ -14,7 +14,7 @@ internal interface IAdmittedTypes
 /// <summary>
 /// Shares one Hyperion instance among the systems of a simulation, because each instance compiles code for every type.
 /// </summary>
-/// <remarks>Its gate admits whatever any system admits. Each system checks the outermost type itself.</remarks>
+/// <remarks>It allows every type that any system allows. Each system checks the outermost type itself.</remarks>
 internal sealed class SharedHyperion : Setup, IAdmittedTypes
 {
     readonly Lock _gate = new();

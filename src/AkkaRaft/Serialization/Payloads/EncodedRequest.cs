@@ -1,6 +1,6 @@
 namespace AkkaRaft.Serialization;
 
-/// <summary>A serialized command or query.</summary>
+/// <summary>A serialized command or query, in up to two encodings: a group may use an older data format.</summary>
 /// <param name="Newest">The payload for groups in the current format.</param>
 internal readonly record struct EncodedRequest(Payload Newest)
 {

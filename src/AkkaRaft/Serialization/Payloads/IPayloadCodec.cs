@@ -6,7 +6,7 @@ internal interface IPayloadCodec
     /// <summary>Registers types that this process uses itself.</summary>
     void Admit(IEnumerable<Type> types);
 
-    /// <summary>The codec for the types that all members have, as an agreement entry in the log records.</summary>
+    /// <summary>The codec for the "agreed" types: those that the log records as supported by all members.</summary>
     IPayloadCodec Under(Capabilities? agreed) => this;
 
     /// <summary>Whether the group has agreed on the type, or on its elements, but this codec cannot write it.</summary>
@@ -15,7 +15,7 @@ internal interface IPayloadCodec
     /// <inheritdoc cref="RoundTripProof" path="/summary" />
     bool AlwaysReadsBack(Type type) => true;
 
-    /// <summary>Serializes in a format that every receiver reads (<see cref="Formats"/>).</summary>
+    /// <summary>Serializes in a format version that every receiver reads (<see cref="Formats"/>).</summary>
     /// <exception cref="PayloadUnwritableException">The type is not registered, or its serializer fails.</exception>
     Payload Encode(object value, int format);
 

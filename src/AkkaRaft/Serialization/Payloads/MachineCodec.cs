@@ -33,8 +33,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     /// <remarks>A type that follows from the machine's declarations is part of its build, like the handlers. Any other
     /// type is configuration, which is rolled out one node at a time. Such a type is usable from the entry that records
-    /// that all members have it. Before the first agreement, all members are assumed to have the same types, as for
-    /// commands.</remarks>
+    /// that all members have it (an "agreement"). Before the first one, all members are assumed to have the same types,
+    /// as for commands.</remarks>
     public IPayloadCodec Under(Capabilities? agreed)
     {
         if (agreed is null) return Own.Codec;

@@ -298,7 +298,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         return admitted.ById;
     }
 
-    // Hyperion wraps the gate's exception once per level of nesting.
+    // Hyperion wraps the exception for an unregistered type once per level of nesting.
     static Exception Innermost(Exception e) => e.InnerException is { } inner ? Innermost(inner) : e;
 
     sealed record Alike(Type Type, Capabilities Readers);

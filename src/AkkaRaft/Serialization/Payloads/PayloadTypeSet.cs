@@ -5,7 +5,7 @@ using System.Runtime.Serialization;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>An immutable set of admitted types, with lookup by current or former name.</summary>
+/// <summary>An immutable set of the types admitted in payloads, with lookup by current or former name.</summary>
 internal sealed class PayloadTypeSet
 {
     const int MaxCached = 1000;

@@ -96,8 +96,8 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     {
         Require(state.Timers.Restored.Values, "timers", "command handler",
             (_, command) => machine.Commands.Find(command, state.Version) is not null);
-        // A flattened message (see FlattenedValues) is accepted, because no build could deliver it. It exhausts its
-        // attempts, and then waits for an operator.
+        // A message that an older format stored as a plain list (see FlattenedValues) is accepted, because no build
+        // could deliver it. It exhausts its attempts, and then waits for an operator.
         Require(state.Outbox.Restored.Values, "outbox messages", "outbox",
             (stored, message) => machine.Actions.Outboxes.Any(
                 type => type.IsInstanceOfType(message) || FlattenedValues.Includes(stored, message, type)));
@@ -127,7 +127,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         $"{what} outside a command handler: in a query, a constructor, OnMessage, or after an await. Nothing was "
         + "changed. Do it in a command handler or a Version step.");
 
-    // Timers need no such check: they wait in the state until the group has the format.
+    // The outbox and feeds need a format version that supports them. Timers just wait until the group has it.
     EntryContext RunningInFormat(string what) =>
         Running(what) is var entry && state.Format >= Formats.Actions ? entry : throw new InvalidOperationException(
             $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "

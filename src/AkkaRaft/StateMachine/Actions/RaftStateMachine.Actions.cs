@@ -14,7 +14,9 @@ public abstract partial class RaftStateMachine
         ? new ChangePosition(Replicated.History, new ActionOrdinal(Replicated.Applied.Value, int.MaxValue))
         : throw new InvalidOperationException("FeedPosition was read in a command handler. Read it in a query.");
 
-    /// <summary>Revisions that survive a restore, and when the last restore or recovery was.</summary>
+    /// <summary>
+    /// Revisions (like log indexes, but not reused after a restore), and the last restore or recovery.
+    /// </summary>
     protected GroupHistory GroupHistory =>
         new(Replicated.History, Replicated.HistoryStart, Scope.Entry?.Index ?? Replicated.Applied);
 

@@ -88,7 +88,8 @@ internal sealed class EntryApplier(
             return SessionEntryResults.Of(entry.Id, verdict, known);
 
         Writes.Record(entry.Index, hasWritten: false);
-        // If a failure is recorded, the client was told so. A build with a fixed handler must not apply the command.
+        // If the log records a failure, the client was told so. A build with a fixed handler must not apply the
+        // command.
         result = committed.Recorded ?? Run(entry, committed.Decoded ?? Decode(entry, payload));
         // A session keeps the result even where no client waits, because another leader may have to answer a retry.
         if (entry.Stamp is null && !committed.WantsResult) return null;
@@ -122,8 +123,8 @@ internal sealed class EntryApplier(
         return null;
     }
 
-    // Applies a timer's firing, a delivery's outcome or an operator's order. Each runs at most one handler, so its
-    // failure is recorded and skipped like a command's.
+    // Applies a timer's firing, an outbox delivery's outcome, or an operator's request to resume or drop either. Each
+    // runs at most one handler, so its failure is recorded and skipped like a command's.
     void ApplyAction(NoteEntry note, bool hasFailed)
     {
         Writes.Record(note.Index, hasWritten: false);

@@ -4,8 +4,8 @@ using Proto = AkkaRaft.Serialization.Proto;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// The fragments of the one large command that a leader is appending. They are replicated state, because a snapshot may
-/// be taken between two of them.
+/// The fragments so far of the one large command that a leader is appending as several entries. They are replicated
+/// state, because a snapshot may be taken between two of them.
 /// </summary>
 internal sealed class FragmentSection : IStateSection
 {

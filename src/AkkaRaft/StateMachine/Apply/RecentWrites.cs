@@ -4,7 +4,8 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// A ring buffer of which recent commands changed this replica's state, for when a <see cref="FailureRecord"/> says
-/// that they failed. That follows them by about as many entries as a leader keeps pending, so a short ring suffices.
+/// that they failed on the leader. That log entry follows them by about as many entries as a leader keeps pending, so a
+/// short ring suffices.
 /// </summary>
 /// <remarks>
 /// The node also reads it, on its own thread, for commands that the machine has reported as applied. Their bits do not
