@@ -6,7 +6,7 @@ namespace AkkaRaft.Tool;
 /// <summary>Runs a command on a stopped node's data, in an ActorSystem without remoting.</summary>
 public static class OfflineSystem
 {
-    /// <summary>Help text for a program without a state machine.</summary>
+    /// <summary>Help text for a program that does not have the application's state machine.</summary>
     public static string WithoutMachine(OperatorProgram app)
     {
         ArgumentNullException.ThrowIfNull(app);

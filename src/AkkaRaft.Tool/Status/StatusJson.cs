@@ -18,7 +18,7 @@ public static class StatusJson
         return new JsonObject { ["nodes"] = new JsonArray([.. nodes]) };
     }
 
-    /// <summary>All answers with causes and evidence, and each node's status.</summary>
+    /// <summary>The verdicts of <c>explain</c> with causes and evidence, and each node's status.</summary>
     public static JsonObject Diagnosis(RaftDiagnosis told)
     {
         ArgumentNullException.ThrowIfNull(told);

@@ -388,7 +388,7 @@ public sealed class RaftClient : IAsyncDisposable
         _membership.WaitUntilVoter(node, progress, timeout, cancellationToken);
 
     /// <summary>
-    /// Writes a backup of the running group to a file: its state at one moment of the log, with every write that was
+    /// Writes a backup of the running group to a file: its state at one log index, with every write that was
     /// acknowledged before this call. The file appears when it is complete and durable.
     /// </summary>
     /// <param name="path">Until the file is complete, its name ends with <c>.partial</c>.</param>
@@ -464,7 +464,7 @@ public sealed class RaftClient : IAsyncDisposable
         CancellationToken cancellationToken = default) =>
         _actions.Order(new(false, true, selection), timeout, cancellationToken);
 
-    /// <summary>Delivers failed or held outbox messages again, with their idempotency keys.</summary>
+    /// <summary>Delivers failed or paused (held) outbox messages again, with their idempotency keys.</summary>
     /// <inheritdoc cref="ResumeTimers" path="/param|/returns" />
     public Task<long> RetryOutbox(RaftSelection selection, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>

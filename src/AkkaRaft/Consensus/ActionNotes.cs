@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Where an outbox message or a change was recorded: the entry's index, and its ordinal in that entry.
+/// Identifies an outbox message or a feed's change: the entry that produced it, and its number in that entry.
 /// </summary>
 internal readonly record struct ActionOrdinal(long Index, int Ordinal) : IComparable<ActionOrdinal>
 {
@@ -31,8 +31,9 @@ internal readonly record struct ActionOrdinal(long Index, int Ordinal) : ICompar
 }
 
 /// <summary>
-/// A note (<see cref="MachineNote"/>) that a timer is due. It has no effect if the timer that the entry at SetAt set
-/// has since fired, or was replaced or canceled: however many leaders append it, the command is applied once.
+/// A note (a log entry for the state machines that is not a command) that a timer is due. It has no effect if the timer
+/// that the entry at SetAt set has since fired, or was replaced or canceled: however many leaders append it, the
+/// command is applied once.
 /// </summary>
 internal sealed record TimerFired(string Name, LogIndex SetAt, long Due) : MachineNote
 {
@@ -49,8 +50,8 @@ internal sealed record DeliveryEnded(ActionOrdinal Message, Payload? Result, str
 }
 
 /// <summary>
-/// From format 6: marks the start of an attempt to deliver an outbox message. The attempt counts as a crash until a
-/// second note says that the process survived it.
+/// From log format 6 on: marks the start of an attempt to deliver an outbox message. The attempt counts as a crash
+/// until a second note says that the process survived it.
 /// </summary>
 internal sealed record AttemptMarked(ActionOrdinal Message, bool Begins) : MachineNote
 {

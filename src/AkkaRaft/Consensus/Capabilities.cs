@@ -1,7 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The commands, type members and version that a node's state machine supports, or that the group has agreed on.
+/// The command types, their fields ("members") and the version that a node's state machine supports. For rolling
+/// upgrades, the leader logs what all nodes support (an "agreement"), and only then may entries rely on it.
 /// </summary>
 internal sealed record Capabilities
 {
@@ -11,8 +12,7 @@ internal sealed record Capabilities
         ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     /// <summary>
-    /// For each type in commands and snapshots: its members, and the constraints on reading them (see
-    /// <c>TypeShape</c>).
+    /// For each type in commands and snapshots: its members, and constraints on reading them (<c>TypeShape</c>).
     /// </summary>
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> Members { get; init; } =
         ImmutableSortedDictionary.Create<string, ImmutableSortedSet<string>>(StringComparer.Ordinal);

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The limits and timeouts of the core, already validated by RaftSettings.</summary>
+/// <summary>The limits and timeouts of <c>RaftCore</c>, already validated by <c>RaftSettings</c>.</summary>
 internal sealed record CoreOptions
 {
-    /// <summary>The newest format to which a leader may switch (<see cref="FormatSwitch"/>).</summary>
+    /// <summary>The newest log format to which a leader may switch (<see cref="FormatSwitch"/>).</summary>
     public int MaxFormat { get; init; } = Formats.First;
 
     /// <summary>The hash of the cluster id; see <see cref="NoOpEntry.Origin"/>.</summary>
@@ -27,10 +27,10 @@ internal sealed record CoreOptions
     /// <summary>A longer gap between two ticks means that the process was paused (B91).</summary>
     public TimeSpan PauseThreshold => ElectionTimeoutMin / 2;
 
-    /// <summary>The idle time before a leader enters <see cref="Quiescence"/>; null for never.</summary>
+    /// <summary>The idle time before a leader stops its own heartbeats (<c>Quiescence</c>); null for never.</summary>
     public TimeSpan? QuiesceAfter { get; init; }
 
-    /// <summary>A quiescent node resumes normal ticks after this long without a coalesced heartbeat.</summary>
+    /// <summary>A quiescent node wakes after this long without the heartbeat of its peer's process.</summary>
     public TimeSpan CoalescedTimeout => ElectionTimeoutMin / 2;
 
     /// <summary>Ticks come at least as often as this.</summary>
@@ -62,7 +62,7 @@ internal sealed record CoreOptions
 
     public bool TakesSnapshots { get; init; }
 
-    /// <summary>Whether tables are on disk. A snapshot then only flushes the <see cref="WriteBuffers"/>.</summary>
+    /// <summary>Whether the state machine's tables are on disk. A snapshot then only flushes their changes.</summary>
     public bool TablesOnDisk { get; init; }
 
     /// <summary>A node takes a snapshot after this many applied entries, or somewhat earlier.</summary>

@@ -1,6 +1,9 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>Something that the node must do for the core, in the order of the effects.</summary>
+/// <summary>
+/// An output of <c>RaftCore</c>, which does no I/O itself. The node carries out effects in order, and "inputs" their
+/// results into a later step.
+/// </summary>
 internal abstract record Effect;
 
 /// <summary>Send the message to a peer. It may be lost, duplicated or reordered.</summary>
@@ -10,7 +13,8 @@ internal sealed record Send(NodeId To, RaftMessage Message) : Effect;
 internal sealed record PersistTerm(Term Term, NodeId? VotedFor) : Effect;
 
 /// <summary>
-/// Store a lower <see cref="VoteFloor"/>; null ends the repair. Nothing waits for it: the old one is safe too.
+/// Store a lower <c>VoteFloor</c>, the log end that a node with lost entries demands of candidates; null ends the
+/// repair. Nothing waits for it: the old one is safe too.
 /// </summary>
 internal sealed record PersistFloor(VoteFloor? Floor) : Effect;
 

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The effects of one step, in order.</summary>
+/// <summary>The output of one step of <c>RaftCore</c>: what the node must send, store and apply, in order.</summary>
 internal sealed class Effects
 {
     readonly List<Effect> _effects = [];

@@ -57,7 +57,7 @@ internal readonly record struct LocalRead(long ReadId, LogIndex MinIndex, TimeSp
 /// <summary>The state machine has applied all entries up to the index.</summary>
 internal sealed record Applied(LogIndex Index) : Input
 {
-    /// <summary>Whether something in the state expires by the <see cref="GroupClock"/>.</summary>
+    /// <summary>Whether something in the state, such as a session, expires by the <c>GroupClock</c>.</summary>
     public bool HasDeadlines { get; init; }
 
     /// <summary>With tables on disk: the size of the write buffer that no flush has taken yet.</summary>
@@ -130,7 +130,7 @@ internal sealed record ChangeMembership(long RequestId, IReadOnlyList<Member> Vo
 /// </summary>
 internal sealed record Bootstrap(Configuration Configuration, Term Term) : Input;
 
-/// <summary>Reports an initial member's storage id (<see cref="MemberStorages"/>).</summary>
+/// <summary>Reports the id of an initial member's disk (<c>MemberStorages</c>).</summary>
 internal sealed record InitialMemberSeen(NodeId Node, StorageId Storage) : Input;
 
 /// <summary>
@@ -138,12 +138,12 @@ internal sealed record InitialMemberSeen(NodeId Node, StorageId Storage) : Input
 /// </summary>
 internal sealed record ClusterHeard : Input;
 
-/// <summary>A peer has reported the newest format that it reads (<see cref="Formats"/>).</summary>
+/// <summary>A peer has reported the newest log format that it reads (<see cref="Formats"/>).</summary>
 internal sealed record PeerFormatSeen(NodeId Node, int Newest) : Input;
 
 /// <summary>
-/// The latest coalesced heartbeats for quiescent peers (<see cref="Quiescence"/>), and the time until which this
-/// process is known to have run.
+/// The latest heartbeats that peers' processes send for all their idle groups at once (<c>Quiescence</c>), and the time
+/// until which this process is known to have run.
 /// </summary>
 internal sealed record HeartbeatsHeard(TimeSpan RanUntil, IReadOnlyList<PeerHeartbeat> Peers) : Input;
 

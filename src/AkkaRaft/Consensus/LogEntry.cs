@@ -27,8 +27,8 @@ internal abstract record LogEntry(EntryId Id, DateTimeOffset Time)
 internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id, Time)
 {
     /// <summary>
-    /// The seed of <c>Entry.Random</c>, in a leader's first entry of format 5 or later; otherwise 0. It is random at
-    /// each start of a node, so two restores of one backup do not produce the same numbers.
+    /// The seed of the state machine's random numbers, in a leader's first entry of log format 5 or later; otherwise 0.
+    /// It is random at each start of a node, so two restores of one backup do not produce the same numbers.
     /// </summary>
     public UInt128 Seed { get; init; }
 

@@ -1,11 +1,11 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The formats of what a group stores and sends (docs/formats.md).</summary>
+/// <summary>The format versions of what a group stores and sends, named by what each adds (docs/formats.md).</summary>
 internal static class Formats
 {
     public const int First = 1;
 
-    /// <summary>Entries carry the group clock, and sessions have random ids.</summary>
+    /// <summary>Entries carry the group clock (elapsed time, kept by leaders), and sessions have random ids.</summary>
     public const int GroupClock = 2;
 
     /// <summary>The log says what all members' state machines support, and payloads name their types.</summary>

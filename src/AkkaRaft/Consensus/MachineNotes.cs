@@ -1,6 +1,6 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>From format 5: an entry for the state machines other than a command. No rule of Raft reads it.</summary>
+/// <summary>From log format 5: an entry for the state machines other than a command. Raft ignores it.</summary>
 internal sealed record NoteEntry(EntryId Id, DateTimeOffset Time, MachineNote Note) : LogEntry(Id, Time)
 {
     protected override int OwnSize => Note.Size;

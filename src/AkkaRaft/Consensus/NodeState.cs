@@ -47,7 +47,7 @@ internal sealed class NodeState
     /// <summary>The storage ids of initial members that this node saw before the log named any.</summary>
     public SortedDictionary<NodeId, StorageId> MetInitialMembers { get; } = [];
 
-    /// <summary>See <see cref="Bootstrapping"/>.</summary>
+    /// <summary>Whether it has heard that its cluster exists already, so it must not found a second one.</summary>
     public bool HasHeardOfCluster { get; set; }
 
     public CoreOptions Options { get; }
@@ -85,7 +85,7 @@ internal sealed class NodeState
 
     public LogMoment LastMoment => MomentOf(Log.Last.Index);
 
-    /// <summary>For an entry in the log, or for the log's base if the snapshot ends there.</summary>
+    /// <summary>The format and group clock at an entry, or at the log's base if the snapshot ends there.</summary>
     public LogMoment MomentOf(LogIndex index) =>
         index > Log.Base.Index ? Log[index].Moment : Snapshot?.Meta.Moment ?? LogMoment.First;
 
@@ -214,12 +214,10 @@ internal sealed class NodeState
     /// <summary>Up to here the log in memory equals the leader's (B31, B34).</summary>
     public LogIndex Verified { get; set; }
 
-    /// <summary>A leader's latest reading of the <see cref="GroupClock"/>. It outlives that leader's term.</summary>
+    /// <summary>The last <c>GroupClock</c> value that a leader reported. It outlives that leader's term.</summary>
     public (Term Term, TimeSpan Clock) ClockReading { get; set; }
 
-    /// <summary>
-    /// The highest readable format that each peer has reported, in any term. A peer without an entry reads format 1.
-    /// </summary>
+    /// <summary>The newest log format that each peer has said it reads, in any term; 1 if it has not.</summary>
     public SortedDictionary<NodeId, int> PeerFormats { get; } = [];
 
     public LogIndex LeaderCommit { get; set; }
@@ -290,7 +288,7 @@ internal sealed record RecoveredState(Term Term, NodeId? VotedFor, Configuration
     /// <summary>See <see cref="NoOpEntry.Seed"/>. It is random even where elections have a fixed seed.</summary>
     public UInt128 Seed { get; init; }
 
-    /// <summary>See <see cref="RepairState"/>.</summary>
+    /// <summary>Identifies this start's repair of lost entries, if one is needed (<c>RepairState</c>).</summary>
     public ulong RepairId { get; init; } = 1;
 
     /// <summary>

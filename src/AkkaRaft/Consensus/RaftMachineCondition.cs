@@ -15,6 +15,6 @@ public enum RaftMachineCondition
     /// <summary>A command threw here that may have succeeded on other replicas. The node replays its log.</summary>
     InDoubt,
 
-    /// <summary>A state check has found this replica in the minority.</summary>
+    /// <summary>A comparison of the replicas' states has found this one in the minority.</summary>
     Diverged,
 }

@@ -3,7 +3,7 @@ namespace AkkaRaft.Consensus;
 /// <summary>A message between the nodes of a group (Raft figure 2), with its sender's term.</summary>
 internal abstract record RaftMessage(NodeId From, Term Term) : Input
 {
-    /// <summary>The sender's storage id, from the header, if the local configuration has none for it.</summary>
+    /// <summary>The id of the sender's disk, from the header, if the local configuration has none for it.</summary>
     public StorageId? FromStorage { get; init; }
 }
 
@@ -72,7 +72,9 @@ internal sealed record AppendEntries(
 {
     public LogIndex LastIndex => Previous.Index + Entries.Count;
 
-    /// <summary>The group clock, only in heartbeats; 0 in format 1.</summary>
+    /// <summary>
+    /// The elapsed time by which sessions and timers expire; only in heartbeats, and 0 in log format 1.
+    /// </summary>
     public TimeSpan Clock { get; init; }
 
     /// <summary>When <see cref="Clock"/> was read, by the leader's monotonic clock.</summary>
@@ -109,7 +111,7 @@ internal sealed record AppendEntriesReply(
     /// <summary>The follower's <c>akka.raft.election-priority</c>, for a leadership transfer.</summary>
     public int Priority { get; init; } = ElectionPriority.Default;
 
-    /// <summary>The id of the follower's repair (<see cref="Repairing"/>); 0 for none.</summary>
+    /// <summary>The id of the follower's repair of lost entries (<c>Repairing</c>); 0 for none.</summary>
     public ulong Repair { get; init; }
 
     public RaftMachineCondition Machine { get; init; }

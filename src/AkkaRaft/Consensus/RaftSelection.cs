@@ -6,7 +6,7 @@ public enum RaftActionState
     /// <summary>It will fire, or is being delivered.</summary>
     Pending,
 
-    /// <summary>It is from before a restore or a recovery, and waits for an operator.</summary>
+    /// <summary>Paused: it is from before a restore or a forced recovery, and waits for an operator.</summary>
     Held,
 
     /// <summary>An outbox message that has used up its attempts, and waits for an operator.</summary>

@@ -30,7 +30,7 @@ internal sealed record OpenSessionEntry(EntryId Id, DateTimeOffset Time, Session
 {
     /// <summary>
     /// The session's id, chosen at random by the leader: after a recovery the log may use an index again, and an id
-    /// must never identify two clients. Null in format 1, where the entry's index is the id.
+    /// must never identify two clients. Null in log format 1, where the entry's index is the id.
     /// </summary>
     public LogIndex? Name { get; init; }
 

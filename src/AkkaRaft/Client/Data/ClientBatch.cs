@@ -5,7 +5,8 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
 {
     /// <summary>
     /// Takes as many operations as fit, oldest first. The settings guarantee that one fits, but the batch is empty if
-    /// the session is full. An operation that is in flight is being retried, and keeps its request id.
+    /// the session has its limit of unanswered commands. An operation that is in flight is being retried, and keeps its
+    /// request id.
     /// </summary>
     public static ClientBatch Take(IEnumerable<CommandOrQuery> candidates, bool commands, ClientSession? session,
         OperationTable table, RaftClientSettings settings, int format)

@@ -137,8 +137,8 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     }
 
     /// <summary>
-    /// In format 1 a session's id is the index of the entry that opened it. A forced recovery, which shows as a jump
-    /// in the term, may lose that entry, and the index may then identify another client's session.
+    /// In the oldest log format (1), a session's id is the index of the entry that opened it. A forced recovery, which
+    /// shows as a jump in the term, may lose that entry, and the index may then identify another client's session.
     /// </summary>
     public void ExpireIfRecovered(NodeId from)
     {

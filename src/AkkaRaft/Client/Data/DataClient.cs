@@ -72,7 +72,7 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         {
             Admit(body.GetType(), ref _lastSent);
             var (format, most) = (channel.Open.Format, Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize));
-            // A group in an older format accepts no fragments, but the request may fit in a shorter encoding.
+            // A group with an older log format cannot take a request in pieces, but a shorter encoding may fit.
             payload = EncodedRequest.Of(codec, body, format, format < Formats.Tables ? Settings.MaxCommandSize : most);
             if (format < Formats.Tables && payload.Size > Settings.MaxCommandSize && most > Settings.MaxCommandSize)
                 payload = EncodedRequest.Of(codec, body, Formats.Tables, most);

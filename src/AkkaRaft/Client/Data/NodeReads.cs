@@ -129,7 +129,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     {
         if (operation.Deadline == TimeSpan.MaxValue) return operation.Terms;
         var left = operation.Deadline - now;
-        // A small excess is tolerated, so that queries keep equal terms and can share a batch.
+        // A small excess is tolerated, so that queries keep equal options and can share a batch.
         return operation.Terms.MaxWait <= left - (ReadOptions.TimeForTheAnswer(left) / 2)
             ? operation.Terms
             : operation.Terms with { MaxWait = ReadOptions.WaitWithin(left) };

@@ -7,8 +7,9 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// One reader of a feed. It holds at most two batches, and requests the next only when its consumer has reached the
-/// previous one. It fails over when its node is down, has no leader, or lags.
+/// One reader of a change feed, the ordered changes that a state machine publishes. It holds at most two batches, and
+/// requests the next only when its consumer has reached the previous one. It fails over when its node is down, has no
+/// leader, or lags.
 /// </summary>
 internal sealed class FeedReader(RequestChannel channel, IPayloadCodec codec, string feed)
 {

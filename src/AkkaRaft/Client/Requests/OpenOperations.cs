@@ -23,7 +23,7 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
         set => Volatile.Write(ref field, value);
     } = [];
 
-    /// <summary>The newest format that all members can read, as far as nodes have reported.</summary>
+    /// <summary>The newest format version that all members can read, as far as nodes have reported.</summary>
     public int Format
     {
         get => Volatile.Read(ref field);

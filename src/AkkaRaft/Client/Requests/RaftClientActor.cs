@@ -130,7 +130,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
                 OnHeard(request.Node);
                 break;
             case INodeReply reply:
-                // Before the hint, which may cause requests in flight to be retried.
+                // Before the reply's leader hint is applied, which may cause requests in flight to be retried.
                 foreach (var request in _requests.ToArray()) request.OnReply(reply, this);
                 if (reply.Leader is { } hint) OnHint(reply.From, hint);
                 else OnHeard(reply.From);
@@ -282,7 +282,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     void OnReplies(ClientReplyBatch batch)
     {
-        // Before the hint, which may end commands in flight with an unknown outcome.
+        // Before the reply's leader hint is applied, which may end commands in flight with an unknown outcome.
         var refused = false;
         foreach (var reply in batch.Replies)
         {

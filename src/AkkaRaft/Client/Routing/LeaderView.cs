@@ -1,8 +1,9 @@
 namespace AkkaRaft.Client;
 
 /// <summary>
-/// The leader, as the client knows it. Hints come late, out of order and from partitioned nodes. So only a later term
-/// replaces a leader (Raft 5.1), and a lost leader is trusted again only when it confirms its leadership itself.
+/// The leader, as the client knows it. Hints (a node's word on who leads) come late, out of order and from partitioned
+/// nodes. So only a later term replaces a leader (Raft 5.1), and a lost leader is trusted again only when it confirms
+/// its leadership itself.
 /// </summary>
 internal sealed class LeaderView
 {

@@ -15,9 +15,9 @@ internal static class Bootstrapping
     }
 
     /// <summary>
-    /// Auto-join: the configuration is only in this node's memory until it wins an election and writes it to the log.
-    /// That election is in a later term than any that a member knew before, so all messages of an earlier attempt's
-    /// leader are stale.
+    /// With auto-join (nodes find their initial members themselves), the configuration is only in this node's memory
+    /// until it wins an election and writes it to the log. That election is in a later term than any that a member knew
+    /// before, so all messages of an earlier attempt's leader are stale.
     /// </summary>
     public static void OnBootstrap(NodeState node, Bootstrap bootstrap, Effects effects)
     {

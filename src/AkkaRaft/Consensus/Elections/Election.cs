@@ -48,7 +48,9 @@ internal static class Election
         });
     }
 
-    /// <summary>Grants a vote that raised the term, in one write for both. A refusal has to wait.</summary>
+    /// <summary>
+    /// Grants a vote that raised the term, in one write for both. A refusal waits until the term is durable.
+    /// </summary>
     public static bool TryGrantInNewTerm(NodeState node, VoteRequest request, Effects effects)
     {
         if (request.Kind != ElectionKind.Vote || RefusalOf(node, request) != VoteRefusal.None) return false;

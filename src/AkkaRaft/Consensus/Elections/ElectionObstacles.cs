@@ -1,7 +1,7 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Why <see cref="Timeouts.OnTick"/> would not start an election now. For diagnosis only; it has no effects.
+/// Why a node would not start an election now. It mirrors <c>Timeouts.OnTick</c>, for diagnosis only.
 /// </summary>
 internal static class ElectionObstacles
 {

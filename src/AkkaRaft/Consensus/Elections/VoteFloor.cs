@@ -1,7 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The last entry that a node may have acknowledged before it lost part of its data (<see cref="Repairing"/>).
+/// The last entry that a node may have acknowledged before it lost part of its data (<c>Repairing</c>). Until it has
+/// that entry again, it does not campaign, and votes only for logs that reach this floor.
 /// </summary>
 internal readonly record struct VoteFloor(EntryId Last)
 {

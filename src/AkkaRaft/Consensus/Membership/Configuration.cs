@@ -72,8 +72,8 @@ internal sealed class Configuration : IEquatable<Configuration>
     public ulong RecoveryEpoch { get; init; }
 
     /// <summary>
-    /// From format 5 on: hashes of the storage ids of former members, oldest first. Auto-join does not add them again.
-    /// They affect neither quorums nor equality.
+    /// From log format 5 on: hashes of the storage ids (disk identities) of former members, oldest first. Auto-join
+    /// does not add them again. They affect neither quorums nor equality.
     /// </summary>
     public ImmutableArray<ulong> Removed { get; init; } = [];
 

@@ -32,8 +32,8 @@ internal sealed class ConfigurationHistory
         _history.FindLast(h => h.Index <= commitIndex) is { Configuration: not null } found ? found : _history[0];
 
     /// <summary>
-    /// Whether the node, with this storage id, is or was a member. A leader's snapshot clears this: only members get
-    /// one, whatever its configuration says.
+    /// Whether the node, with this storage id (its disk's identity), is or was a member. A leader's snapshot clears
+    /// this: only members get one, whatever its configuration says.
     /// </summary>
     public bool WasEverMember(NodeId node, StorageId? storage) =>
         _initialMembers.Contains(node) || _everMembers.Contains((node, storage));

@@ -4,7 +4,7 @@ namespace AkkaRaft.Consensus;
 internal sealed record Member(NodeId Id, string Address)
 {
     /// <summary>
-    /// Null until a leader has seen the member. Then the same node id with another storage id is another node (B71).
+    /// Its disk's id; null until a leader has seen it. Then the same node id on another disk is another node (B71).
     /// </summary>
     public StorageId? Storage { get; init; }
 

@@ -107,8 +107,8 @@ internal static class Membership
                 $"nodes {string.Join(" and ", shared.Select(member => member.Id))} cannot both be at {shared.Key}");
         var target = TargetOf(node.Configuration, request);
         if (request.Force || node.Configuration.VotersUnlike(target) == 0) return default;
-        // A voter without a log votes only for a candidate whose log has its storage id (B71): others would wait for it
-        // in vain.
+        // A voter without a log votes only for a candidate whose log has its storage id (disk identity; B71): others
+        // would wait for it in vain.
         if (target.Voters.FirstOrDefault(voter => !MemberStorages.IsKnown(node, voter)
             && !node.Configuration.IsVoter(voter.Id)) is { } unheard)
             return (MembershipOutcome.Refused,

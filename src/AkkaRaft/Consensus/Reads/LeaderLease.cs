@@ -17,8 +17,7 @@ internal sealed class LeaderLease
 
     public void Sent(long round, TimeSpan now)
     {
-        // Rounds within one grain share the first one's send time, which only shortens the lease. This bounds the
-        // queue.
+        // Rounds within 1 ms share the first one's send time, which only shortens the lease. This bounds the queue.
         if (_newest is { } newest && now - newest < Grain) return;
         _sent.Enqueue((round, now));
         _newest = now;

@@ -22,7 +22,8 @@ internal sealed class ApplyBacklog
     /// <summary>
     /// Whether a follower takes no more entries. That must never block what would shrink the backlog. So it needs
     /// committed entries that the machine has yet to apply, or to replay. And a new leader that knows less of the
-    /// commit index gets its first entry through: the machine may wait for that leader to confirm a failure.
+    /// commit index gets its first entry through: the machine may wait for that leader to log that a command's handler
+    /// has failed.
     /// </summary>
     public static bool IsFull(NodeState node) =>
         node.Backlog._bytes > (node.Buffers.AreFull ? node.Options.SnapshotBytes : node.Options.MaxUnappliedBytes)

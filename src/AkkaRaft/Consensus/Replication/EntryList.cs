@@ -5,8 +5,8 @@ using System.Runtime.InteropServices;
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Consecutive entries. Most commands that were read from a journal stay bytes, and are decoded at each access: at
-/// startup, a long log of objects costs more in garbage collection and cache misses than decoding it twice.
+/// Consecutive entries. Most commands that were read from a journal stay bytes ("packed"), and are decoded at each
+/// access: at startup, a long log of objects costs more in garbage collection and cache misses than decoding it twice.
 /// </summary>
 internal sealed class EntryList : IReadOnlyList<LogEntry>
 {
@@ -74,7 +74,7 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
     {
         for (var slot = 0; slot < _slots.Count; slot++)
         {
-            // The landmarks of an event that began before this list may be gone.
+            // If a packed batch began before this list, its landmarks may be gone, so all its entries are returned.
             if (_slots[slot] is not PackedCommands packed || packed.Index.Value < _first) yield return this[slot];
         }
     }

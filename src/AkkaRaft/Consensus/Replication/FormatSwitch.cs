@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The leader switches to a newer format only when every member reads it, because an older release cannot read any
-/// entry after the switch.
+/// Raises the log's format version (<c>Formats</c>) after an upgrade, by a no-op in the new format. The leader does so
+/// only when every member reads it, because an older release cannot read any entry after the switch.
 /// </summary>
 internal static class FormatSwitch
 {
@@ -22,8 +22,9 @@ internal static class FormatSwitch
             || IsReachableAndReads(node, leader, member.Id, next))) return;
 
         if (next == Formats.GroupClock) leader.Clock = (TimeSpan.Zero, node.Now.Monotonic);
-        // A seed tells the state machines that a leadership begins: they discard the fragments of a large command, and
-        // abandon a state check. After format 5 this leader has logged its seed, and may have both in flight.
+        // A no-op with a random seed tells the state machines that a leadership begins: they discard the fragments of a
+        // large command, and abandon a comparison of their states. Seeds exist from format 5 (Tables) on, so at a later
+        // switch this leader has logged its seed already, and may have both in flight.
         var entry = next > Formats.Tables ? NoOp(node, next) with { Seed = 0, Origin = 0 } : NoOp(node, next);
         LeaderReplication.Append(node, [entry], effects);
     }
@@ -37,8 +38,9 @@ internal static class FormatSwitch
             Origin = format >= Formats.Tables ? OriginOf(node) : 0,
         };
 
-    // A restore has another cluster id, and a forced recovery another epoch. Both, and a start that accepts lost rows,
-    // also skip a million terms. Half as many elections change it too, which only pauses timers and outbox messages.
+    // A value that changes whenever committed entries may have been lost. A restore has another cluster id, and a
+    // forced recovery another epoch. Both, and a start that accepts lost journal rows, also skip a million terms. Half
+    // as many elections change it too, which only pauses timers and outbox messages.
     static ulong OriginOf(NodeState node) => node.Options.ClusterHash
         ^ (Configuration.IsRecovery(node.Configuration.RecoveryEpoch) ? node.Configuration.RecoveryEpoch : 0)
         ^ (ulong)(node.Term.Value / (ManualRecovery.TermsAhead / 2));

@@ -50,8 +50,8 @@ internal static class LeaderReplication
     public static void SendHeartbeats(NodeState node, Effects effects)
     {
         node.Leadership!.NextHeartbeat = node.Now.Monotonic + node.Options.HeartbeatInterval;
-        // A quiescent group uses coalesced heartbeats, so only unreachable peers get one here. They are a minority, so
-        // such a round confirms nothing.
+        // An idle (quiescent) group relies on one heartbeat per process, so only unreachable peers get one here. They
+        // are a minority, so such a round confirms nothing.
         if (node.Quiescence.IsQuiescent)
             BeginRound(node, peer => Quiescence.IsUnreachable(node, peer), effects, isForLease: false);
         else BeginRound(node, _ => true, effects);

@@ -17,7 +17,9 @@ internal sealed class LeaderState
 
     public TimeSpan NextHeartbeat { get; set; }
 
-    /// <summary>The group clock at a moment of this node's monotonic clock.</summary>
+    /// <summary>
+    /// The <c>GroupClock</c>, by which sessions and timers expire, and this node's monotonic time then.
+    /// </summary>
     public (TimeSpan Clock, TimeSpan Since) Clock { get; set; }
 
     /// <inheritdoc cref="Applied.HasDeadlines" />
@@ -40,7 +42,7 @@ internal sealed class LeaderState
     /// <summary>The id of the membership request that is being carried out.</summary>
     public long? Change { get; set; }
 
-    /// <summary>The storage ids of members that have answered, until the log has them.</summary>
+    /// <summary>The ids of the disks of members that have answered, until the log has them.</summary>
     public SortedDictionary<NodeId, StorageId> MetStorages { get; } = [];
 
     public LearnerRounds Learners { get; } = new();

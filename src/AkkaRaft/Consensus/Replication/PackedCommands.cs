@@ -1,10 +1,10 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The entries of one journal event as bytes, which were decoded once without an error. In an <see cref="EntryList"/>
-/// it is the placeholder for each of its commands, and it never leaves that list.
+/// The entries of one journal write, kept as bytes to speed up a start. They were decoded once without an error. In an
+/// <see cref="EntryList"/> it is the placeholder for each of its commands, and it never leaves that list.
 /// </summary>
-/// <param name="Id">The id of the event's first entry.</param>
+/// <param name="Id">The id of the first entry.</param>
 /// <param name="Bytes">The bytes of each entry.</param>
 /// <param name="Decode">Makes a new object at each call.</param>
 internal sealed record PackedCommands(

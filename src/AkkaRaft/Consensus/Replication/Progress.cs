@@ -41,7 +41,7 @@ internal sealed class Progress
     /// <summary>The peer's last answer; before the first, when this leadership or its membership began.</summary>
     public TimeSpan LastContact { get; private set; }
 
-    /// <summary>When a quiescent leader last got any other message from it.</summary>
+    /// <summary>When an idle (quiescent) leader last got any other message from it.</summary>
     public TimeSpan ActiveAt { get; set; }
 
     /// <summary>The last moment at which the peer surely followed this leader.</summary>
@@ -97,7 +97,7 @@ internal sealed class Progress
 
     public void Heard(TimeSpan now) => (LastContact, HasAnswered) = (now, true);
 
-    /// <summary>A coalesced heartbeat reports the peer as quiescent.</summary>
+    /// <summary>The heartbeat that the peer's process sends for all its idle groups lists the peer.</summary>
     public void HeardBy(TimeSpan at)
     {
         if (at > LastContact) LastContact = at;

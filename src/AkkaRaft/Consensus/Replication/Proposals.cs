@@ -30,8 +30,8 @@ internal static class Proposals
         foreach (var proposal in propose.Proposals)
         {
             var entry = EntryOf(node, proposal, new EntryId(next, node.Term), time, moment);
-            // No limit applies to agreements, notes and references to large commands: they are few, and commands
-            // that were already admitted rely on them.
+            // No limit applies to the library's own entries (Agreement, Note), nor to the entry that completes a large
+            // command sent in pieces: they are few, and commands that were already admitted rely on them.
             var isBounded = proposal is { Agreement: null, Note: null }
                 && PayloadReference.In(proposal.Command) is null;
             if (isBounded && (waiting >= node.Options.MaxPendingProposals
@@ -66,7 +66,7 @@ internal static class Proposals
 
     /// <summary>
     /// The lowest random session id. Ids have 56 bits, like a log index, with the top bit set, so they never collide
-    /// with the log indexes that format 1 uses as session ids.
+    /// with the log indexes that the oldest log format uses as session ids.
     /// </summary>
     public static readonly LogIndex LowestRandomSessionId = new(1L << 55);
 

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// The log in memory (Raft 5.3). An index is compacted (up to <see cref="Base"/>), held or absent; a compacted one is
-/// never taken for an absent one (B42).
+/// The log in memory (Raft 5.3). An index is compacted (up to <see cref="Base"/>), present or absent; a compacted one
+/// is never taken for an absent one (B42).
 /// </summary>
 internal sealed class RaftLog
 {

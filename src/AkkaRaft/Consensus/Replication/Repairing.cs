@@ -27,7 +27,7 @@ internal static class Repairing
     /// <summary>
     /// The answer was made after the loss, by a leader of at least the node's term. That leader's log then had all that
     /// the node acknowledged to it, and all of earlier terms that is committed or ever will be (Raft 5.4.3). So its end
-    /// may replace an open floor, and no election is needed.
+    /// may replace an open floor (one set without knowing where the lost log ended), and no election is needed.
     /// </summary>
     public static void OnAnswer(NodeState node, RepairAnswer? answer, Effects effects)
     {

@@ -163,7 +163,7 @@ internal static class SnapshotTaking
     {
         // Random: if all nodes took theirs at once, the whole group would be slow.
         var share = 0.5 + (node.SnapshotShare / 2);
-        // A flush is cheap, and no transfer may delay it: the state machine would soon wait.
+        // With tables on disk a snapshot is a cheap flush. No transfer may delay it: the machine would soon wait.
         if (node.Options.TablesOnDisk)
             return MayTake(node)
                 && (IsAskedFor(node) || HavePassed(node, share) || node.Buffers.IsFlushDue(share, node.Now.Monotonic));

@@ -21,7 +21,7 @@ internal sealed class WriteBuffers(CoreOptions options)
     public bool IsFlushDue(double share, TimeSpan now) => _active >= options.SnapshotBytes * share || now >= RetryAt;
 
     /// <param name="applied">The machine's report.</param>
-    /// <param name="flushed">The entry of the last flush. A report up to it is about the frozen buffer.</param>
+    /// <param name="flushed">The entry of the last flush. A report up to it is about the buffer being flushed.</param>
     public void OnApplied(Applied applied, LogIndex flushed)
     {
         if (options.TablesOnDisk && applied.Index > flushed) _active = applied.StateBytes;

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>Makes a node's explanation from its state. Pure.</summary>
+/// <summary>Explains from a node's Raft state why there is no leader, or nothing commits. Pure.</summary>
 internal static class ExplanationReport
 {
     public static RaftExplanation Of(RaftStatus status, NodeState state, Instant now) => new(status)

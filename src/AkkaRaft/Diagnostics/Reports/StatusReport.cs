@@ -1,6 +1,6 @@
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>Makes a node's status from its state. Pure: the node adds the rest.</summary>
+/// <summary>Builds the part of a node's status that follows from its Raft state. It has no side effects.</summary>
 internal static class StatusReport
 {
     public static RaftStatus Of(RaftRole role, NodeState state, TimeSpan now, Func<NodeId, TimeSpan?> heardAt)

@@ -2,7 +2,10 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>Writes the trace of docs/trace.md, before a step's effects: no peer knows more than the trace.</summary>
+/// <summary>
+/// Records a node's Raft events, such as votes, log writes and commits (docs/trace.md). It writes them before the
+/// step's messages are sent, so that no peer knows more than the trace.
+/// </summary>
 internal sealed class ProtocolTrace(ITraceSink sink) : INodeObserver
 {
     NodeId _self;
