@@ -45,7 +45,7 @@ internal static class Usage
                                  (defaults: 1000000 and 100); needs root on Linux
           simulate [OPTIONS]     run simulated clusters: --seed S repeats a failure, --html FILE shows a run
           mutants [OPTIONS]      inject bugs into the source, and see which tests catch them (tests/mutants/README.md)
-          pack                   build the NuGet packages into artifacts/packages
+          pack                   build the NuGet packages into artifacts/packages, and drop their versions from NuGet's cache
           clean                  delete bin, obj and artifacts
           help                   print this text
 

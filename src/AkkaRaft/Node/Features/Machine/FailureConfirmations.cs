@@ -8,7 +8,8 @@ namespace AkkaRaft.Node;
 /// <para>The exception does not show which: a bug throws on every replica, and a logger with a full disk on one. So a
 /// leader asks the voters, and a follower its leader, whether the command changed their state. A failure is confirmed
 /// if it changed nothing on a majority, or on the follower's leader, or if the log has its record. Failures are decided
-/// in log order, since a wrong one may cause the next. One that is not confirmed puts the replica in doubt.</para>
+/// in log order, since a wrong one may cause the next. One that is not confirmed puts the replica in doubt: its state
+/// may lack a write that others have applied.</para>
 /// <para>There may be no witness: with one voter, older releases, or replicas that have forgotten. A leader then
 /// decides alone for its own term, in which nobody else has answered a client. That counts once the record is
 /// committed: before, a crash and a replay could still undo it. Any other command must fail again in a replay.</para>
