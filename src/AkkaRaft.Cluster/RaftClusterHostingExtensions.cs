@@ -10,8 +10,8 @@ public static class RaftClusterHostingExtensions
     /// <summary>Runs Akka.Cluster, and attaches each group that <c>WithRaft</c> starts.</summary>
     /// <remarks>
     /// <para>Call it before <c>WithRaft</c>, which then picks Akka.Remote defaults that suit a cluster.</para>
-    /// <para>HOCON has the seed nodes and this member's roles. The host does not start if the roles do not fit the
-    /// node.</para>
+    /// <para>Set the seed nodes and this member's Akka.Cluster roles in HOCON. The host does not start if those roles
+    /// do not match the Raft node.</para>
     /// </remarks>
     /// <param name="akka">The builder of <c>AddAkka</c>.</param>
     /// <param name="configure">Changes the settings of <c>akka.raft.cluster</c>; null to use them as they are.</param>

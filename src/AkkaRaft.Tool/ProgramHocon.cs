@@ -7,7 +7,7 @@ namespace AkkaRaft.Tool;
 public static class ProgramHocon
 {
     /// <summary>The configuration of a process that runs a node.</summary>
-    /// <param name="canonical">Its address for others, from the list of nodes.</param>
+    /// <param name="canonical">The address that it advertises to other nodes, as given in the list of nodes.</param>
     /// <param name="listen">The address where it listens.</param>
     /// <param name="log">The log level.</param>
     public static Config Node(HostPort canonical, HostPort listen, LogLevel log) => Parse(log,

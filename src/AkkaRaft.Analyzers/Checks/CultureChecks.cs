@@ -48,7 +48,7 @@ internal sealed class CultureChecks(Logging logging, Findings findings)
         _ => default,
     };
 
-    // A call depends on the culture if it omits the parameter by which another overload names one.
+    // A call may use the current culture if another overload takes an extra culture, comparison or comparer.
     static (bool Depends, Fix? Fix) Classify(IOperation call, IMethodSymbol method, IParameterSymbol omitted) =>
         omitted.Type.FullName() switch
         {
@@ -131,7 +131,7 @@ internal sealed class CultureChecks(Logging logging, Findings findings)
             _ => false,
         };
 
-    // Plain integers differ only in the minus sign of a few cultures, and are in too many keys to report.
+    // Integers without a format are not reported: only their minus sign varies by culture, and they are common in keys.
     static bool IsSensitive(ITypeSymbol? type, IOperation? format = null)
     {
         type = type.WithoutNullable();

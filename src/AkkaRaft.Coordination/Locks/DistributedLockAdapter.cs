@@ -3,7 +3,7 @@ using Medallion.Threading;
 
 namespace AkkaRaft.Coordination.Locks;
 
-/// <summary>A lock for code that was written for DistributedLock's other providers.</summary>
+/// <summary>Adapts a Raft lock to <see cref="IDistributedLock"/> of the DistributedLock library.</summary>
 internal sealed class DistributedLockAdapter(RaftLocks locks, Connection group, string name) : IDistributedLock
 {
     public string Name => name;
@@ -17,7 +17,7 @@ internal sealed class DistributedLockAdapter(RaftLocks locks, Connection group, 
         CancellationToken cancellationToken = default) =>
         new Handle(group, await locks.Acquire(name, timeout, null, cancellationToken).NoContext());
 
-    // Detached, since the blocked thread may be the only one of its scheduler.
+    // Runs outside the caller's scheduler: blocking that scheduler's only thread would deadlock.
     public IDistributedSynchronizationHandle? TryAcquire(TimeSpan timeout = default,
         CancellationToken cancellationToken = default) =>
         group.Detach(() => TryAcquireAsync(timeout, cancellationToken).AsTask()).GetAwaiter().GetResult();
@@ -26,7 +26,7 @@ internal sealed class DistributedLockAdapter(RaftLocks locks, Connection group, 
         CancellationToken cancellationToken = default) =>
         group.Detach(() => AcquireAsync(timeout, cancellationToken).AsTask()).GetAwaiter().GetResult();
 
-    /// <summary>A held lock. As with other providers, a release does not cancel its lost token.</summary>
+    /// <summary>A held lock. As with other providers, releasing it does not cancel HandleLostToken.</summary>
     sealed class Handle : IDistributedSynchronizationHandle
     {
         readonly Connection _group;
@@ -38,7 +38,7 @@ internal sealed class DistributedLockAdapter(RaftLocks locks, Connection group, 
         public Handle(Connection group, RaftLock held) =>
             (_group, _held, _link) = (group, held, held.Lost.Register(_loss.Set));
 
-        // The application may have kept only the token, which is therefore canceled before the release.
+        // The application may have dropped the handle but still watch HandleLostToken, so cancel it before releasing.
         ~Handle()
         {
             _loss.Set();

@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// An outbox message counts as delivered only when its receiver has it, its result is applied once, only committed
-/// messages are delivered, and those of one key in order.
+/// Checks four rules of the outbox. A message is marked as delivered only after its receiver got it. Its result is
+/// applied at only one log index. Only committed messages are delivered. Messages with one key are delivered in order.
 /// </summary>
 internal sealed class OutboxDelivers(CommittedLog committed) : ClusterInvariant
 {

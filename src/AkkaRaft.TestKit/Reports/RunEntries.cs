@@ -26,7 +26,8 @@ internal enum NodeCondition
     InstallingSnapshot,
 }
 
-/// <summary>A node's state at one moment. <c>Last</c> may not be durable. A paused node keeps its role.</summary>
+/// <summary>A node's state at one moment. A paused node keeps its role.</summary>
+/// <remarks><c>Last</c> is the last entry of its log, which might not be on disk yet.</remarks>
 internal readonly record struct NodeSample(
     NodeCondition Condition, Term Term, Lane? Leader, EntryId Last, LogIndex Durable, LogIndex Commit,
     LogIndex Applied);
@@ -76,7 +77,7 @@ internal readonly record struct SampleRow(TimeSpan At, Lane Node, NodeSample Sam
 internal record struct MessageRow(TimeSpan Sent, TimeSpan? End, Lane From, Lane To, string Kind, string Text,
     MessageFate Fate, bool IsCopy);
 
-/// <summary>A fault. <paramref name="End"/> is null while it lasts, and equals the begin for an instant.</summary>
+/// <summary>A fault. <paramref name="End"/> is null while it lasts, and equals Begin if it has no duration.</summary>
 internal record struct FaultRow(FaultKind Kind, TimeSpan Begin, TimeSpan? End, Lane? Node, string Text,
     IReadOnlyList<LaneLink> Cut);
 

@@ -6,7 +6,7 @@ namespace AkkaRaft.TestKit.Shrinking;
 /// <summary>Smaller variants of a plan, for <see cref="Shrinker"/>. Any subset of its actions is valid.</summary>
 internal static class PlanReductions
 {
-    /// <summary>The plan with only what the run did until its failure.</summary>
+    /// <summary>A plan that replays exactly the actions that the failed run performed.</summary>
     public static RunPlan AsScript(this RunPlan plan, RunResult failed)
     {
         var at = TimeSpan.FromMicroseconds((long)failed.Failure!.Facts!.At.TotalMicroseconds + 1);
@@ -54,7 +54,7 @@ internal static class PlanReductions
         };
     }
 
-    /// <summary>Removes those in <paramref name="of"/> that are not in <paramref name="kept"/>.</summary>
+    /// <summary>Removes the actions in <paramref name="of"/>, except those in <paramref name="kept"/>.</summary>
     public static RunPlan Keeping(this RunPlan plan, IEnumerable<PlannedAction> kept, IEnumerable<PlannedAction> of)
     {
         var gone = new HashSet<PlannedAction>(of, ReferenceEqualityComparer.Instance);

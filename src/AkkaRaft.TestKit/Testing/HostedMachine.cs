@@ -36,7 +36,7 @@ internal sealed class HostedMachine : IDisposable
 
     public RaftStateMachine Machine { get; }
 
-    /// <summary>A registry of its own, so that no test relies on the types of another.</summary>
+    /// <summary>Creates a new type registry, so that no test relies on types that another registered.</summary>
     public static PayloadTypes NewTypes() => new((ExtendedActorSystem)Shared.Value);
 
     /// <summary>Runs work on this thread as the actor, so that a handler can use its Context.</summary>

@@ -10,14 +10,14 @@ internal sealed class NodeActivity
     const int MaxEvents = 100;
     const int MaxTextLength = 400;
 
-    // The entire reply must fit into the smallest frame.
+    // The whole log is sent in one reply, which must fit the smallest allowed Akka.Remote frame.
     const int MaxTextBytes = 16 * 1024;
 
     static readonly TimeSpan Together = TimeSpan.FromSeconds(1);
 
     readonly List<RaftHappening> _events = [];
 
-    // Repeating events, such as failed campaigns, by their number.
+    // Events that have repeated, such as failed campaigns. The key is RaftHappening.Number.
     readonly Dictionary<long, (string Text, DateTimeOffset Since, int Times)> _repeated = [];
 
     readonly LatencyHistogram _commitTimes = new();
@@ -109,7 +109,7 @@ internal sealed class NodeActivity
         _repeated[entry.Number] = (text, since, ++times);
         Replace(position, string.Create(CultureInfo.InvariantCulture,
             $"{text} This has happened {times} times since {since.UtcDateTime:HH:mm:ss} UTC."));
-        // It is the newest now.
+        // Move the repeated event to the end: it is now the newest.
         entry = _events[position] with { At = InMilliseconds(at) };
         _events.RemoveAt(position);
         _events.Add(entry);

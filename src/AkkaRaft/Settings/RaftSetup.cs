@@ -14,11 +14,11 @@ public sealed class RaftSetup : Setup
         Entropy = entropy;
     }
 
-    /// <summary>The clock of the system's nodes and clients. Default the machine's.</summary>
-    /// <remarks>Its timestamps measure waits; its UTC time stamps entries.</remarks>
+    /// <summary>The clock of the ActorSystem's nodes and clients. Defaults to the operating system's clock.</summary>
+    /// <remarks><c>GetTimestamp</c> measures durations; <c>GetUtcNow</c> gives log entries their time.</remarks>
     public TimeProvider TimeProvider { get; }
 
-    /// <summary>Gives 64 random bits per call, from several threads. Default the operating system's.</summary>
+    /// <summary>Returns 64 random bits; must be thread-safe. Defaults to the operating system's generator.</summary>
     public Func<ulong> Entropy { get; }
 
     /// <summary>The system's clock and the operating system's randomness.</summary>

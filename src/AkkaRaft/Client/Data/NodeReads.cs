@@ -2,14 +2,14 @@ namespace AkkaRaft.Client;
 
 /// <summary>
 /// Queries that need not go to the leader: to one named node, or to the contact points in turn. Queries change nothing,
-/// so they are retried until any copy is answered.
+/// so they are retried, and the answer to any attempt will do.
 /// </summary>
 internal sealed class NodeReads(RaftClientSettings settings, OperationTable table, ClientRouter router)
 {
     /// <summary>Each attempt waits twice as long, so that a slow network gets an answer through.</summary>
     const int MaxDoublings = 4;
 
-    /// <summary>Replies to older copies are ignored, so that a query without a timeout uses bounded memory.</summary>
+    /// <summary>The most attempts tracked per query, to bound memory. Replies to older ones are ignored.</summary>
     const int MaxCopies = 32;
 
     // Sorted: the order of messages must be the same in each simulated run.

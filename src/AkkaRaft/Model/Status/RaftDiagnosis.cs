@@ -12,8 +12,8 @@ public sealed record RaftDiagnosis(
     IReadOnlyList<RaftSilentNode> Silent)
 {
     /// <summary>
-    /// Which nodes are unhealthy, although the group may work without them. It leaves out what the findings of
-    /// <see cref="NoLeader"/> say of a node.
+    /// Which nodes are unhealthy, although the group may work without them. Problems that
+    /// <see cref="NoLeader"/> already reports are not repeated.
     /// </summary>
     public RaftAnswer OddNodes { get; init; } = new("Nothing is said of single nodes.", []);
 
@@ -83,7 +83,7 @@ public enum RaftCause
     /// <summary>A candidate's log is behind its voters' (Raft 5.4.1).</summary>
     LogBehind,
 
-    /// <summary>A voter's log is empty and may be lost: the candidate's log lacks its storage id.</summary>
+    /// <summary>An empty voter, perhaps wiped, refuses a candidate whose log lacks the voter's disk id.</summary>
     VoterHasLostItsLog,
 
     /// <summary>Several candidates split the votes of a term (Raft 5.2).</summary>
@@ -146,13 +146,13 @@ public enum RaftCause
     /// <summary>A node has found corrupt data, and is repairing it.</summary>
     NodeRepairing,
 
-    /// <summary>No reachable voter is known to have all that voters under repair may have acknowledged.</summary>
+    /// <summary>Voters lost entries to corruption, and no reachable voter is known to have all of those.</summary>
     NoCompleteLog,
 
-    /// <summary>Nodes of one cluster name and group belong to different clusters.</summary>
+    /// <summary>Nodes with the same cluster name and group form, or are set up as, two separate clusters.</summary>
     TwoClusters,
 
-    /// <summary>An initial member with an empty log has heard of an existing cluster, and bootstraps none.</summary>
+    /// <summary>An empty initial member has heard of an existing cluster, so it does not start a new one.</summary>
     BootstrapRefused,
 
     /// <summary>Replicas have different states after the same entries.</summary>

@@ -3,8 +3,9 @@ using System.Reflection;
 namespace AkkaRaft.Serialization;
 
 /// <summary>Describes a type to other nodes, so that they do not send data that this node would misread.</summary>
-/// <remarks>"Fee!" requires that member, and "Total|Amount!" one of the two. "Fee:Int32" requires a value that fits the
-/// type.</remarks>
+/// <remarks>A shape is a set of strings. "Fee": this node knows the member Fee. "Fee!": the member is required.
+/// "Total|Amount!": it is required, under its current or its former name. "Fee:Int32": its value must fit an Int32.
+/// </remarks>
 internal sealed class TypeShape(ImmutableSortedSet<string> entries)
 {
     const char Needed = '!';

@@ -7,7 +7,7 @@ internal readonly struct PooledBytes(byte[] rented, int start) : IDisposable
 {
     public ReadOnlyMemory<byte> Bytes => rented.AsMemory(start);
 
-    /// <summary>Returns a copy of the bytes, and returns the array to the pool.</summary>
+    /// <summary>Copies the bytes to a new array, and gives the rented one back to the pool.</summary>
     public byte[] Take()
     {
         var copy = GC.AllocateUninitializedArray<byte>(Bytes.Length);

@@ -5,9 +5,9 @@ namespace AkkaRaft.Serialization;
 
 /// <summary>Maps infrequent messages from Protobuf, and validates them. Mapperly generates the partial methods.
 /// </summary>
-/// <remarks>Members are matched by name, and one that nothing sets is a compile error. Mapperly cannot tell whether an
-/// <c>optional</c> field is present. Such members, and those with a check of their own, are passed to a
-/// <c>Map</c> method as arguments, which take precedence over fields of the same name.</remarks>
+/// <remarks>Properties are matched by name; an unmapped target property is a compile error. Mapperly cannot tell
+/// whether an <c>optional</c> field is present. So optional fields, and fields that need their own validation, are read
+/// by hand and passed to a <c>Map</c> method. Its arguments override the fields of the same name.</remarks>
 [Mapper(RequiredMappingStrategy = RequiredMappingStrategy.Target,
     RequiredEnumMappingStrategy = RequiredMappingStrategy.Target)]
 [UseStaticMapper(typeof(WireValues))]

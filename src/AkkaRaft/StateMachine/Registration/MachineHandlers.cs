@@ -64,7 +64,7 @@ internal sealed class MachineHandlers(string kind)
         _retired.Add(type);
     }
 
-    /// <summary>The newest handler that the group's version allows.</summary>
+    /// <summary>The newest handler that exists in this version of the state machine; null if there is none.</summary>
     public Func<object, object?>? Find(object message, int version = int.MaxValue)
     {
         var handler = _handlers.GetValueOrDefault(message.GetType());

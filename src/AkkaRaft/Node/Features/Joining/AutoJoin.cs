@@ -6,9 +6,9 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// While a node with auto-join hears no leader, it probes its peers. That is its request to be added
-/// (<see cref="JoinRequests"/>), and carries the rounds of a bootstrap (<see cref="AutoBootstrap"/>). Every node
-/// answers probes, also without auto-join: its data forbids a bootstrap.
+/// While a node with auto-join hears no leader, it probes its peers. A leader treats a probe as a request to join
+/// (<see cref="JoinRequests"/>); empty nodes use probes to agree on forming a new group (<see cref="AutoBootstrap"/>).
+/// Nodes without auto-join answer probes too, because any node that has data must prevent a new group from forming.
 /// </summary>
 internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
     LeaderHints hints, StartupStep.Ready start, AutoBootstrap bootstrap, JoinRequests requests) : INodeFeature
@@ -35,7 +35,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         : node.State is { Leader: { } known, LeaderIsAlive: true } ? $"it gets the log from node {known}"
         : bootstrap.Waiting;
 
-    // An initial member's first configuration names no storage.
+    // The first configuration has no storage ids (ids of disks). Then it suffices that this node is an initial member.
     bool IsMember => admission.HasData && node.State.Configuration.Find(context.Id) is { } self
         && (self.Storage is null ? admission.InitialMembers != 0 : self.Storage == start.Identity.Storage);
 
@@ -45,7 +45,8 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         {
             var state = node.State;
             if (state.IsRemoved || state is { Leader: not null, LeaderIsAlive: true }) return false;
-            // Before log format version 5, no configuration remembers that such a node was removed.
+            // Before format 5, configurations do not record removed members. So a current or former member with
+            // data does not probe: it may have been removed on purpose.
             if (state.LastMoment.Format < Formats.AutoJoin && admission.HasData
                 && state.Configurations.WasEverMember(context.Id, state.Storage)) return false;
             return !IsMember || state.IsLeaderlessAt(context.Now.Monotonic);
@@ -101,8 +102,8 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
     }
 
     /// <summary>
-    /// Remembers the sender of a dropped message, to probe it. It may be addressing this node's former storage id, and
-    /// is the only route to the leader if the other initial members are empty or removed.
+    /// Remembers the sender of a dropped message, to probe it. The sender may know this node from before its disk was
+    /// wiped, and is the only route to the leader if the other initial members are empty or removed.
     /// </summary>
     public void OnDropped(PeerHeader header)
     {
@@ -127,7 +128,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
             return;
         }
 
-        if (header.FromStorage == start.Identity.Storage) return;   // discovery has another name for this node
+        if (header.FromStorage == start.Identity.Storage) return;   // our own probe, sent to an alias of this node
         if (_heardInRound.Count >= MaxAddresses) _heardInRound.Clear();
         _heardInRound[header.FromAddress] = _round;
         if (header.From != context.Id) bootstrap.OnProbe(probe);
