@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
+using Akka.Streams;
 using AkkaRaft.Persistence;
 using Microsoft.Extensions.Hosting;
 

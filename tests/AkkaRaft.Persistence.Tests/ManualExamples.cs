@@ -1,6 +1,8 @@
 using Akka.Hosting;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Sql;
+using Akka.Streams;
+using Akka.Streams.Dsl;
 using AkkaRaft.Hosting;
 using Microsoft.Extensions.Hosting;
 

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Configuration;
 using AkkaRaft;
 using AkkaRaft.Cluster;
 

@@ -118,7 +118,7 @@ public sealed class BackupFileTests : IDisposable
         Refused(WithHeader(bytes, header => header.Snapshot = null)).Message.ShouldContain("no snapshot");
         Refused(WithHeader(bytes, header => header.Snapshot.Length = long.MaxValue))
             .Failure.ShouldBe(RaftBackupFailure.Truncated);
-        Refused(WithHeader(bytes, header => header.MadeMs = long.MaxValue)).Message.ShouldContain("no date");
+        Refused(WithHeader(bytes, header => header.MadeMs = long.MaxValue)).Message.ShouldContain("not a date");
         Refused(WithHeader(bytes, header => header.Library = "1\u001b[2J")).Message.ShouldContain("version is invalid");
     }
 

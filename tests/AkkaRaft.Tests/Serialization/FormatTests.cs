@@ -327,7 +327,7 @@ public sealed class FormatTests : IDisposable
         { "entry of no kind", "AE", "no kind" },
         { "payload of another length", "AE", "where 6 were written" },
         { "payload of another checksum", "AE", "checksum" },
-        { "time beyond time", "AE", "no date" },
+        { "time beyond time", "AE", "not a date" },
         { "member twice", "AE", "twice" },
         { "member with a bad storage", "AE", "storage id" },
         { "voter that is a learner too", "AE", "twice" },

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Akka.Actor;
 using Akka.Serialization;
 using AkkaRaft;
 
