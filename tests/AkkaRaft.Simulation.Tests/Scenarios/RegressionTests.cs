@@ -51,6 +51,35 @@ public sealed class RegressionTests
         (await stopped).Cause!.ToString().ShouldContain("has no handler");
     }
 
+    /// <summary>The state exists only in the leader's memory, and may lack a write, so it must not spread.</summary>
+    [Fact]
+    public void A_group_waits_if_all_snapshots_are_corrupt_and_the_leader_has_an_unconfirmed_failure()
+    {
+        using var cluster = Started(new ClusterOptions
+        {
+            StateMachine = () => new Reminders(),
+            Settings = settings => settings.WithSnapshotEntries(5).WithSnapshotTrailingEntries(0),
+        });
+        for (var i = 0; i < 12; i++) cluster.SendUntilDone(new Forget("t"));
+        cluster.RunFor(1.Seconds());
+        var leader = cluster.Leader!.Value;
+        var state = cluster.AllNodes[leader - 1].View.State!;
+        var committed = state.CommitIndex;
+        cluster.FailNextHandler(leader);
+        cluster.Send(new Remind("t", 0, 200_000, 1));
+        cluster.RunUntil(new Condition("it is committed", _ => state.CommitIndex > committed));
+
+        int[] followers = [.. Enumerable.Range(1, 3).Except([leader])];
+        foreach (var node in followers) cluster.Crash(node);
+        foreach (var node in followers.Append(leader)) cluster.DamageSnapshot(node, chunk: 1);
+        foreach (var node in followers) cluster.Restart(node);
+
+        Should.Throw<SimulationFailedException>(() => cluster.RunUntil(Converged, 30.Seconds()));
+        state.ReplaceSnapshotAt.ShouldNotBeNull();
+        state.Applied.ShouldBe(committed);
+        cluster.World.TryAcceptWaiting().ShouldBeTrue();
+    }
+
     [Fact]
     public void A_feed_reader_leaves_a_node_that_was_removed()
     {
