@@ -4,7 +4,7 @@ namespace AkkaRaft.AspNetCore;
 
 /// <summary>
 /// The HTTP response to a Raft failure. The exception's own message contains names and addresses of nodes, so it is
-/// only logged.
+/// only logged. The exception is a handler's refusal, whose message is meant for the caller.
 /// </summary>
 /// <param name="Status">The status code.</param>
 /// <param name="Detail">What is known, and what to do.</param>
@@ -13,8 +13,22 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
 {
     static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
 
+    /// <summary>Tells answers with one status apart; null for the status code's own phrase.</summary>
+    public string? Title { get; init; }
+
     public static FailureAnswer Of(Exception error) => error switch
     {
+        RequestRefusedException => new(StatusCodes.Status422UnprocessableEntity, error.Message)
+            { Title = "Request refused" },
+        CommandRejectedException { KeyError: IdempotencyKeyError.Invalid } => new(StatusCodes.Status400BadRequest,
+            "Send one idempotency key of 1 to 255 characters, or none. Nothing was changed.")
+            { Title = "Invalid idempotency key" },
+        CommandRejectedException { KeyError: IdempotencyKeyError.Reused } => new(
+            StatusCodes.Status422UnprocessableEntity,
+            "The idempotency key belongs to another request, which was applied. This one was not. Use a new key for "
+            + "each operation.") { Title = "Idempotency key reused" },
+        OutcomeUnknownException { HasIdempotencyKey: true } => new(StatusCodes.Status504GatewayTimeout,
+            "The outcome of the request is unknown. Retry it with the same idempotency key.", ShortestWait),
         CommandRejectedException { IsTooLarge: true } or QueryFailedException { IsTooLarge: true } =>
             new(StatusCodes.Status413PayloadTooLarge, "The request is too large. Nothing was changed. Send less."),
         ChangesUnavailableException => new(StatusCodes.Status410Gone,

@@ -17,6 +17,8 @@ public static class RaftApplicationExtensions
     /// <c>Retry-After</c> where definitely nothing was changed, 504 where that is not known, and 500 where a retry
     /// would not help. They describe the operation that failed: an endpoint that proposes several commands has to catch
     /// errors itself.</para>
+    /// <para>A handler's <see cref="RequestRefusedException"/> becomes 422 with its message. An idempotency key that is
+    /// invalid gives 400, and one that came with another command 422.</para>
     /// <para>While the host drains, answers carry <c>Connection: close</c>. Then event streams and web sockets end:
     /// their <c>HttpContext.RequestAborted</c> is cancelled.</para>
     /// </remarks>

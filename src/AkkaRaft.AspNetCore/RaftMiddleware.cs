@@ -17,13 +17,16 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
         catch (Exception error) when (error is IRaftFailure && !context.Response.HasStarted)
         {
             var answer = FailureAnswer.Of(error);
-            log.LogWarning(error, "{Method} {Path} is answered with {Status}.", context.Request.Method,
-                context.Request.Path, answer.Status);
+            // A refusal is an ordinary answer. A reused key stays a warning: the endpoint may be its cause.
+            var level = error is RequestRefusedException ? LogLevel.Debug : LogLevel.Warning;
+            if (log.IsEnabled(level))
+                log.Log(level, error, "{Method} {Path} is answered with {Status}.", context.Request.Method,
+                    context.Request.Path, answer.Status);
             context.Response.Clear();
             if (answer.RetryAfter is { } wait)
                 context.Response.Headers.RetryAfter = wait.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
-            await TypedResults.Problem(detail: answer.Detail, statusCode: answer.Status).ExecuteAsync(context)
-                .NoContext();
+            await TypedResults.Problem(detail: answer.Detail, statusCode: answer.Status, title: answer.Title)
+                .ExecuteAsync(context).NoContext();
         }
     }
 

@@ -78,6 +78,12 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.StateCheckInterval" />
     public TimeSpan? StateCheckInterval { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.IdempotencyRetention" />
+    public TimeSpan? IdempotencyRetention { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.IdempotencyMaxBytes" />
+    public long? IdempotencyMaxBytes { get; set; }
+
     /// <inheritdoc cref="RaftSettings.OutboxMaxMessages" />
     public int? OutboxMaxMessages { get; set; }
 

@@ -39,9 +39,10 @@ internal static partial class PublicApi
             // It names a generated type, whose number changes whenever the class gains a member.
             .Where(member => !member.Contains("AsyncIteratorStateMachine(", StringComparison.Ordinal)).ToList();
         released.ShouldNotBeEmpty();
-        // A type that had no base may get one.
-        return released.Except(MembersOf(TextOf(package))
-            .SelectMany(member => (string[])[member, member.Split(" : ")[0]]));
+        // A type that had no base may get one, and a sealed class may be opened.
+        return released.Except(MembersOf(TextOf(package)).SelectMany(member => (string[])[member,
+            member.Split(" : ")[0],
+            member.Replace("public class ", "public sealed class ", StringComparison.Ordinal)]));
     }
 
     static string FileOf(Assembly package, string folder, string kind) =>

@@ -19,7 +19,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
             return null;
         span.SetTag("akkaraft.cluster", settings.ClusterId.Value);
         span.SetTag("akkaraft.group", settings.GroupId.Value);
-        span.SetTag("akkaraft.type", body.GetType().Name);
+        span.SetTag("akkaraft.type", ((body as IdempotentCommand)?.Command ?? body).GetType().Name);
         return span;
     }
 
@@ -48,7 +48,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
     {
         if (operation is not CommandOrQuery { Span: { } span }) return;
         span.SetTag("akkaraft.outcome", OutcomeOf(error));
-        if (error is not null) span.SetStatus(ActivityStatusCode.Error, error.Message);
+        if (error is not (null or RequestRefusedException)) span.SetStatus(ActivityStatusCode.Error, error.Message);
         RaftSpans.End(span);
     }
 

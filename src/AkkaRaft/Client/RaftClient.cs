@@ -16,8 +16,8 @@ namespace AkkaRaft;
 /// <para>
 /// Commands are applied once, in a session (thesis 6.3): an unanswered command is retried until its timeout. If its
 /// outcome is still not known then, or its session has expired, it ends with <see cref="OutcomeUnknownException"/>.
-/// Proposing it again creates a new command. An unused session lasts for the nodes' <c>akka.raft.sessions.timeout</c>,
-/// or until the client is disposed of.
+/// Proposing it again creates a new command, unless it has an idempotency key (<see cref="IdempotentCommands"/>). An
+/// unused session lasts for the nodes' <c>akka.raft.sessions.timeout</c>, or until the client is disposed of.
 /// </para>
 /// <para>
 /// Without sessions (<see cref="RaftClientSettings.Sessions"/>) a command that may be in a log is never retried. It

@@ -173,6 +173,18 @@ public sealed class RaftSettings
     /// <inheritdoc cref="OutboxMaxBytes" />
     public RaftSettings WithOutboxMaxBytes(long value) => With(SettingKeys.OutboxMaxBytes, value);
 
+    /// <summary>How long an idempotency key and its result are kept, by the group clock. Default 24 h.</summary>
+    public TimeSpan IdempotencyRetention => Get(SettingKeys.IdempotencyRetention);
+
+    /// <inheritdoc cref="IdempotencyRetention" />
+    public RaftSettings WithIdempotencyRetention(TimeSpan value) => With(SettingKeys.IdempotencyRetention, value);
+
+    /// <summary>The bytes of idempotency keys and results at which new keys are refused. Default 256 MiB.</summary>
+    public long IdempotencyMaxBytes => Get(SettingKeys.IdempotencyMaxBytes);
+
+    /// <inheritdoc cref="IdempotencyMaxBytes" />
+    public RaftSettings WithIdempotencyMaxBytes(long value) => With(SettingKeys.IdempotencyMaxBytes, value);
+
     /// <summary>How many handlers of each outbox run at a time; 0 pauses delivery. Default 16.</summary>
     public int OutboxMaxConcurrent => Get(SettingKeys.OutboxMaxConcurrent);
 

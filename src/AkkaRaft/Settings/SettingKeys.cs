@@ -43,6 +43,9 @@ internal static class SettingKeys
     public static readonly SettingKey<TimeSpan> StallTimeout = Duration("stall-timeout");
     public static readonly SettingKey<TimeSpan> StateCheckInterval = Duration("state-check-interval");
 
+    public static readonly SettingKey<TimeSpan> IdempotencyRetention = Age("idempotency.retention");
+    public static readonly SettingKey<long> IdempotencyMaxBytes = LongBytes("idempotency.max-bytes", min: 1);
+
     public static readonly SettingKey<int> OutboxMaxMessages = Count("outbox.max-messages", min: 1);
     public static readonly SettingKey<long> OutboxMaxBytes = LongBytes("outbox.max-bytes", min: 1);
     public static readonly SettingKey<int> OutboxMaxConcurrent = Count("outbox.max-concurrent", min: 0);

@@ -147,7 +147,11 @@ internal sealed record QueriesAnswered(IReadOnlyList<QueryAnswered> Answers) : I
 /// A query's answer. It reflects the log up to the index, which may be later than the query needs. An error replaces it
 /// if there is no handler, the handler threw, or the answer cannot be serialized.
 /// </summary>
-internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Payload? Value, string? Error);
+internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Payload? Value, string? Error)
+{
+    /// <summary>Whether the error is the message of a <see cref="RequestRefusedException"/>.</summary>
+    public bool IsRefusal { get; init; }
+}
 
 /// <summary>
 /// Node to machine: take a snapshot at the last applied entry. Answered by <see cref="WriteSnapshot"/>, which goes to

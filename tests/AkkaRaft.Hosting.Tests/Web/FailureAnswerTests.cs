@@ -23,6 +23,10 @@ public sealed class FailureAnswerTests
         { new QueryFailedException("17 MiB") { IsTooLarge = true }, 413, null },
         { new CommandRejectedException("17 MiB") { IsTooLarge = true }, 413, null },
         { new CommandFailedException(RaftOutcome.NotApplied, "it threw", new LogIndex(1), "T", "why"), 500, null },
+        { new CommandRejectedException("blank") { KeyError = IdempotencyKeyError.Invalid }, 400, null },
+        { new CommandRejectedException("used before") { KeyError = IdempotencyKeyError.Reused }, 422, null },
+        { new CommandRejectedException("fields") { KeyError = IdempotencyKeyError.Unsupported }, 500, null },
+        { new OutcomeUnknownException("no answer") { HasIdempotencyKey = true }, 504, 1 },
     };
 
     [Theory, MemberData(nameof(Answers))]

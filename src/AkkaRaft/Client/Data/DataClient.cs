@@ -5,8 +5,9 @@ namespace AkkaRaft.Client;
 /// <summary>The commands and queries of a <see cref="RaftClient"/>: serializes them, and their results.</summary>
 internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
 {
-    // The types that were registered last. Most calls use the same ones as the previous call.
-    Type? _lastSent;
+    readonly RequestEncoder _encoder = new(codec, channel.Settings);
+
+    // The type that was registered last. Most calls use the same one as the previous call.
     Type? _lastRead;
 
     RaftClientSettings Settings => channel.Settings;
@@ -44,7 +45,8 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
     {
         ArgumentNullException.ThrowIfNull(command);
         cancellation.ThrowIfCancellationRequested();
-        return channel.Submit(new CommandOrQuery(true, Encode(isCommand: true, command), channel.LimitOf(timeout))
+        var payload = _encoder.Encode(isCommand: true, command, channel.Open.Format);
+        return channel.Submit(new CommandOrQuery(true, payload, channel.LimitOf(timeout))
             { Span = OperationMetrics.Trace(Settings, isCommand: true, command) }, cancellation);
     }
 
@@ -55,7 +57,8 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         var isDefault = ReferenceEquals(options, ReadOptions.Default);
         if (!isDefault) options.Check();
         cancellation.ThrowIfCancellationRequested();
-        var (payload, limit) = (Encode(isCommand: false, query), channel.LimitOf(timeout));
+        var payload = _encoder.Encode(isCommand: false, query, channel.Open.Format);
+        var limit = channel.LimitOf(timeout);
         return channel.Submit(new CommandOrQuery(false, payload, limit)
         {
             Terms = isDefault ? QueryOptions.AtLeader : options.ToTerms(limit.Timeout),
@@ -64,43 +67,14 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         }, cancellation);
     }
 
-    // Runs on the caller's thread: it is the most expensive step, and the caller may change the object afterwards.
-    EncodedRequest Encode(bool isCommand, object body)
-    {
-        EncodedRequest payload;
-        try
-        {
-            Admit(body.GetType(), ref _lastSent);
-            var (format, most) = (channel.Open.Format, Math.Max(Settings.MaxCommandSize, Settings.MaxPayloadSize));
-            // A group with an older log format cannot take a request in pieces, but a shorter encoding may fit.
-            payload = EncodedRequest.Of(codec, body, format, format < Formats.Tables ? Settings.MaxCommandSize : most);
-            if (format < Formats.Tables && payload.Size > Settings.MaxCommandSize && most > Settings.MaxCommandSize)
-                payload = EncodedRequest.Of(codec, body, Formats.Tables, most);
-        }
-        catch (Exception cause)
-        {
-            throw ClientErrors.NotSerializable(isCommand, body.GetType(), cause);
-        }
-
-        if (payload.Size <= Settings.MaxCommandSize) return payload;
-        if (payload.Newest.Bytes.Length > Settings.MaxPayloadSize)
-            throw ClientErrors.TooLarge(isCommand, body.GetType(), payload.Size, Settings);
-        return new EncodedRequest(PayloadReference.To(payload.Newest)) { Large = payload.Newest };
-    }
-
-    void Admit(Type type, ref Type? last)
-    {
-        if (type == last) return;
-        codec.Admit([type]);
-        last = type;
-    }
-
     // A caller may ask for any base type of the result, including one that cannot be registered.
     void AdmitResult(Type type)
     {
         try
         {
-            if (type != typeof(object)) Admit(type, ref _lastRead);
+            if (type == typeof(object) || type == _lastRead) return;
+            codec.Admit([type]);
+            _lastRead = type;
         }
         catch (ArgumentException) when (type.IsAbstract)
         {

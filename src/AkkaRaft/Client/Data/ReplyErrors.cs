@@ -9,9 +9,17 @@ internal static class ReplyErrors
         {
             ClientOutcome.Overloaded => new OverloadedException(
                 Text("It is overloaded. Definitely not applied. Retry later."), reply.RetryAfter),
+            ClientOutcome.Rejected when KnowsNoKeys(operation, reply) => new CommandNotAgreedException(
+                $"Node \"{from}\" runs a release of AkkaRaft without idempotency keys. The command was definitely not "
+                + "applied. Retry when all nodes are upgraded and run a TransactionalStateMachine."),
             ClientOutcome.Rejected when operation.IsCommand => new CommandRejectedException(
                 Text("It cannot accept the command in this form. Definitely not applied."))
-                { IsTooLarge = reply.IsTooLarge },
+                {
+                    IsTooLarge = reply.IsTooLarge,
+                    KeyError = reply.IsKeyUnsupported ? IdempotencyKeyError.Unsupported : null,
+                },
+            ClientOutcome.QueryFailed when reply.IsRefusal =>
+                new RequestRefusedException(RaftOutcome.NotApplied, reply.Error ?? "", reply.Index),
             ClientOutcome.NotAgreed when operation.IsCommand =>
                 new CommandNotAgreedException(Text("Not all nodes can apply it yet. Definitely not applied.")),
             ClientOutcome.Rejected or ClientOutcome.QueryFailed or ClientOutcome.NotAgreed =>
@@ -28,11 +36,19 @@ internal static class ReplyErrors
         string Text(string otherwise) => ClientErrors.FromNode(from, reply.Error ?? otherwise);
     }
 
-    public static RaftException HandlerThrew(CommandFailure failure, LogIndex index)
+    // A release before 0.4 says only that it has no serializer with the id that marks a key.
+    static bool KnowsNoKeys(CommandOrQuery operation, ClientReply reply) => operation.HasKey
+        && reply.Error?.Contains($"serializer of id {KeyedPayload.Id}", StringComparison.Ordinal) == true;
+
+    public static RaftException HandlerThrew(CommandFailure failure, LogIndex index, Exception? cause = null)
     {
-        var failed = CommandFailedException.Of(failure, index);
+        if (KeyFailures.ErrorOf(failure) is { } ofKey) return ofKey;
+        var failed = CommandFailedException.Of(failure, index, cause);
+        var what = failed is RequestRefusedException
+            ? $"The command's handler refused it: {failed.Message.TrimEnd('.')}."
+            : failed.Message;
         return failure.Effect != FailureEffect.Unrecorded ? failed : new OutcomeUnknownException(
-            $"{failed.Message} Its leader was lost before it could record that, and a node with another build may "
+            $"{what} Its leader was lost before it could record that, and a node with another build may "
             + $"not have failed. {ClientErrors.MayBeApplied}", failed);
     }
 

@@ -9,6 +9,14 @@ internal static class ClientErrors
     public const string MayBeApplied =
        "It may have been applied, or may still be. Retry only if the command is idempotent.";
 
+    /// <summary>Replaces the advice of a command's error by one about idempotency keys.</summary>
+    public static OutcomeUnknownException WithKeyAdvice(OutcomeUnknownException unknown, bool hasKey) => new(
+        $"{QuotedError.WithoutOutcome(unknown.Message)} " + (hasKey
+            ? "It may have been applied, or may still be. Propose it again with the same idempotency key: it is "
+            + "applied only once."
+            : $"{MayBeApplied} With a TransactionalStateMachine, command.WithIdempotencyKey(key) makes it so."),
+        unknown.InnerException) { HasIdempotencyKey = hasKey };
+
     public static ClientClosedException Closed() =>
         new("The client is closed: it was disposed of, or its actor system is terminating. Nothing was sent. Create "
             + "another one, or ask another process.");

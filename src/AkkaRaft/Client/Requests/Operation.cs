@@ -103,6 +103,8 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public EncodedRequest Body { get; }
 
+    public bool HasKey => (Body.Large ?? Body.Newest).SerializerId == KeyedPayload.Id;
+
     public QueryOptions Terms { get; init; } = QueryOptions.AtLeader;
 
     public ReadFrom From { get; init; } = ReadFrom.Leader;
@@ -148,6 +150,9 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     /// cause a command that is already in a log to be sent again (B85).
     /// </summary>
     public long RequestId { get; set; }
+
+    public override void Fail(Exception error) => base.Fail(
+        IsCommand && error is OutcomeUnknownException unknown ? ClientErrors.WithKeyAdvice(unknown, HasKey) : error);
 }
 
 /// <summary>Wakes the actor, once for all operations that arrive together.</summary>

@@ -72,7 +72,8 @@ public sealed class OverloadedException : RaftException
 }
 
 /// <summary>
-/// The command is too large, corrupt, or of an unknown type. Definitely not applied; it would fail again.
+/// The command is too large, corrupt, of an unknown type, or has an unusable idempotency key. Definitely not applied;
+/// it would fail again.
 /// </summary>
 public sealed class CommandRejectedException : RaftException
 {
@@ -84,6 +85,9 @@ public sealed class CommandRejectedException : RaftException
 
     /// <summary>Whether its size was the reason.</summary>
     public bool IsTooLarge { get; init; }
+
+    /// <summary>What is wrong with its idempotency key; null if the key was not the reason.</summary>
+    public IdempotencyKeyError? KeyError { get; init; }
 }
 
 /// <summary>
@@ -91,7 +95,8 @@ public sealed class CommandRejectedException : RaftException
 /// <see cref="RaftOutcome.NotApplied"/>. With fields what the handler changed stays, and it is
 /// <see cref="RaftOutcome.Unknown"/>.
 /// </summary>
-public sealed class CommandFailedException : RaftException
+/// <remarks>If the handler refused the command on purpose, this is a <see cref="RequestRefusedException"/>.</remarks>
+public class CommandFailedException : RaftException
 {
     /// <summary>Makes the exception.</summary>
     /// <param name="outcome">What is known of the command's changes.</param>
@@ -113,8 +118,16 @@ public sealed class CommandFailedException : RaftException
     /// <summary>Its message, truncated to 500 characters. The nodes log the stack trace.</summary>
     public string ExceptionMessage { get; }
 
-    internal static CommandFailedException Of(CommandFailure failure, LogIndex index, Exception? cause = null) => new(
-        failure.Effect == FailureEffect.RolledBack ? RaftOutcome.NotApplied : RaftOutcome.Unknown,
+    internal static CommandFailedException Of(CommandFailure failure, LogIndex index, Exception? cause = null) =>
+        failure.Type == RequestRefusedException.TypeName
+            ? new RequestRefusedException(OutcomeOf(failure), failure.Message, index, cause)
+            : OfBug(failure, index, cause);
+
+    static RaftOutcome OutcomeOf(CommandFailure failure) =>
+        failure.Effect == FailureEffect.RolledBack ? RaftOutcome.NotApplied : RaftOutcome.Unknown;
+
+    static CommandFailedException OfBug(CommandFailure failure, LogIndex index, Exception? cause) => new(
+        OutcomeOf(failure),
         $"The command's handler threw {failure.Type} at index {index}: {failure.Message.TrimEnd('.')}. "
         + failure.Effect switch
         {
@@ -140,7 +153,7 @@ public sealed class CommandNotAgreedException : RaftException
 
 /// <summary>
 /// The operation was sent, and its outcome is not known. A command may have been applied, or may still be. A query
-/// changes nothing, so it is safe to retry.
+/// changes nothing, so it is safe to retry. So is a command with an idempotency key (<c>WithIdempotencyKey</c>).
 /// </summary>
 public sealed class OutcomeUnknownException : RaftException
 {
@@ -151,6 +164,9 @@ public sealed class OutcomeUnknownException : RaftException
 
     /// <summary>Whether it was a query, which is safe to retry.</summary>
     public bool IsQuery { get; init; }
+
+    /// <summary>Whether it was a command with an idempotency key, which is safe to retry with the same key.</summary>
+    public bool HasIdempotencyKey { get; init; }
 }
 
 /// <summary>

@@ -136,6 +136,12 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
 
     /// <summary>Whether the request was rejected because of its size.</summary>
     public bool IsTooLarge { get; init; }
+
+    /// <summary>Whether a query's handler refused it. <see cref="Error"/> is then the handler's own message.</summary>
+    public bool IsRefusal { get; init; }
+
+    /// <summary>Whether the command was rejected because the state machine cannot store idempotency keys.</summary>
+    public bool IsKeyUnsupported { get; init; }
 }
 
 /// <summary>

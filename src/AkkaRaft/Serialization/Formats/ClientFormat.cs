@@ -14,6 +14,9 @@ internal static class ClientFormat
     const uint ReplyNotAgreed = (Proto.ClientReply.NotAgreedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyFailure = (Proto.ClientReply.FailureFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
     const uint ReplyTooLarge = (Proto.ClientReply.TooLargeFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint ReplyRefusal = (Proto.ClientReply.RefusalFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint ReplyKeyUnsupported =
+        (Proto.ClientReply.KeyUnsupportedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyOutcome = (Proto.ClientReply.OutcomeFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyIndex = (Proto.ClientReply.IndexFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyValue = (Proto.ClientReply.ValueFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
@@ -153,6 +156,8 @@ internal static class ClientFormat
 
     public static void Write(ref BackwardWriter writer, ClientReply reply)
     {
+        if (reply.IsKeyUnsupported) writer.Int64(ReplyKeyUnsupported, 1);
+        if (reply.IsRefusal) writer.Int64(ReplyRefusal, 1);
         if (reply.IsTooLarge) writer.Int64(ReplyTooLarge, 1);
         if (reply.Failure is { } failure)
         {
@@ -241,6 +246,8 @@ internal static class ClientFormat
         Session = reply.Session is { } grant ? SessionFormat.Read(grant) : null,
         Failure = reply.Failure is { } failure ? NoteFormat.Read(failure) : null,
         IsTooLarge = reply.TooLarge,
+        IsRefusal = reply.Refusal,
+        IsKeyUnsupported = reply.KeyUnsupported,
         RetryAfter = reply.RetryAfterMs > 0 ? TimeSpan.FromMilliseconds(reply.RetryAfterMs) : null,
     };
 

@@ -215,7 +215,9 @@ internal sealed class EntryApplier(
         {
             throw Fault(entry, type.ToString(), scope.Fault is not null ? cause.Message
                 : $"its handler threw {cause.GetType().Name}: {cause.Message}", cause, isLocal ? ""
-                : $" Or set akka.raft.{Settings.SettingKeys.OnHandlerError} = fail-command on all nodes: then the "
+                : (cause is RequestRefusedException ? " State in fields cannot be rolled back, so refuse a command "
+                    + "by its result." : "")
+                + $" Or set akka.raft.{Settings.SettingKeys.OnHandlerError} = fail-command on all nodes: then the "
                 + "command fails, and what its handler changed before it threw stays.");
         }
 

@@ -21,6 +21,11 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
 
             answer = handler(query);
         }
+        catch (RequestRefusedException refusal)
+        {
+            return Failed(request, CommandFailure.Of(FailureEffect.RolledBack, refusal).Message)
+                with { IsRefusal = true };
+        }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
             return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {cause.GetType().Name}: "

@@ -38,7 +38,8 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             if (!HasBody(batch, request, client)) continue;
             // LargeRequests bounds the bytes of large commands.
             var bytes = request.Body.Bytes.Length > _settings.MaxCommandSize ? 0 : request.Body.Size;
-            if (Decode(request.Body, isQuery: false, out var decoded) is { } error)
+            if (KeyedPayload.In(request.Body) is not null) replies.RefuseKey(client, request.RequestId);
+            else if (Decode(request.Body, isQuery: false, out var decoded) is { } error)
             {
                 if (upgrades.WhyNotYet(request.Body) is { } notYet)
                     replies.Refuse(client, request.RequestId, notYet, ClientOutcome.NotAgreed);

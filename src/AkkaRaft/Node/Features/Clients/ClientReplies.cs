@@ -148,6 +148,13 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         requestId, $"Node {context.Id} has as many requests waiting as {limit} allows. Nothing was done. Try "
         + "again later, or with fewer requests at a time.", ClientOutcome.Overloaded, RetryAfter, isQuery);
 
+    public void RefuseKey(IActorRef client, long requestId)
+    {
+        context.Metrics.Refused(ClientOutcome.Rejected);
+        Batches.AddOrDrop(client, new ClientReply(requestId, ClientOutcome.Rejected, LogIndex.Zero, null,
+            KeyFailures.Unsupported) { IsKeyUnsupported = true });
+    }
+
     public void RefuseTooLarge(IActorRef client, long requestId, int bytes, bool isQuery)
     {
         if (!isQuery) context.Metrics.Refused(ClientOutcome.Rejected);

@@ -69,6 +69,9 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (node.State.IsStateSuspect && !query.Options!.AcceptsAnyState)
             replies.Fail(query, ClientOutcome.NotLeader, $"The state of node {context.Id} may lack acknowledged "
                 + "writes. The query was not answered. Ask another node; akkaraft explain says what is wrong.");
+        else if (answered.IsRefusal)
+            replies.Fail(query, new ClientReply(query.RequestId, ClientOutcome.QueryFailed, answered.Index, null,
+                answered.Error) { IsRefusal = true });
         else if (answered.Error is { } error) replies.Fail(query, ClientOutcome.QueryFailed, error);
         else replies.Succeed(query, answered.Index, answered.Value);
     }

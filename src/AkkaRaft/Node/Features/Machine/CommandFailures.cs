@@ -130,6 +130,8 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
     /// <summary>Logs and counts commands that threw, whether or not they failed on other replicas.</summary>
     public void Report(ImmutableList<ThrownCommand> thrown)
     {
+        thrown = thrown.RemoveAll(command => command.Cause is RequestRefusedException);
+        if (thrown.IsEmpty) return;
         context.Metrics.Failed(thrown.Count);
         _unreported += thrown.Count;
         if (_reports.TryPass(context.Now.Monotonic)) Log(thrown[0]);

@@ -1,0 +1,36 @@
+namespace AkkaRaft.Model;
+
+/// <summary>
+/// The failures of commands whose handler did not run because of their idempotency key. They take the path of a
+/// handler's failure, through the log and the session, so that a deposed leader gives none from a stale state.
+/// </summary>
+internal static class KeyFailures
+{
+    // Stored in logs and snapshots. No exception type has such a name.
+    const string ReusedType = "idempotency key reused";
+    const string FullType = "idempotency keys full";
+
+    /// <summary>The error of a deterministic machine, for which nothing is appended.</summary>
+    public const string Unsupported = "The command has an idempotency key, and only a TransactionalStateMachine stores "
+        + "keys. Nothing was changed. Switch the state machine to that base class, or send the command without a key.";
+
+    public static readonly CommandFailure Reused = new(FailureEffect.RolledBack, ReusedType,
+        "The idempotency key was used before with another command, which was applied. This one was not. Use a new key "
+        + "for each operation, and build a repeat from the same values, without new ids or the current time.");
+
+    public static CommandFailure Full(long maxBytes) => new(FailureEffect.RolledBack, FullType,
+        string.Create(CultureInfo.InvariantCulture,
+            $"The stored idempotency keys have reached akka.raft.idempotency.max-bytes = {maxBytes}, and none is "
+            + $"dropped before its time. This command has a new key, and was not applied. Retry later, raise the "
+            + $"limit, or shorten akka.raft.idempotency.retention."));
+
+    public static bool IsFull(CommandFailure failure) => failure.Type == FullType;
+
+    /// <summary>The caller's exception; null for any other failure.</summary>
+    public static RaftException? ErrorOf(CommandFailure failure) => failure.Type switch
+    {
+        ReusedType => new CommandRejectedException(failure.Message) { KeyError = IdempotencyKeyError.Reused },
+        FullType => new OverloadedException(failure.Message),
+        _ => null,
+    };
+}

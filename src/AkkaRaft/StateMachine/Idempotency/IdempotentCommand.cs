@@ -1,0 +1,83 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
+namespace AkkaRaft;
+
+/// <summary>
+/// A command with an idempotency key, as <see cref="IdempotentCommands.WithIdempotencyKey(object, string?, string?)"/>
+/// returns it. The handler gets only the command.
+/// </summary>
+public class IdempotentCommand
+{
+    const int MaxKeyLength = 255;
+
+    internal IdempotentCommand(object command, string key, string? scope) =>
+        (Command, Key, Scope) = command is not IdempotentCommand ? (command, key, scope)
+            : throw new ArgumentException("The command already has an idempotency key.", nameof(command));
+
+    /// <summary>The command.</summary>
+    public object Command { get; }
+
+    /// <summary>The key, as the caller gave it.</summary>
+    public string Key { get; }
+
+    /// <summary>Whom the key belongs to; null if it is unique in the whole group.</summary>
+    public string? Scope { get; }
+
+    /// <summary>
+    /// What is sent and stored in place of scope and key. The hash is cryptographic, so that no caller can construct a
+    /// key that collides with one of another scope.
+    /// </summary>
+    /// <exception cref="CommandRejectedException">The key is invalid.</exception>
+    internal UInt128 Digest()
+    {
+        // Keys often come from outside, so this is a failure of the operation and not an argument error.
+        if (Key.Length > MaxKeyLength || string.IsNullOrWhiteSpace(Key))
+            throw new CommandRejectedException($"An idempotency key must have 1 to {MaxKeyLength} characters; this one "
+                + $"{(Key.Length > MaxKeyLength ? $"has {Key.Length}" : "is blank")}. Nothing was sent. Use a new GUID "
+                + "for each operation, or null for no key.") { KeyError = IdempotencyKeyError.Invalid };
+        // The length separates the two. Code units are hashed, since UTF-8 would merge all unpaired surrogates.
+        var text = $"{(char)Key.Length}{Key}{Scope}";
+        var bytes = new byte[sizeof(char) * text.Length];
+        for (var i = 0; i < text.Length; i++)
+            BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(sizeof(char) * i), text[i]);
+        return BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(bytes));
+    }
+}
+
+/// <summary>Gives a command an idempotency key, which makes it safe to retry.</summary>
+public static class IdempotentCommands
+{
+    /// <summary>
+    /// Makes a command safe to propose again, from any process, such as after <see cref="OutcomeUnknownException"/>.
+    /// It is applied once, and each repeat gets the first result. It needs a <c>TransactionalStateMachine</c>.
+    /// </summary>
+    /// <remarks>
+    /// <para>The group remembers the key for <c>akka.raft.idempotency.retention</c>, by default 24 hours. A command
+    /// that failed or was refused leaves no key, so its repeat runs again.</para>
+    /// <para>A repeat must equal the first command: build it without new ids or the current time. Otherwise it fails
+    /// with <see cref="CommandRejectedException"/>, whose <see cref="CommandRejectedException.KeyError"/> is set.
+    /// </para>
+    /// </remarks>
+    /// <param name="command">The command.</param>
+    /// <param name="key">1 to 255 characters that identify the operation, such as a GUID; null for no key.</param>
+    /// <param name="scope">Whom the key belongs to, such as a user's id. Each scope has its own keys.</param>
+    /// <returns>What to propose in place of the command.</returns>
+    public static object WithIdempotencyKey(this object command, string? key, string? scope = null)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return key is null ? command : new IdempotentCommand(command, key, scope);
+    }
+
+    /// <inheritdoc cref="WithIdempotencyKey(object, string?, string?)" />
+    /// <typeparam name="TResult">The type of the command's result.</typeparam>
+    public static IRaftCommand<TResult> WithIdempotencyKey<TResult>(this IRaftCommand<TResult> command, string? key,
+        string? scope = null)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return key is null ? command : new Typed<TResult>(command, key, scope);
+    }
+
+    sealed class Typed<TResult>(object command, string key, string? scope)
+        : IdempotentCommand(command, key, scope), IRaftCommand<TResult>;
+}
