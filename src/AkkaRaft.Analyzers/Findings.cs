@@ -26,7 +26,7 @@ internal sealed class Findings(bool strict)
             : certain ? rule.DefaultSeverity
             : DiagnosticSeverity.Warning;
         Add(Diagnostic.Create(rule, at.GetLocation(), severity, null, fix?.Properties,
-            Quote(subject ?? at.ToString()), handler.Name));
+            Quote(subject ?? at.ToString()), handler.Name, handler.Advice));
     }
 
     public void Add(Diagnostic diagnostic)

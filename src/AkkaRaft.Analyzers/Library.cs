@@ -5,6 +5,7 @@ internal static class Library
 {
     public const string Machine = "AkkaRaft.RaftStateMachine";
     public const string TableMachine = "AkkaRaft.TableStateMachine";
+    public const string TransactionalMachine = "AkkaRaft.TransactionalStateMachine";
     public const string Entry = "AkkaRaft.EntryContext";
     public const string TypedCommand = "AkkaRaft.IRaftCommand";
     public const string TypedQuery = "AkkaRaft.IRaftQuery";
@@ -15,6 +16,15 @@ internal static class Library
 
     public static bool IsTableOrCell(this ITypeSymbol? type) =>
         type.FullName() is "AkkaRaft.Table" or "AkkaRaft.TableRange" or "AkkaRaft.Cell";
+
+    /// <summary>The type of a table's or cell's values; null for any other type.</summary>
+    public static ITypeSymbol? RowType(this ITypeSymbol? type) =>
+        type.IsTableOrCell() ? ((INamedTypeSymbol)type!).TypeArguments.LastOrDefault() : null;
+
+    /// <summary>Whether the method hands its argument to a change feed, an outbox or a timer.</summary>
+    public static bool Emits(this IMethodSymbol method) => method.FullName()
+        is "AkkaRaft.ChangeFeed.Publish" or "AkkaRaft.Outbox.Send"
+        or Machine + ".After" or Machine + ".At" or Machine + ".Every";
 
     /// <summary>The table or cell that the operation writes, if any.</summary>
     public static IOperation? WrittenTable(this IOperation operation)

@@ -1,22 +1,37 @@
 namespace AkkaRaft.Analyzers;
 
-/// <summary>The diagnostics (docs/analyzer.md). In most messages, {0} is the code and {1} its handler.</summary>
+/// <summary>
+/// The diagnostics (docs/analyzer.md). In most messages, {0} is the code, {1} its handler, and {2} says which handlers
+/// must be deterministic. A variant is the same rule with a message, and perhaps a severity, of its own.
+/// </summary>
 internal static class Rules
 {
     public static readonly DiagnosticDescriptor Clock = Error(
         "AKR001", "A command handler reads the local clock or time zone",
         "'{0}' in {1} depends on the local clock or time zone, so replicas diverge. Use Entry.Time or "
-        + "Entry.GroupClock, in UTC.");
+        + "Entry.GroupClock, in UTC. {2}");
 
     public static readonly DiagnosticDescriptor Randomness = Error(
         "AKR002", "A command handler uses local randomness",
         "'{0}' in {1} gives each replica different values. Use Entry.Random or Entry.NewGuid(); generate a secret in "
-        + "the caller and send it in the command.");
+        + "the caller and send it in the command. {2}");
 
     public static readonly DiagnosticDescriptor InputOutput = Error(
         "AKR003", "A command handler does I/O or reads the environment",
         "'{0}' in {1} reaches outside the state machine, on every replica and again at each replay. Send inputs in "
         + "the command, and let the caller act on the result.");
+
+    public static readonly DiagnosticDescriptor RemoteCall = Variant(InputOutput,
+        "'{0}' in {1} reaches outside the state machine, on every replica and again at each replay. Send inputs in "
+        + "the command, and use an outbox for side effects.");
+
+    public static readonly DiagnosticDescriptor Setting = Variant(InputOutput,
+        "'{0}' in {1} reads a setting, which can differ between replicas and at a replay. Send the value in the "
+        + "command, or keep it in a cell. {2}");
+
+    public static readonly DiagnosticDescriptor SideEffect = Variant(InputOutput,
+        "'{0}' in {1} can have a side effect, but a handler may run more than once, or without being committed. Send "
+        + "a message to an outbox, or make the call before you propose the command.");
 
     public static readonly DiagnosticDescriptor Concurrency = Error(
         "AKR004", "A handler is asynchronous or uses threads",
@@ -26,17 +41,17 @@ internal static class Rules
     public static readonly DiagnosticDescriptor HashOrder = Warning(
         "AKR005", "A command handler depends on the order of a hash collection",
         "The order of '{0}' can differ between replicas, and {1} depends on it. Sort it by a unique key first, or "
-        + "use a table or a sorted collection.");
+        + "use a table or a sorted collection. {2}");
 
     public static readonly DiagnosticDescriptor HashCode = Error(
         "AKR006", "A command handler uses a hash code that differs between processes",
         "'{0}' in {1} differs between processes, so replicas diverge. Use a stable hash function, such as XxHash3 or "
-        + "SHA256.");
+        + "SHA256. {2}");
 
     public static readonly DiagnosticDescriptor Culture = Warning(
         "AKR007", "A command handler depends on the current culture",
         "'{0}' in {1} depends on the current culture, which can differ between replicas. Use the invariant culture "
-        + "or an ordinal comparison.");
+        + "or an ordinal comparison. {2}");
 
     public static readonly DiagnosticDescriptor StateReturned = Warning(
         "AKR008", "A command handler returns its state by accident",
@@ -53,6 +68,10 @@ internal static class Rules
         "'{0}' belongs to a copy that was read from a table or cell, so the change in {1} is lost. Write the value "
         + "back afterwards, or use Update.");
 
+    public static readonly DiagnosticDescriptor ChangeNotCommitted = Variant(ChangeNotStored,
+        "'{0}' is changed by {1}, but a value from a table or cell is stored only when it is written back. Assign it "
+        + "to the table or cell afterwards, or use Update.", DiagnosticSeverity.Error);
+
     public static readonly DiagnosticDescriptor WriteOutsideCommand = Error(
         "AKR011", "A query or OnMessage writes to a table or cell",
         "'{0}' is written by {1}, which throws at run time because it runs on one replica only. Propose a command "
@@ -62,11 +81,29 @@ internal static class Rules
         "AKR012", "The result type differs from the one that the command or query declares",
         "'{0}' declares the result type '{1}', but {2}. Use the declared type, or change the declaration.");
 
+    public static readonly DiagnosticDescriptor LostUpdate = Warning(
+        "AKR013", "Two copies of what may be one row are written back",
+        "'{0}' in {1} overwrites the preceding update of that table if both keys are equal, because its row was read "
+        + "before that update. Reject equal keys, or read each row after the other has been written.");
+
+    public static readonly DiagnosticDescriptor LocalCache = Warning(
+        "AKR014", "A handler depends on a cache that is local to one node",
+        "'{0}' in {1} is a cache, or is filled by a query or OnMessage, so its content differs between replicas. Read "
+        + "the replicated state instead, or send the value in the command.");
+
+    public static readonly DiagnosticDescriptor CachedRows = Variant(LocalCache,
+        "'{0}' in {1} caches data from a table or cell on one node. It becomes stale after a rollback, or when "
+        + "another node leads. Read the table or cell each time.");
+
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
     [
         Clock, Randomness, InputOutput, Concurrency, HashOrder, HashCode, Culture, StateReturned, StateOutsideTables,
-        ChangeNotStored, WriteOutsideCommand, ResultType,
+        ChangeNotStored, WriteOutsideCommand, ResultType, LostUpdate, LocalCache,
     ];
+
+    static DiagnosticDescriptor Variant(DiagnosticDescriptor rule, string message,
+        DiagnosticSeverity? severity = null) =>
+        new(rule.Id, rule.Title, message, rule.Category, severity ?? rule.DefaultSeverity, isEnabledByDefault: true);
 
     static DiagnosticDescriptor Error(string id, string title, string message) =>
         new(id, title, message, "AkkaRaft", DiagnosticSeverity.Error, isEnabledByDefault: true);

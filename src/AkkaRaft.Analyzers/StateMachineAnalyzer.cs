@@ -46,26 +46,35 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         var culture = new CultureChecks(logging, findings);
         var order = new HashOrderChecks(code, logging, findings);
         var tables = new TableChecks(code, mutations, findings);
+        var updates = new LostUpdateChecks(code, mutations, findings);
+        var caches = new CacheChecks(code, mutations, logging, findings);
         // Code that several handlers share is checked once for each combination that affects the verdict.
-        var seen = new HashSet<(IOperation, Reach, HandlerKind, bool, bool)>();
+        var seen = new HashSet<(IOperation, Reach, HandlerKind, bool, bool, bool)>();
+        var walks = new List<(Handler, List<Site>)>();
 
         foreach (var handler in Handler.AllIn(code))
         {
             results.Check(handler);
             tables.CheckMethodGroup(handler);
-            foreach (var site in new HandlerWalk(code, logging, handler).Sites())
+            var sites = new HandlerWalk(code, logging, handler).Sites().ToList();
+            foreach (var site in sites)
             {
                 stop.ThrowIfCancellationRequested();
-                if (!seen.Add((site.Operation, site.Reach, handler.Kind, handler.HasTables, handler.UsesNewApi)))
-                    continue;
+                if (!seen.Add((site.Operation, site.Reach, handler.Kind, handler.HasTables, handler.UsesNewApi,
+                    handler.IsTransactional))) continue;
                 apis.Check(site);
                 tables.Check(site);
-                if (handler.Kind != HandlerKind.Command) continue;
+                caches.Collect(site);
+                if (handler.Kind == HandlerKind.Command) updates.Check(site);
+                if (!handler.IsDeterministic) continue;
                 culture.Check(site);
                 order.Check(site);
             }
+
+            walks.Add((handler, sites));
         }
 
+        foreach (var (handler, sites) in walks) caches.Check(handler, sites);
         return findings.All.ToLookup(diagnostic => diagnostic.Location.SourceTree);
     }
 }

@@ -8,6 +8,8 @@ internal static class Machines
         public sealed record Ask(string Text);
         public sealed record Typed(int Number) : IRaftCommand<long>;
         public sealed record TypedAsk : IRaftQuery<string?>;
+        public sealed record Wallet(string Id, string Owner, int Balance);
+        public sealed record Changed(Account Account);
 
         public sealed class Account
         {
@@ -24,19 +26,34 @@ internal static class Machines
 
     public static string HandlingWithTables(string body, string members = "") => WithTables(Registering(body), members);
 
+    public static string InTransaction(string body, string members = "") => Transactional(Registering(body), members);
+
     public static string WithFields(string constructor, string members = "") =>
         Machine("RaftStateMachine", constructor, members);
 
-    /// <summary>It has the table <c>_accounts</c>, and the cells <c>_total</c> and <c>_main</c>.</summary>
-    public static string WithTables(string constructor, string members = "") => Machine("TableStateMachine",
+    public static string WithTables(string constructor, string members = "") =>
+        TableMachine("TableStateMachine", constructor, members);
+
+    public static string Transactional(string constructor, string members = "") =>
+        TableMachine("TransactionalStateMachine", constructor, members);
+
+    static string TableMachine(string baseClass, string constructor, string members) => Machine(baseClass,
         $"""
         _accounts = Table<string, Account>("accounts");
+        _wallets = Table<string, Wallet>("wallets");
+        _sums = Table<string, int>("sums");
+        _feed = ChangeFeed<object>("feed");
+        _mail = Outbox<Changed>();
         _total = Cell("total", 0L);
         _main = Cell("main", new Account());
         {constructor}
         """,
         $"""
         readonly Table<string, Account> _accounts;
+        readonly Table<string, Wallet> _wallets;
+        readonly Table<string, int> _sums;
+        readonly ChangeFeed<object> _feed;
+        readonly Outbox<Changed> _mail;
         readonly Cell<long> _total;
         readonly Cell<Account> _main;
         {members}

@@ -21,6 +21,11 @@ public sealed class SeverityTests
         Severities(await Snippet.Analyze(HandlingWithTables(Mistakes))).ShouldBe([Error, Warning, Warning]);
 
     [Fact]
+    public async Task A_lost_change_is_only_a_warning_in_a_deterministic_machine() =>
+        Severities(await Snippet.Analyze(HandlingWithTables("var a = _main.Value; a.Balance++; _feed.Publish(a);")))
+            .ShouldBe([Warning]);
+
+    [Fact]
     public async Task Shared_code_has_the_severity_of_its_strictest_handler() =>
         Severities(await Snippet.Analyze(WithFields(
             "Command<Do>(c => Now()); Command((Typed c) => Now());", "long Now() => DateTime.Now.Ticks;")))
@@ -46,7 +51,7 @@ public sealed class SeverityTests
     [Fact]
     public void The_manual_lists_every_rule_with_its_severity() =>
         Regex.Matches(RepositoryRoot.Read("docs/analyzer.md"), @"^\| (AKR\d+) \| (\w+)", RegexOptions.Multiline)
-            .Select(row => (row.Groups[1].Value, row.Groups[2].Value))
+            .Select(row => (row.Groups[1].Value, row.Groups[2].Value)).Order()
             .ShouldBe(new StateMachineAnalyzer().SupportedDiagnostics
                 .Select(rule => (rule.Id, rule.DefaultSeverity.ToString().ToLowerInvariant())));
 

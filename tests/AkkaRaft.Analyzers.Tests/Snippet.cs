@@ -25,6 +25,8 @@ internal static class Snippet
         global using Akka.Actor;
         global using Akka.Event;
         global using AkkaRaft;
+        global using Microsoft.Extensions.Caching.Memory;
+        global using Microsoft.Extensions.Options;
         """;
 
     static readonly Regex Marks = new(@"\[\|(.*?)\|\]", RegexOptions.Singleline);

@@ -73,8 +73,16 @@ public sealed class TableTests
     [InlineData("var a = _accounts[c.Text]; [|a.Balance|]++; _total.Value += a.Balance;")]
     [InlineData("[|Load(c.Text).Balance|]++;", "Account Load(string id) => _accounts[id];")]
     [InlineData("[|Credit(_accounts[c.Text])|];", "static void Credit(Account a) => a.Balance++;")]
-    public Task A_change_is_lost(string body, string members = "") =>
-        Snippet.ShouldReport("AKR010", HandlingWithTables(body, members));
+    [InlineData("var a = _accounts[c.Text]; [|a.Balance|]++; _feed.Publish(a); _mail.Send(new(a));")]
+    [InlineData("var a = _accounts[c.Text]; [|a.Balance|]++; var e = new Changed(a); After(default, c.Text, e);")]
+    [InlineData("var a = _accounts[c.Text]; [|a.Balance|]++; _feed.Publish(new { Row = a }); return new Changed(a);")]
+    [InlineData("var a = _accounts[c.Text]; [|a.Balance|]++; Emit(a);", "void Emit(Account a) => _feed.Publish(a);")]
+    [InlineData("var w = [|_wallets[c.Text] with { Balance = 1 }|]; _feed.Publish(w);")]
+    public async Task A_change_is_lost(string body, string members = "")
+    {
+        await Snippet.ShouldReport("AKR010", HandlingWithTables(body, members));
+        await Snippet.ShouldReport("AKR010", InTransaction(body, members));
+    }
 
     [Theory]
     [InlineData("var a = _accounts[c.Text]; a.Balance++; a.Notes.Add(c.Text); _accounts[c.Text] = a;")]
@@ -87,8 +95,21 @@ public sealed class TableTests
     [InlineData("_main.Value = Next();", "Account Next() { var a = _main.Value; a.Balance++; return a; }")]
     [InlineData("var all = _accounts.Values.ToList(); all.Reverse(); all.Add(new()); Use(all.Count);")]
     [InlineData("var n = _total.Value; n++; Use(_accounts[c.Text].IsEmpty());")]
-    public Task A_change_is_stored(string body, string members = "") =>
-        Snippet.ShouldReport("", HandlingWithTables(body, members));
+    [InlineData("var a = _accounts[c.Text]; a.Balance++; _feed.Publish(a); _accounts[c.Text] = a;")]
+    [InlineData("var a = _accounts[c.Text]; a.Balance = 0; _accounts.Remove(c.Text); _feed.Publish(a);")]
+    [InlineData("var a = _main.Value; a.Balance++; var b = a.Balance; _main.Value = new() { Balance = b };")]
+    [InlineData("var a = _main.Value; a.Balance++; Put(_main, a);", "void Put<T>(Cell<T> to, T v) => to.Value = v;")]
+    [InlineData("var a = _main.Value; a.Balance++; var e = new Changed(a); Save(e);",
+        "void Save(Changed e) => _main.Value = e.Account;")]
+    [InlineData("var a = _main.Value; a.Balance++; var e = new Changed(a); Save(e.Account);",
+        "void Save(Account a) => _main.Value = a;")]
+    [InlineData("var w = _wallets[c.Text] with { Balance = 1 }; _wallets[w.Id] = w; return w with { Owner = c.Text };")]
+    [InlineData("""Old["a"] = _wallets["a"] with { Balance = 0 };""", "Table<object, object> Old => null!;")]
+    public async Task A_change_is_stored(string body, string members = "")
+    {
+        await Snippet.ShouldReport("", HandlingWithTables(body, members));
+        await Snippet.ShouldReport("", InTransaction(body, members));
+    }
 
     [Theory]
     [InlineData("Query<Ask>(q => [|_accounts.Remove(q.Text)|]);")]

@@ -8,6 +8,12 @@ internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings f
     public void Check(Site site)
     {
         if (site.Handler.Kind == HandlerKind.Message || Classify(site) is not { } api) return;
+        if (site.Handler.IsTransactional)
+        {
+            if (site.Reach == Reach.Setup || SideEffects.Of(site.Operation, api) is not { } remaining) return;
+            api = remaining;
+        }
+
         var isCommand = site.Handler.Kind == HandlerKind.Command;
         var applies = api.Rule.Equals(Rules.Concurrency)
             ? site.Reach != Reach.Setup

@@ -42,23 +42,31 @@ internal static class ForbiddenApis
             "System.IO.StreamWriter..ctor(path)", "System.IO.Path.GetTempPath", "System.IO.Path.GetTempFileName",
             "System.IO.Path.Exists", "System.IO.Pipes", "System.IO.MemoryMappedFiles", "System.Console.Read",
             "System.Console.ReadLine", "System.Console.ReadKey", "System.Console.In",
-            "System.Net.Http.HttpMessageInvoker", "System.Net.Http.Json.HttpClientJsonExtensions", "System.Net.Dns",
-            "System.Net.WebClient", "System.Net.WebRequest", "System.Net.Sockets", "System.Net.WebSockets",
-            "System.Net.Mail.SmtpClient", "System.Net.NetworkInformation.Ping",
-            "System.Net.NetworkInformation.NetworkInterface", "Grpc.Core.ClientBase",
-            "System.Data.IDbConnection", "System.Data.IDbCommand", "System.Data.Common.DbDataSource", "Dapper",
-            "Microsoft.EntityFrameworkCore", "StackExchange.Redis.IRedisAsync", "MongoDB.Driver.IMongoCollection",
             "System.Environment", "System.AppContext", "System.AppDomain", "System.OperatingSystem",
             "System.Runtime.InteropServices.RuntimeInformation", "System.Diagnostics.Process",
-            "System.GC.GetTotalMemory", "Akka.Actor.Futures", "AkkaRaft.RaftGroup", "AkkaRaft.RaftClient",
-            "AkkaRaft.Hosting.IRaft",
+            "System.GC.GetTotalMemory", "System.Net.Dns", "System.Net.NetworkInformation.NetworkInterface",
         ]),
-        // A message to a local subscriber changes no state, and settings are often equal on all nodes.
-        (new(Rules.InputOutput, Certain: false),
+        (new(Rules.RemoteCall),
+        [
+            "System.Net.Http.HttpMessageInvoker", "System.Net.Http.Json.HttpClientJsonExtensions",
+            "System.Net.WebClient", "System.Net.WebRequest", "System.Net.Sockets", "System.Net.WebSockets",
+            "System.Net.Mail.SmtpClient", "System.Net.NetworkInformation.Ping", "Grpc.Core.ClientBase",
+            "System.Data.IDbConnection", "System.Data.IDbCommand", "System.Data.Common.DbDataSource", "Dapper",
+            "Microsoft.EntityFrameworkCore", "StackExchange.Redis.IRedisAsync", "MongoDB.Driver.IMongoCollection",
+            "Akka.Actor.Futures", "AkkaRaft.RaftGroup", "AkkaRaft.RaftClient", "AkkaRaft.Hosting.IRaft",
+        ]),
+        // A message to a local subscriber changes no state.
+        (new(Rules.RemoteCall, Certain: false),
         [
             "Akka.Actor.ICanTell.Tell", "Akka.Actor.ActorRefImplicitSenderExtensions", "Akka.Event.EventBus.Publish",
             "Akka.Actor.ITellScheduler", "Akka.Actor.IActionScheduler", "Akka.Actor.SchedulerExtensions",
-            "Akka.Actor.ITimerScheduler", "Microsoft.Extensions.Configuration", "System.Environment.NewLine",
+            "Akka.Actor.ITimerScheduler",
+        ]),
+        // Settings are often equal on all nodes.
+        (new(Rules.Setting, Certain: false),
+        [
+            "Microsoft.Extensions.Configuration", "Microsoft.Extensions.Options.IOptions",
+            "Microsoft.Extensions.Options.IOptionsMonitor", "System.Environment.NewLine",
         ]),
         (new(Rules.Concurrency),
         [

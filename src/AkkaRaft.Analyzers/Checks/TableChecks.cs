@@ -8,6 +8,8 @@ namespace AkkaRaft.Analyzers.Checks;
 /// </summary>
 internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings findings)
 {
+    readonly WriteBackChecks _writeBacks = new(code, mutations, findings);
+
     /// <summary>Reports a method-group handler, such as <c>state.Put</c>, that mutates state outside tables.</summary>
     public void CheckMethodGroup(Handler handler)
     {
@@ -30,17 +32,17 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
             return;
         }
 
+        _writeBacks.CheckCopy(site);
         foreach (var mutation in mutations.Of(site.Operation))
         {
             var origins = mutation.Object is null ? [mutation.Subject] : mutations.OriginsOf(mutation.Object).ToList();
             var subject = mutation.Subject.Syntax.ToString();
             if (origins.Find(origin => origin.Type.IsTableOrCell()) is { } table)
             {
-                if (table != origins[0] && !IsWrittenBack(site, origins, table))
-                    findings.Add(Rules.ChangeNotStored, site, subject);
+                if (table != origins[0]) _writeBacks.CheckChange(site, subject, origins, table);
             }
             else if ((IsCopy(origins[0]) ? site.Outlives(origins[0]) : origins.Any(site.Outlives))
-                && !SnapshotsFields(site.Handler))
+                && !SnapshotsFields(site.Handler) && !AsksService(site, origins))
             {
                 findings.Add(Rules.StateOutsideTables, site, subject);
             }
@@ -49,43 +51,17 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
 
     static bool IsCopy(IOperation changed) => changed is ILocalReferenceOperation { Type.IsValueType: true };
 
+    // An injected service, such as a generator of ids, may change itself while it answers a transactional handler.
+    bool AsksService(Site site, List<IOperation> origins) =>
+        site is { Handler.IsTransactional: true, Operation: IInvocationOperation call }
+        && call.Parent is not IExpressionStatementOperation && !Mutations.ChangesCollection(call)
+        && origins[0] == call.Receiver() && origins[0].Variable() is { } service
+        && code.ValuesOf(service).Select(value => value.Unconverted().Variable()).Append(service).Any(variable =>
+            variable is IParameterSymbol { ContainingSymbol: IMethodSymbol { MethodKind: MethodKind.Constructor } });
+
     // Whether the machine also snapshots its fields, as it does while it migrates from fields to tables.
-    bool SnapshotsFields(Handler handler) =>
-        handler.Machine.Supertypes().OfType<INamedTypeSymbol>().Where(code.Declares).SelectMany(code.OperationsOf)
+    bool SnapshotsFields(Handler handler) => !handler.IsTransactional
+        && handler.Machine.Supertypes().OfType<INamedTypeSymbol>().Where(code.Declares).SelectMany(code.OperationsOf)
             .Any(operation => operation is IInvocationOperation { TargetMethod: { Name: "Snapshot" } method }
                 && method.ContainingType.FullName() is Library.Machine or Library.TableMachine);
-
-    bool IsWrittenBack(Site site, List<IOperation> origins, IOperation table)
-    {
-        var change = site.Operation;
-        // If a method changes the value and returns it, writing it back is up to the caller.
-        if (change is IInvocationOperation { Parent: not IExpressionStatementOperation }
-            && change.Type.Is(origins[0].Type) && PassesOn(change, site.Handler)) return true;
-
-        // Tables are told apart by their types, which a range shares with its table.
-        var types = ((INamedTypeSymbol)table.Type!).TypeArguments;
-        bool WritesTable(IOperation operation) => operation.WrittenTable()?.Type is INamedTypeSymbol written
-            && written.TypeArguments.SequenceEqual(types, (a, b) => a.Is(b));
-        if (SourceCode.CalleesOf(change).SelectMany(code.BodiesOf).SelectMany(code.WithCallees).Any(WritesTable))
-            return true;
-
-        // Any later use of the whole value may store it. A use of a part counts only in a write to that table.
-        return origins.OfType<ILocalReferenceOperation>().Where(origin => !origin.Type.IsTableOrCell())
-            .SelectMany(origin => code.UsesOf(origin.Local))
-            .Where(use => use.Syntax.SpanStart >= change.Syntax.Span.End || use.Owner() is var owner
-                && !owner.Is(change.Owner()))
-            .Any(use => PassesOn(use, site.Handler) || use.Ancestors().Any(ancestor =>
-                WritesTable(ancestor is IAssignmentOperation assignment ? assignment.Target : ancestor)));
-    }
-
-    static bool PassesOn(IOperation use, Handler handler)
-    {
-        var user = use.Ancestors().First(ancestor => ancestor is not IConversionOperation);
-        return user switch
-        {
-            IReturnOperation => !handler.Targets.Any(target => target.OriginalDefinition.Is(use.Owner())),
-            IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation => false,
-            _ => !Logging.IsInLogCall(use) && user.Receiver() != use,
-        };
-    }
 }

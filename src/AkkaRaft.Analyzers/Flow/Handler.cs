@@ -2,7 +2,7 @@ namespace AkkaRaft.Analyzers.Flow;
 
 internal enum HandlerKind
 {
-    /// <summary>A command handler or an upgrade step: it runs on every replica.</summary>
+    /// <summary>A command handler, an upgrade step, or an outbox's onFailure.</summary>
     Command,
     Query,
     Message,
@@ -27,6 +27,21 @@ internal sealed record Handler(
 
     public bool HasTables { get; } = Machine.Inherits(Library.TableMachine);
 
+    /// <summary>The version from which its machine is transactional; null in a deterministic machine.</summary>
+    public int? TransactionalSince { get; private init; }
+
+    /// <summary>Whether it changes the state, and runs only on the leader.</summary>
+    public bool IsTransactional { get; private init; }
+
+    /// <summary>Whether it changes the state, and may run on every replica.</summary>
+    public bool IsDeterministic => Kind == HandlerKind.Command && !IsTransactional;
+
+    /// <summary>The last sentence of a diagnostic about code that only a transactional handler may have.</summary>
+    public string Advice =>
+        Registration?.TargetMethod.Name == "Version" ? "A Version step runs on every replica, in any kind of machine."
+        : TransactionalSince is null ? "The handlers of a TransactionalStateMachine do not have this restriction."
+        : "This applies to all handlers that can run before the version in base(since: ...).";
+
     /// <summary>
     /// Whether it uses tables or typed results. Release 0.2 had neither, so an error here breaks no existing build.
     /// </summary>
@@ -39,19 +54,21 @@ internal sealed record Handler(
             .Select(type => (Type: type, Operations: code.OperationsOf(type))).ToList();
         foreach (var (machine, operations) in machines)
         {
+            var since = Switching.VersionOf(machine, code);
             foreach (var call in operations.OfType<IInvocationOperation>())
             {
-                if (RegisteredBy(call, machine, code) is { } handler) yield return handler;
+                if (RegisteredBy(call, machine, since, code) is { } handler) yield return handler;
             }
 
             foreach (var method in machine.GetMembers("OnMessage").OfType<IMethodSymbol>())
             {
-                if (method.IsOverride) yield return new Handler(HandlerKind.Message, method.Name, machine, [method]);
+                if (!method.IsOverride) continue;
+                yield return new(HandlerKind.Message, method.Name, machine, [method]) { TransactionalSince = since };
             }
         }
     }
 
-    static Handler? RegisteredBy(IInvocationOperation call, INamedTypeSymbol machine, SourceCode code)
+    static Handler? RegisteredBy(IInvocationOperation call, INamedTypeSymbol machine, int? since, SourceCode code)
     {
         var method = call.TargetMethod;
         if (method.Name is not ("Command" or "Query" or "Version" or "Outbox")
@@ -72,6 +89,8 @@ internal sealed record Handler(
         {
             Argument = argument,
             Message = message,
+            TransactionalSince = since,
+            IsTransactional = method.Name is "Command" or "Outbox" && Switching.Since(call, machine, code) >= since,
         };
     }
 }

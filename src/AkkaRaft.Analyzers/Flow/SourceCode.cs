@@ -26,6 +26,10 @@ internal sealed class SourceCode(Compilation compilation, CancellationToken stop
         return _operations[type] = operations;
     }
 
+    /// <summary>All operations in the methods that run as part of the site's handler.</summary>
+    public IEnumerable<IOperation> OperationsOf(Site site) =>
+        site.Methods.SelectMany(BodiesOf).SelectMany(body => body.Descendants());
+
     /// <summary>The body of a method or the initializer of a field or property; none for other assemblies.</summary>
     public IEnumerable<IOperation> BodiesOf(ISymbol? member)
     {

@@ -1,0 +1,115 @@
+using AkkaRaft.Analyzers.Flow;
+
+namespace AkkaRaft.Analyzers.Checks;
+
+/// <summary>Reports a value from a table or cell that a command handler changes and does not write back.</summary>
+internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Findings findings)
+{
+    /// <summary>Checks a change of an object whose <paramref name="origins"/> lead to the table.</summary>
+    public void CheckChange(Site site, string subject, List<IOperation> origins, IOperation table)
+    {
+        if (IsWrittenBack(site, origins, table)) return;
+        if (!site.Handler.IsTransactional)
+            findings.Add(Rules.ChangeNotStored, site, subject);
+        else if (!IsReadAgainAndWritten(site, origins))
+            findings.Add(Rules.ChangeNotCommitted, site, subject, certain: !IsDoubtful(site, origins, table));
+    }
+
+    /// <summary>
+    /// Checks a row's <c>with</c> copy. It may be meant only as a message or a result, so it is reported only if the
+    /// handler never writes the table, and only as a warning.
+    /// </summary>
+    public void CheckCopy(Site site)
+    {
+        if (site.Operation is not IWithOperation copy
+            || mutations.OriginsOf(copy.Operand).FirstOrDefault(origin => origin.Type.IsTableOrCell()) is not { } table
+            || !copy.Type.Is(table.Type.RowType())
+            || code.OperationsOf(site).Any(operation => Writes(operation, table))) return;
+        if (!MayBeStored([copy], site, table)) findings.Add(Rules.ChangeNotStored, site);
+    }
+
+    bool IsWrittenBack(Site site, List<IOperation> origins, IOperation table)
+    {
+        var change = site.Operation;
+        // If a method changes the value and returns it, writing it back is up to the caller.
+        if (change is IInvocationOperation { Parent: not IExpressionStatementOperation }
+            && change.Type.Is(origins[0].Type) && MayBeStored([change], site, table)) return true;
+        if (CallsWriter(change, table)) return true;
+
+        var uses = origins.OfType<ILocalReferenceOperation>().Where(origin => !origin.Type.IsTableOrCell())
+            .SelectMany(origin => code.UsesOf(origin.Local))
+            .Where(use => use.Syntax.SpanStart >= change.Syntax.Span.End || use.Owner() is var owner
+                && !owner.Is(change.Owner()));
+        return MayBeStored(uses, site, table);
+    }
+
+    // Any use of the whole value that cannot be followed may store it. A part counts only in a write to that table.
+    bool MayBeStored(IEnumerable<IOperation> uses, Site site, IOperation table) =>
+        Graph.Reachable(uses, use => NextUses(use) ?? []).Any(use =>
+            NextUses(use) is null && PassesOn(use, site, table)
+            || CallsWriter(UserOf(use), table) && UserOf(use).Receiver() == use
+            || UserOf(use) is IMemberReferenceOperation part && part.Type.Is(table.Type.RowType())
+            || IsInWrite(use, table));
+
+    bool IsInWrite(IOperation use, IOperation table) =>
+        Graph.Reachable([use], part => part.Ancestors().Prepend(part).Select(value => value.AssignedLocal())
+                .OfType<ILocalSymbol>().SelectMany(code.UsesOf))
+            .SelectMany(part => part.Ancestors())
+            .Any(ancestor => Writes(ancestor is IAssignmentOperation write ? write.Target : ancestor, table));
+
+    // Where the value goes next: into a new object, a local or a parameter. Null if it goes elsewhere.
+    IEnumerable<IOperation>? NextUses(IOperation use) => UserOf(use) switch
+    {
+        IArgumentOperation { Parent: IObjectCreationOperation creation } when creation.Type!.IsRecord => [creation],
+        ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation { Parent: { } created } } =>
+            [created],
+        ISimpleAssignmentOperation { Parent: IAnonymousObjectCreationOperation created } => [created],
+        IWithOperation copy => [copy],
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } => code.UsesOf(local.Symbol),
+        IArgumentOperation { Parent: IInvocationOperation { TargetMethod: var method }, Parameter: { } parameter }
+            when code.HasBody(method) && code.OverridesOf(method).Count == 0 && !method.IsPartialDefinition =>
+            code.UsesOf(parameter.OriginalDefinition),
+        _ => null,
+    };
+
+    bool PassesOn(IOperation use, Site site, IOperation table) => UserOf(use) switch
+    {
+        IReturnOperation => !site.Handler.Targets.Any(target => target.OriginalDefinition.Is(use.Owner())),
+        IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation => false,
+        // The last state of a deleted row needs no write.
+        IArgumentOperation { Parent: IInvocationOperation call } when call.TargetMethod.Emits() =>
+            code.OperationsOf(site).Any(other => other.Member()?.Name is "Remove" or "Clear" && Writes(other, table)),
+        var user => !Logging.IsInLogCall(use) && user.Receiver() != use,
+    };
+
+    // In a transaction a key gives one object, so a second read can write back what was changed through the first.
+    bool IsReadAgainAndWritten(Site site, List<IOperation> origins)
+    {
+        var rows = new RowAccesses(code, mutations);
+        var changed = origins.Select(rows.AsRead).OfType<RowAccess>().ToList();
+        return code.OperationsOf(site).Where(operation => Follows(operation, site.Operation))
+            .Select(rows.AsWrite).OfType<RowAccess>().SelectMany(rows.ReadsBehind)
+            .Any(again => changed.Any(read => read.Operation != again.Operation && read.HasKeyOf(again)));
+    }
+
+    // A later call writes the table, and may read the row again; or the variable may hold a clone by now.
+    bool IsDoubtful(Site site, List<IOperation> origins, IOperation table) =>
+        code.OperationsOf(site).Any(operation => Follows(operation, site.Operation) && CallsWriter(operation, table))
+        || origins.OfType<ILocalReferenceOperation>().Any(origin => code.ValuesOf(origin.Local)
+            .Any(value => value.Parent is ISimpleAssignmentOperation
+                && value.Descendants().Any(part => part.Variable().Is(origin.Local))));
+
+    static bool Follows(IOperation operation, IOperation change) =>
+        operation.Syntax.SpanStart >= change.Syntax.Span.End || !operation.Owner().Is(change.Owner());
+
+    static IOperation UserOf(IOperation use) => use.Ancestors().First(ancestor => ancestor is not IConversionOperation);
+
+    bool CallsWriter(IOperation call, IOperation table) =>
+        SourceCode.CalleesOf(call).SelectMany(code.BodiesOf).SelectMany(code.WithCallees)
+            .Any(operation => Writes(operation, table));
+
+    // Tables are told apart by their types, which a range shares with its table.
+    static bool Writes(IOperation operation, IOperation table) =>
+        operation.WrittenTable()?.Type is INamedTypeSymbol written
+        && written.TypeArguments.SequenceEqual(((INamedTypeSymbol)table.Type!).TypeArguments, (a, b) => a.Is(b));
+}

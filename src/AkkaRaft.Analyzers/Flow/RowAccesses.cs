@@ -1,0 +1,69 @@
+namespace AkkaRaft.Analyzers.Flow;
+
+/// <summary>A read or write of one row or cell.</summary>
+/// <param name="Table">The expression that names the table or cell.</param>
+/// <param name="Key">The key, or the first argument of a helper method; null for a cell.</param>
+/// <param name="Value">What a write stores; null for a read.</param>
+internal sealed record RowAccess(IOperation Operation, IOperation Table, IOperation? Key, IOperation? Value = null)
+{
+    public bool HasTableOf(RowAccess other) => Table.Variable() is { } table && table.Is(other.Table.Variable());
+
+    public bool HasKeyOf(RowAccess other) =>
+        HasTableOf(other) && SyntaxFactory.AreEquivalent(Key?.Syntax, other.Key?.Syntax, topLevel: false);
+}
+
+/// <summary>Recognizes reads and writes by key, also through helper methods such as Load(id) and Save(row).</summary>
+internal sealed class RowAccesses(SourceCode code, Mutations mutations)
+{
+    public RowAccess? AsRead(IOperation operation)
+    {
+        if (operation is IInvocationOperation helper && code.HasBody(helper.TargetMethod))
+        {
+            return mutations.OriginsOf(helper).FirstOrDefault(origin => origin.Type.IsTableOrCell()) is { } source
+                && helper.Type.Is(source.Type.RowType())
+                ? new RowAccess(helper, source, KeyOf(helper))
+                : null;
+        }
+
+        return operation.Member()?.Name is "this[]" or "Value" or "TryGetValue" or "GetValueOrDefault" or "Update"
+            && !operation.IsOnlyWritten() && operation.Receiver() is { } table && table.Type.IsTableOrCell()
+            ? new RowAccess(operation, table, KeyOf(operation))
+            : null;
+    }
+
+    public RowAccess? AsWrite(IOperation operation)
+    {
+        if (operation is ISimpleAssignmentOperation simple && simple.Target.WrittenTable() is { } assigned)
+            return new RowAccess(simple, assigned, KeyOf(simple.Target), simple.Value);
+        if (operation is ICompoundAssignmentOperation or IIncrementOrDecrementOperation
+            && operation.ChildOperations.First() is var target && target.WrittenTable() is { } changed)
+            return new RowAccess(operation, changed, KeyOf(target), operation);
+        if (operation is not IInvocationOperation call) return null;
+        if (call.WrittenTable() is { } updated)
+            return call.TargetMethod.Name == "Update" ? new RowAccess(call, updated, KeyOf(call), call) : null;
+
+        return (from inner in code.BodiesOf(call.TargetMethod).SelectMany(body => body.Descendants())
+                let table = inner.IsOnlyWritten() ? inner.WrittenTable() : null
+                where table is not null
+                let parameter = ((IAssignmentOperation)inner.Parent!).Value.Unconverted().Variable()
+                from argument in call.Arguments
+                where parameter is not null && parameter.Is(argument.Parameter?.OriginalDefinition)
+                select new RowAccess(call, table, KeyOf(call), argument.Value)).FirstOrDefault();
+    }
+
+    /// <summary>The reads of the same table from which the write's value is computed.</summary>
+    public IEnumerable<RowAccess> ReadsBehind(RowAccess write) => ReadsIn(write.Value).Where(write.HasTableOf);
+
+    /// <summary>The reads in an expression, and in the values of its locals.</summary>
+    public IEnumerable<RowAccess> ReadsIn(IOperation? expression) =>
+        Graph.Reachable<IOperation>(expression is null ? [] : [expression], operation => operation switch
+        {
+            _ when AsRead(operation) is not null => [],
+            ILocalReferenceOperation local => code.ValuesOf(local.Local).Where(value => value is not ILoopOperation),
+            _ => operation.ChildOperations,
+        }).Select(AsRead).OfType<RowAccess>();
+
+    static IOperation? KeyOf(IOperation access) =>
+        ((access as IPropertyReferenceOperation)?.Arguments ?? access.Arguments())
+        .Select(argument => argument.Value.Unconverted()).FirstOrDefault(value => !value.Type.IsTableOrCell());
+}
