@@ -22,16 +22,18 @@ internal sealed class HostedMachine : IDisposable
     readonly IActorRef _actor;
     readonly ActorCell _cell;
 
-    public HostedMachine(Func<RaftStateMachine> make, IPayloadCodec codec)
+    public HostedMachine(Func<RaftStateMachine> make, IPayloadCodec codec, TimeProvider time)
     {
         var producer = new Producer(make);
         _actor = Shared.Value.ActorOf(Props.CreateBy(producer));
         (Machine, _cell) = producer.Made.Task.GetAwaiter().GetResult();
-        var started = _actor.Ask<MachineStarted>(new StartMachine(codec), TimeSpan.FromMinutes(1)).GetAwaiter()
-            .GetResult();
+        var started = _actor.Ask<MachineStarted>(new StartMachine(codec) { Time = time }, TimeSpan.FromMinutes(1))
+            .GetAwaiter().GetResult();
         codec.Admit(started.Types);
         if (started.WhyNoSnapshots is { } why)
             throw new InvalidOperationException($"The state of {Machine.GetType()} cannot be stored: {why}");
+        if (MachineKinds.WhyInvalid(started) is { } invalid)
+            throw new InvalidOperationException($"{Machine.GetType()} {invalid}");
     }
 
     public RaftStateMachine Machine { get; }

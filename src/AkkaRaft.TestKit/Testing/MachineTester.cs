@@ -34,8 +34,9 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         var registry = HostedMachine.NewTypes();
         types?.Invoke(registry);
         _codec = registry.Codec;
-        _hosted = new HostedMachine(_make, _codec);
-        Append(id => new NoOpEntry(id, Time) { Seed = 1, Origin = 1 });
+        _hosted = Host();
+        Append(id => new NoOpEntry(id, Time)
+            { Seed = 1, Origin = 1, IsTransactional = Machine.Definition.TransactionsSince == 1 });
         Upgrade(version);
     }
 
@@ -64,7 +65,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         if (Machine.Definition.Commands.Find(command, Machine.Replicated.Version) is null)
             throw new CommandRejectedException($"{typeof(T)} has no handler for the command {command.GetType()} in "
                 + $"version {Machine.Replicated.Version}. Nothing was changed. Register one in its constructor.");
-        var result = Append(id => new CommandEntry(id, Time, _codec.Encode(command, Formats.Newest))).Results[0];
+        var result = Propose(new Proposal(1, _codec.Encode(command, Formats.Newest))).Results[0];
         return result.Error is { } error
             ? throw new ResultUnavailableException(error, result.Entry.Index)
             : Decoded(result.Value);
@@ -98,7 +99,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         while (NextTimer() is var (firing, due) && due <= until)
         {
             if (due > GroupClock) GroupClock = due;
-            Append(id => new NoteEntry(id, Time, firing));
+            Propose(new Proposal { Note = firing });
         }
 
         GroupClock = until;
@@ -143,7 +144,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
                 throw OutboxDelivery.NoCommand(result);
             var ended = new DeliveryEnded(ordinal, result is null ? null : _codec.Encode(result, Formats.Newest),
                 error);
-            Append(id => new NoteEntry(id, Time, ended));
+            Propose(new Proposal { Note = ended });
         }
 
         return given;
@@ -161,8 +162,12 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     /// <summary>Runs the <c>Version</c> steps, as a group does once all its nodes have them.</summary>
     /// <param name="version">Up to this one; null for the machine's newest.</param>
     /// <exception cref="StateMachineFailedException">A step threw, or the machine lacks that version.</exception>
-    public void Upgrade(int? version = null) => Append(id => new AgreementEntry(id, Time,
-        Capabilities.None with { Version = version ?? Machine.Definition.Versions.Newest }));
+    public void Upgrade(int? version = null)
+    {
+        var to = version ?? Machine.Definition.Versions.Newest;
+        Append(id => new AgreementEntry(id, Time,
+            Capabilities.None with { Version = to, IsTransactional = Machine.Definition.TransactionsSince <= to }));
+    }
 
     /// <summary>Takes a snapshot, for this tester or for one of another build.</summary>
     /// <exception cref="InvalidOperationException">The machine takes no snapshots.</exception>
@@ -184,7 +189,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         var (last, bytes) = (snapshot.Last, snapshot.Bytes);
-        var next = new HostedMachine(_make, _codec);
+        var next = Host();
         var reader = new SnapshotReader(
             new StoredSnapshot(new SnapshotMeta(last, Configuration.Empty), bytes.Length, SnapshotChecksum.Of(bytes)),
             offset => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(offset == 0 ? [bytes] : []));
@@ -214,10 +219,29 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     // On the pool: the test's synchronization context may have only the thread that waits here.
     static void Wait(Func<Task> work) => Task.Run(work).GetAwaiter().GetResult();
 
+    HostedMachine Host() => new(_make, _codec, new TesterClock(() => Time));
+
+    EntryId NextId => new(Machine.Replicated.Applied.Next, Term);
+
+    LogMoment Moment => new(Formats.Newest, GroupClock);
+
+    // As on a leader, a transactional handler's changes are rolled back, and only its serialized writes are applied.
+    ApplyOutput Propose(Proposal proposal)
+    {
+        if (!Machine.Replicated.IsTransactional) return Append(proposal);
+        var batch = _hosted.Run(replica => replica.Evaluator.Evaluate(new EvaluateBatch(
+            new BatchBasis(NextId, Time, Moment), [], [new Candidate(proposal)], EvaluationRules.Unfragmented)));
+        var output = Append(batch.Entries.Single());
+        return batch.Failures is [var (failed, _, cause, _)]
+            ? throw CommandFailedException.Of(CommandFailure.Of(FailureEffect.RolledBack, cause), failed.Index, cause)
+            : output;
+    }
+
+    ApplyOutput Append(Proposal proposal) => Append(id => Proposals.EntryOf(proposal, id, Time, Moment));
+
     ApplyOutput Append(Func<EntryId, LogEntry> make)
     {
-        var entry = make(new EntryId(Machine.Replicated.Applied.Next, Term))
-            with { Moment = new LogMoment(Formats.Newest, GroupClock) };
+        var entry = make(NextId) with { Moment = Moment };
         var output = _hosted.Run(replica => replica.Entries.Apply([new CommittedEntry(entry, WantsResult: true)]));
         if (output.Fault is { } fault) ExceptionDispatchInfo.Throw(fault);
         return output.Thrown is [var (failed, _, cause, failure)]
@@ -249,6 +273,15 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
             .Any(row => ActionRows.MessageIn(row) is { HasKey: true } earlier && earlier.Key == key);
 
     object? Decoded(Payload? value) => value is null ? null : _codec.Decode(value);
+
+    sealed class TesterClock(Func<DateTimeOffset> now) : TimeProvider
+    {
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override DateTimeOffset GetUtcNow() => now();
+
+        public override long GetTimestamp() => now().UtcTicks;
+    }
 }
 
 /// <summary>A snapshot that a <see cref="MachineTester{T}"/> took.</summary>

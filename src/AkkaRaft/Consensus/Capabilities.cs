@@ -20,8 +20,11 @@ internal sealed record Capabilities
     /// <summary>The state machine's version; 1 if it declares none.</summary>
     public int Version { get; init; } = 1;
 
-    public int Size =>
-        Commands.Sum(SizeOf) + Members.Sum(type => SizeOf(type.Key) + type.Value.Sum(SizeOf)) + sizeof(int);
+    /// <summary>Whether that version runs its handlers on the leader.</summary>
+    public bool IsTransactional { get; init; }
+
+    public int Size => Commands.Sum(SizeOf) + Members.Sum(type => SizeOf(type.Key) + type.Value.Sum(SizeOf))
+        + sizeof(int) + (IsTransactional ? 2 : 0);
 
     /// <summary>The union of both. The newer description of a type replaces the older one.</summary>
     public Capabilities With(Capabilities gained) => new()
@@ -29,6 +32,7 @@ internal sealed record Capabilities
         Commands = Commands.Union(gained.Commands),
         Members = Members.SetItems(gained.Members),
         Version = Math.Max(Version, gained.Version),
+        IsTransactional = IsTransactional || gained.IsTransactional,
     };
 
     public Capabilities Intersect(Capabilities other) => new()
@@ -38,11 +42,12 @@ internal sealed record Capabilities
             .SetItems(other.Members.Where(type => Members.ContainsKey(type.Key))
                 .Select(type => KeyValuePair.Create(type.Key, Common(MembersOf(type.Key), type.Value)))),
         Version = Math.Min(Version, other.Version),
+        IsTransactional = IsTransactional && other.IsTransactional,
     };
 
     /// <summary>Whether an agreement on <paramref name="other"/> already covers this.</summary>
     public bool IsWithin(Capabilities other) =>
-        Version <= other.Version && Commands.IsSubsetOf(other.Commands)
+        Version <= other.Version && (!IsTransactional || other.IsTransactional) && Commands.IsSubsetOf(other.Commands)
         && Members.All(type => other.Members.TryGetValue(type.Key, out var members) && type.Value.SetEquals(members));
 
     public ImmutableSortedSet<string> MembersOf(string type) => Members.GetValueOrDefault(type) ?? None.Commands;

@@ -60,6 +60,9 @@ internal sealed record CoreOptions
     /// <summary>Entries up to here leave the log as soon as a snapshot covers them, however few they are.</summary>
     public LogIndex Obsolete { get; init; }
 
+    /// <summary>Whether a group that this node begins runs its handlers on the leader.</summary>
+    public bool BeginsTransactional { get; init; }
+
     public bool TakesSnapshots { get; init; }
 
     /// <summary>Whether the state machine's tables are on disk. A snapshot then only flushes their changes.</summary>

@@ -95,6 +95,9 @@ internal sealed record RenewMachine : Effect
 /// <summary>The proposal is in the log. Whether it stays is known once its index is committed.</summary>
 internal sealed record ProposalAppended(long ProposalId, EntryId Entry) : Effect;
 
+/// <summary>All proposals of an <see cref="AppendBatch"/> are in the log.</summary>
+internal sealed record BatchAppended(AppendBatch Batch) : Effect;
+
 /// <summary>The proposal never was in the log, and never will be.</summary>
 internal sealed record ProposalRefused(long ProposalId, RequestRefusal Reason) : Effect;
 

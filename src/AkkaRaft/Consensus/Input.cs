@@ -19,6 +19,24 @@ internal sealed record EntriesPersisted(long WriteId, EntryId Last) : Input;
 /// <summary>The leader appends the commands in this order, as one batch.</summary>
 internal sealed record Propose(IReadOnlyList<Proposal> Proposals) : Input;
 
+/// <summary>The leader sets <see cref="LeaderState.Evaluating"/> for its next batch of transactions.</summary>
+internal sealed record PrepareBatch : Input
+{
+    public static readonly PrepareBatch Instance = new();
+}
+
+/// <summary>
+/// The leader appends all of these, with <see cref="BatchAppended"/>, if its log still ends where they were evaluated.
+/// Otherwise it appends none.
+/// </summary>
+internal sealed record AppendBatch(BatchBasis Basis, IReadOnlyList<Proposal> Proposals) : Input;
+
+/// <summary>The first entry and the clocks for which a batch of transactions is evaluated.</summary>
+internal sealed record BatchBasis(EntryId First, DateTimeOffset Time, LogMoment Moment)
+{
+    public EntryId IdAt(int offset) => First with { Index = First.Index + offset };
+}
+
 /// <summary>
 /// An entry to append: a command, or else whichever property is set. The resulting effect repeats the id.
 /// </summary>
@@ -62,6 +80,9 @@ internal sealed record Applied(LogIndex Index) : Input
 
     /// <summary>With tables on disk: the size of the write buffer that no flush has taken yet.</summary>
     public long StateBytes { get; init; }
+
+    /// <inheritdoc cref="NodeState.Obsolete" />
+    public LogIndex Obsolete { get; init; }
 }
 
 internal sealed record MachineChanged(RaftMachineCondition Condition) : Input;

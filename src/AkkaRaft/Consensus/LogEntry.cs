@@ -38,13 +38,23 @@ internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id,
     /// </summary>
     public ulong Origin { get; init; }
 
-    protected override int OwnSize => (Seed == 0 ? 0 : 20) + (Origin == 0 ? 0 : 9);
+    /// <summary>
+    /// In a group's first entry: its handlers run on the leader. An agreement could not say that in time, because it
+    /// needs all members, and a majority accepts commands.
+    /// </summary>
+    public bool IsTransactional { get; init; }
+
+    protected override int OwnSize => (Seed == 0 ? 0 : 20) + (Origin == 0 ? 0 : 9) + (IsTransactional ? 2 : 0);
 }
 
 internal sealed record CommandEntry(EntryId Id, DateTimeOffset Time, Payload Command) : LogEntry(Id, Time)
 {
     /// <summary>The command's position in its client's session; null outside of a session.</summary>
     public SessionStamp? Stamp { get; init; }
+
+    /// <summary>Whether the payload holds what the command's handler did on the leader, not the command.</summary>
+    public bool IsTransaction =>
+        (PayloadReference.In(Command)?.SerializerId ?? Command.SerializerId) == Payload.TransactionId;
 
     protected override int OwnSize => Command.Size + (Stamp is null ? 0 : SessionStamp.Size);
 }

@@ -37,6 +37,9 @@ internal static class Formats
     /// <summary>Release 0.4: rules that keep the fault of one value or handler from spreading.</summary>
     public const int Containment = 6;
 
+    /// <summary>The same format, for handlers that run on the leader.</summary>
+    public const int Transactions = Containment;
+
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = Containment;
 }

@@ -10,7 +10,7 @@ internal sealed class NodeState
     {
         Self = self;
         Storage = recovered.Storage;
-        Options = options;
+        (Options, Obsolete) = (options, options.Obsolete);
         Seed = recovered.Seed;
         Random = new ElectionRandom(seed);
         Pauses = new Pauses(options.ElectionTimeoutMin);
@@ -148,6 +148,9 @@ internal sealed class NodeState
 
     /// <summary>When the commit index last rose; null if not since the start. For diagnosis only.</summary>
     public TimeSpan? LastCommit { get; set; }
+
+    /// <summary>Entries up to here are compacted once a snapshot covers them: no peer should replay them.</summary>
+    public LogIndex Obsolete { get; set; }
 
     /// <summary>The last index sent to the state machine.</summary>
     public LogIndex Applying { get; set; }

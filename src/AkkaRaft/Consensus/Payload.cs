@@ -11,6 +11,9 @@ internal sealed class Payload : IEquatable<Payload>
     /// <summary>Bytes besides manifest and content, on the wire and in the journal; rounded up.</summary>
     public const int Overhead = 24;
 
+    /// <summary>The serializer id that marks a transaction. Those of real serializers are not negative.</summary>
+    public const int TransactionId = -7465;
+
     /// <summary>Pass the checksum for bytes that were stored or sent; for new ones it is computed.</summary>
     public Payload(int serializerId, string manifest, ReadOnlyMemory<byte> bytes, uint? checksum = null)
     {

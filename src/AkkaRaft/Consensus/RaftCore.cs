@@ -37,6 +37,12 @@ internal sealed class RaftCore
             case Propose propose:
                 Proposals.OnPropose(_node, propose, effects);
                 break;
+            case PrepareBatch:
+                Proposals.OnPrepare(_node);
+                break;
+            case AppendBatch batch:
+                Proposals.OnBatch(_node, batch, effects);
+                break;
             case Read read:
                 ReadIndex.OnRead(_node, read, effects);
                 break;

@@ -74,6 +74,11 @@ internal sealed class MachineDriver(NodeContext context)
             throw Refusal($"its state machine has an outbox of {unhandled}, and there is "
                 + $"no handler for it. Nothing was changed. Register an IOutboxHandler<{unhandled.Name}> as a service, "
                 + "or without a host pass it to Raft.Start in OutboxHandlers.");
+        if (MachineKinds.WhyInvalid(machine) is { } invalid) throw Refusal($"its state machine {invalid}");
+        if (machine.TransactionsSince is not null && context.Settings.MaxFormat < Formats.Transactions)
+            throw Refusal($"its state machine is transactional, which needs format {Formats.Transactions}, and "
+                + $"{context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is {context.Settings.MaxFormat}. Nothing "
+                + "was changed. Remove that setting on all nodes.");
         if ((machine.TablesSince is not null || machine.Actions.Types.Any())
             && context.Settings.MaxFormat < Formats.Tables)
             throw Refusal($"its state machine has tables, an outbox or a feed, which "
@@ -102,6 +107,8 @@ internal sealed class MachineDriver(NodeContext context)
         if (entries.Length <= MaxEntriesAtOnce) Send(new ApplyEntries(entries));
         else foreach (var some in entries.Chunk(MaxEntriesAtOnce)) Send(new ApplyEntries(some));
     }
+
+    public void Evaluate(EvaluateBatch batch) => Send(batch);
 
     /// <summary>Queues a query until <see cref="RunQueries"/>.</summary>
     public void Add(RunQuery query) => _queries.Add(query);

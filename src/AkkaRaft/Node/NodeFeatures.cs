@@ -17,7 +17,8 @@ internal sealed class NodeFeatures
         var node = Node = new ActiveNode(core, () => context.Now, All);
 
         // Features that others depend on, and shared parts. Each uses only those above it.
-        var proposals = new ProposalQueue(node);
+        var waiting = new WaitingProposals(context.Settings.MaxPendingProposalBytes);
+        var proposals = new ProposalQueue(node, waiting);
         var requests = new OwnRequests(node);
         var agreement = new Agreement(context.Id, types) { Agreed = ready.Agreed };
         var peerAdmission = new PeerAdmission(ready.Identity, context.Options.DataPath) { History = ready.History };
@@ -33,6 +34,8 @@ internal sealed class NodeFeatures
         Quiescence = new QuiescenceDriver(context, node, peers);
         Transfers = new TransferRequests(context, node, hints);
         var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers);
+        var handover = new BuildHandover(context, node, agreement, peers, Transfers);
+        var fatal = new FatalHandlers();
         Resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
         var digests = new ReplicaDigests(context, node);
@@ -91,6 +94,8 @@ internal sealed class NodeFeatures
             new ExtraSnapshots(context, node, requests, failures),
             // OnRestored: steps the core, after all others have adopted the restored state.
             Snapshots,
+            // AfterMessage: takes what all others have proposed.
+            new LeaderEvaluation(context, node, waiting, handover, fatal),
             // AfterMessage and Close: last, because it sends the replies that all others have produced.
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
                 failures, replies, retained.Connections));
@@ -124,6 +129,7 @@ internal sealed class NodeFeatures
             settings.ToCoreOptions() with
             {
                 TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
+                BeginsTransactional = ready.Admitted.Machine.TransactionsSince == 1,
                 TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
                 QuiesceAfter = options.Heartbeats is null ? null : settings.RestAfter,
                 MaxFormat = Math.Min(settings.MaxFormat, options.HighestFormat),

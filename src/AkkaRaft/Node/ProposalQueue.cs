@@ -1,20 +1,24 @@
 namespace AkkaRaft.Node;
 
-/// <summary>Receives the outcome of each of its proposals exactly once, inside a step of the core.</summary>
+/// <summary>Receives the outcome of each of its proposals exactly once, perhaps inside a step of the core.</summary>
 internal interface IProposer
 {
     void OnAppended(long proposalId, EntryId entry);
 
     /// <summary>The proposal never was in the log, and never will be.</summary>
     void OnRefused(long proposalId, RequestRefusal reason);
+
+    /// <summary>Gives up the proposal's command, if it is decoded already.</summary>
+    object? TakeDecoded(long proposalId) => null;
 }
 
 /// <summary>
 /// The only way into the log for client writes, fragments of large commands and the node's own entries. Proposals are
-/// appended in the order in which they were added. A callback reports each append or refusal; it may run before or
-/// after <see cref="Submit"/> returns, and callers must work either way.
+/// appended in the order in which they were added, in a transactional group by way of <see cref="WaitingProposals"/>.
+/// A callback reports each append or refusal; it may run before or after <see cref="Submit"/> returns, and callers must
+/// work either way.
 /// </summary>
-internal sealed class ProposalQueue(ActiveNode node) : INodeFeature
+internal sealed class ProposalQueue(ActiveNode node, WaitingProposals waiting) : INodeFeature
 {
     readonly List<Proposal> _unsubmitted = [];
 
@@ -28,11 +32,27 @@ internal sealed class ProposalQueue(ActiveNode node) : INodeFeature
     public bool MayPropose =>
         node.State.Leadership is { Transfer: null } leader && node.State.Applied >= leader.FirstIndex;
 
+    /// <summary>Whether commands are evaluated here before they are appended.</summary>
+    public bool Evaluates => waiting.IsInUse && node.State.Role == RaftRole.Leader;
+
     /// <summary>Adds proposals to the next batch, under ids that the proposer has chosen.</summary>
     public void Add(ReadOnlySpan<Proposal> proposals, IProposer? proposer)
     {
-        _unsubmitted.AddRange(proposals);
-        foreach (ref readonly var proposal in proposals) _undecided.Enqueue((proposal.ProposalId, proposer));
+        foreach (ref readonly var proposal in proposals)
+        {
+            // A failure from before a group's switch holds back the machine's output until its record is in the log.
+            // No batch is evaluated meanwhile, so the record must not wait for one.
+            if (Evaluates && proposal.Note is not FailureRecord)
+            {
+                waiting.Add(proposal, proposer);
+                continue;
+            }
+
+            _unsubmitted.Add(proposal);
+            _undecided.Enqueue((proposal.ProposalId, proposer));
+            // No handler may run at apply after this entry.
+            if (proposal.Agreement is { IsTransactional: true }) waiting.IsInUse = true;
+        }
     }
 
     /// <summary>Adds an entry of the node's own to the next batch.</summary>
@@ -50,7 +70,10 @@ internal sealed class ProposalQueue(ActiveNode node) : INodeFeature
         node.Step(batch);
     }
 
-    /// <summary>Submits notes, the leader's own entries. No limit applies, so all or none are appended.</summary>
+    /// <summary>
+    /// Submits notes, the leader's own entries. No limit applies. If the last one is appended, all are; if it is
+    /// refused, some before it may have been appended.
+    /// </summary>
     /// <param name="notes">At least one.</param>
     /// <param name="onDecided">Gets the last appended entry, or null after a refusal.</param>
     public void Propose(IReadOnlyList<MachineNote> notes, Action<EntryId?>? onDecided = null)

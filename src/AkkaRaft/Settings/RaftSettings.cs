@@ -251,6 +251,9 @@ public sealed class RaftSettings
     /// <summary>The most bytes of a command or query, in fragments or not.</summary>
     internal int LargestRequest => Math.Max(MaxCommandSize, MaxPayloadSize);
 
+    /// <summary>The size of one part of a large command or transaction in the log.</summary>
+    internal int FragmentBytes => Math.Clamp(AppendMaxBytes - EntryOverhead, 2048, 64 * 1024);
+
     /// <summary>The most entries in one AppendEntries. Default 1000.</summary>
     public int AppendMaxEntries => Get(SettingKeys.AppendMaxEntries);
 

@@ -24,6 +24,9 @@ internal interface INodeObserver
     /// <summary>A command handler is about to run. Not called for a deduplicated retry.</summary>
     void HandlerRuns(CommandEntry entry) { }
 
+    /// <summary>A leader's handler has returned, for an entry that may never be appended. This may throw too.</summary>
+    void HandlerEvaluated(CommandEntry entry) { }
+
     /// <summary>The handler has returned. The simulation throws here to inject a failure of the handler.</summary>
     void HandlerReturns(CommandEntry entry) { }
 }

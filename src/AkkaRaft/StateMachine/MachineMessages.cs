@@ -33,6 +33,9 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     /// <summary>The version from which the machine's state is in tables; null if it never is.</summary>
     public int? TablesSince { get; init; }
 
+    /// <inheritdoc cref="MachineDefinition.TransactionsSince" />
+    public int? TransactionsSince { get; init; }
+
     public bool HasChecksum { get; init; }
 
     public ActionDeclarations Actions { get; init; } = new();
@@ -80,6 +83,9 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
 {
     /// <inheritdoc cref="Applied.HasDeadlines" />
     public bool HasDeadlines { get; init; }
+
+    /// <inheritdoc cref="ReplicatedState.IsTransactional" />
+    public bool IsTransactional { get; init; }
 
     public Capabilities? Agreed { get; init; }
 

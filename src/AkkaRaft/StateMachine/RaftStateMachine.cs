@@ -12,7 +12,7 @@ namespace AkkaRaft;
 /// <summary>
 /// The base of a replicated state machine: an actor whose state results from the committed commands, in log order, and
 /// so is equal on every node (Raft 2). Register handlers in the constructor with <c>Command</c> and <c>Query</c>.
-/// Prefer <see cref="TableStateMachine"/>, which needs no snapshot code and rolls back a command that fails.
+/// Prefer <see cref="TransactionalStateMachine"/>, which needs no snapshot code and no deterministic handlers.
 /// </summary>
 /// <remarks>
 /// <para>A command handler may use only the command, the state and <see cref="Entry"/>: no clock, no random numbers, no
@@ -31,7 +31,6 @@ public abstract partial class RaftStateMachine : UntypedActor
     readonly HandlerWait _wait = new();
     Replica? _replica;
     MachineActivity _activity = new();
-    TimeProvider _time = TimeProvider.System;
     bool _hasWarnedOfPause;
 
     /// <summary>Creates a state machine without handlers.</summary>
@@ -46,6 +45,8 @@ public abstract partial class RaftStateMachine : UntypedActor
     protected EntryContext Entry => Scope.Entry ?? throw new InvalidOperationException(
         "Entry was read outside a command handler, where there is none. Keep what a query needs of it in the state, "
         + "in a command handler.");
+
+    internal TimeProvider NodeTime { get; private set; } = TimeProvider.System;
 
     internal ApplyScope Scope { get; } = new();
 
@@ -220,11 +221,16 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     void Handle(object message)
     {
-        if (message is ApplyEntries or RunQueries or CaptureSnapshot) _activity.OnTaken();
+        if (message is ApplyEntries or EvaluateBatch or RunQueries or CaptureSnapshot) _activity.OnTaken();
         switch (message)
         {
             case ApplyEntries apply:
                 Apply(apply);
+                break;
+            case EvaluateBatch batch:
+                var evaluated = Replica.Evaluator.Evaluate(batch);
+                Replica.EndReads();
+                Sender.Tell(evaluated);
                 break;
             case RunQueries { Queries: var queries }:
                 var answered = new QueriesAnswered([.. queries.Select(Answer)]);
@@ -233,7 +239,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 break;
             case StartMachine start:
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
-                (_time, _activity) = (start.Time, start.Activity);
+                (NodeTime, _activity) = (start.Time, start.Activity);
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:
@@ -301,6 +307,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         Sender.Tell(new EntriesApplied(Replicated.Applied, output.Results)
         {
             Agreed = Replicated.Agreed,
+            IsTransactional = Replicated.IsTransactional,
             HasDeadlines = Replicated.Sessions.Count > 0 || Replicated.Timers.View.NeedsClock,
             Actions = Replicated.View,
             Check = Replicated.Checks.Status,
@@ -319,9 +326,9 @@ public abstract partial class RaftStateMachine : UntypedActor
         _activity.Begin(MachineWork.Snapshot, at.Last.Index.Value);
         try
         {
-            var began = _time.GetTimestamp();
+            var began = NodeTime.GetTimestamp();
             var captured = Replica.Capture(at);
-            if (_time.GetElapsedTime(began) is var pause && pause > LongPause && !_hasWarnedOfPause
+            if (NodeTime.GetElapsedTime(began) is var pause && pause > LongPause && !_hasWarnedOfPause
                 && !Replica.HasTables)
             {
                 _hasWarnedOfPause = true;

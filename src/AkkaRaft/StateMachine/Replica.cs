@@ -12,6 +12,9 @@ internal sealed class Replica
     readonly StartMachine _start;
     readonly ActionScope _actions;
 
+    // Created at the first batch, when the codec knows the machine's types.
+    readonly Lazy<BatchEvaluator> _evaluator;
+
     public Replica(MachineDefinition machine, ApplyScope scope, ReplicatedState state, StartMachine start,
         ActionScope actions)
     {
@@ -24,10 +27,14 @@ internal sealed class Replica
             Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck, Disk = Disk,
             Activity = start.Activity,
         };
+        _evaluator = new(() => new BatchEvaluator(machine, state, start,
+            new CommandEvaluator(machine, scope, state, start, actions)));
         Queries = new QueryRunner(machine, state, start.Codec);
     }
 
     public EntryApplier Entries { get; }
+
+    public BatchEvaluator Evaluator => _evaluator.Value;
 
     public QueryRunner Queries { get; }
 
@@ -62,8 +69,11 @@ internal sealed class Replica
     {
         var header = await SnapshotLayout.ReadHeader(reader);
         await SnapshotLayout.Restore(reader, _state);
-        if (_machine.Versions.WhyTooOld(_state.Agreed) is { } why) throw new IncompatibleStateException(why);
-        _actions.RequireHandlers();
+        if ((_machine.Versions.WhyTooOld(_state.Agreed)
+            ?? MachineKinds.WhyNot(_machine.TransactionsSince, _state.IsTransactional, _state.Version)) is { } why)
+            throw new IncompatibleStateException(why);
+        // In a transactional group, a timer or message that this build lacks waits for a leader that has it.
+        if (!_state.IsTransactional) _actions.RequireHandlers();
         var form = Form!;
         if (header.Form != form.Form)
             throw new IncompatibleStateException($"it has {NameOf(header.Form)}, and for version {_state.Version} the "

@@ -57,6 +57,9 @@ internal sealed class ReplicatedState
     /// <summary>The capabilities of all members (<see cref="AgreementEntry"/>); they only grow.</summary>
     public Capabilities? Agreed { get; set; }
 
+    /// <summary>Whether handlers run on the leader, and the log holds their transactions. It never ends.</summary>
+    public bool IsTransactional { get; set; }
+
     /// <summary>The latest <see cref="NoOpEntry.Seed"/>.</summary>
     public UInt128 Seed { get; set; }
 
@@ -66,7 +69,18 @@ internal sealed class ReplicatedState
     /// <summary>The version of the state machine: 1 until all members have a newer one.</summary>
     public int Version => Agreed?.Version ?? 1;
 
-    public void Agree(Capabilities gained) => Agreed = Agreed?.With(gained) ?? gained;
+    public void Agree(Capabilities gained)
+    {
+        Agreed = Agreed?.With(gained) ?? gained;
+        IsTransactional |= gained.IsTransactional;
+    }
+
+    /// <summary>
+    /// The <see cref="Clock"/> of an entry from format 2 on. It is truncated to milliseconds, as in a snapshot: a node
+    /// that restores one must decide like the others.
+    /// </summary>
+    public static DateTimeOffset ClockAt(LogMoment moment) =>
+        DateTimeOffset.UnixEpoch + TimeSpan.FromMilliseconds(moment.Clock.Ticks / TimeSpan.TicksPerMillisecond);
 
     /// <summary>Advances the clocks and sections before an entry is applied, expiring what is due.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -84,10 +98,8 @@ internal sealed class ReplicatedState
         Format = moment.Format;
         if (entry is NoOpEntry { Seed: var seed } && seed != 0) Seed = seed;
         if (entry is NoOpEntry { Origin: var origin } && origin != 0 && origin != Origin) BeginHistory(origin, entry);
-        // Truncated to milliseconds, as in a snapshot: a node that restores one must decide like the others.
-        var now = Format < Formats.GroupClock
-            ? time
-            : DateTimeOffset.UnixEpoch + TimeSpan.FromMilliseconds(moment.Clock.Ticks / TimeSpan.TicksPerMillisecond);
+        IsTransactional |= entry is NoOpEntry { IsTransactional: true };
+        var now = Format < Formats.GroupClock ? time : ClockAt(moment);
         if (now > Clock) Clock = now;
         foreach (var section in _sections) section.Advance(entry, this);
     }

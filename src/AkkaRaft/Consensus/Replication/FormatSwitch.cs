@@ -36,6 +36,7 @@ internal static class FormatSwitch
             Moment = GroupClock.Next(node) with { Format = format },
             Seed = format >= Formats.Tables ? node.Seed : 0,
             Origin = format >= Formats.Tables ? OriginOf(node) : 0,
+            IsTransactional = BeginsTransactional(node),
         };
 
     // A value that changes whenever committed entries may have been lost. A restore has another cluster id, and a
@@ -50,8 +51,8 @@ internal static class FormatSwitch
     /// format, from 5 on, that all members that have reported can read. No data can be rolled back yet, and a late
     /// member of an older release refuses the entries explicitly.
     /// </summary>
-    public static int OfFirstEntry(NodeState node) =>
-        node.Log.Last == EntryId.Zero
+    public static int OfFirstEntry(NodeState node) => BeginsTransactional(node) ? node.Options.MaxFormat
+        : node.Log.Last == EntryId.Zero
         && node.PeerFormats.Values.Append(node.Options.MaxFormat).Min() is >= Formats.Tables and var shared
         && node.VotesGranted.All(voter => voter == node.Self || node.PeerFormats.ContainsKey(voter))
             ? shared
@@ -79,6 +80,9 @@ internal static class FormatSwitch
         ];
         return waiting.Count == 0 ? null : $"format {next} waits for {string.Join(", ", waiting)}";
     }
+
+    static bool BeginsTransactional(NodeState node) =>
+        node.Options.BeginsTransactional && node.Log.Last == EntryId.Zero;
 
     // An unreachable member may come back as an older release.
     static bool IsReachableAndReads(NodeState node, LeaderState leader, NodeId member, int format) =>

@@ -30,14 +30,18 @@ internal static class GroupClock
         return last with { Clock = clock > last.Clock ? clock : last.Clock };
     }
 
+    /// <summary>A leader's group clock at a later time than that of the core's last step.</summary>
+    public static TimeSpan At(NodeState node, TimeSpan monotonic) =>
+        Next(node).Clock + (monotonic - node.Now.Monotonic);
+
     /// <summary>
     /// Makes the clock durable in an idle group, while something waits for it. A group without deadlines stays
     /// quiescent and writes nothing.
     /// </summary>
     public static void OnTick(NodeState node, Effects effects)
     {
-        // The log must not grow during a transfer (B81), nor while nothing commits.
-        if (node.Leadership is not { HasDeadlines: true, Transfer: null, Retires: null }
+        // The log must not grow during a transfer (B81), nor while nothing commits, and would void an evaluation.
+        if (node.Leadership is not { HasDeadlines: true, Transfer: null, Retires: null, Evaluating: null }
             || node.CommitIndex < node.Log.Last.Index) return;
         var moment = Next(node);
         if (moment.Clock - node.LastMoment.Clock < CheckpointInterval) return;

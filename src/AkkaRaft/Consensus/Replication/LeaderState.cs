@@ -25,6 +25,9 @@ internal sealed class LeaderState
     /// <inheritdoc cref="Applied.HasDeadlines" />
     public bool HasDeadlines { get; set; }
 
+    /// <summary>The basis of the batch that the state machine is evaluating, if any.</summary>
+    public BatchBasis? Evaluating { get; set; }
+
     /// <summary>Up to here this leadership's entries are durable and applied here.</summary>
     public LogIndex Released { get; private set; }
 

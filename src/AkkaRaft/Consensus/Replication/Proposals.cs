@@ -51,12 +51,39 @@ internal static class Proposals
         if (entries.Count > 0) LeaderReplication.Append(node, entries, effects);
     }
 
-    static LogEntry EntryOf(NodeState node, Proposal proposal, EntryId id, DateTimeOffset time,
+    public static void OnPrepare(NodeState node) => node.Leadership?.Evaluating =
+        new BatchBasis(new EntryId(node.Log.Last.Index.Next, node.Term), Timestamp(node), GroupClock.Next(node));
+
+    /// <summary>Appends transactions, which are valid only right after the entries that their handlers saw.</summary>
+    /// <remarks>
+    /// A leader never changes its own log, so with the same term and next index it has the log of the evaluation. By
+    /// log matching (Raft 5.3), every log that ever holds one of these entries has that prefix too. Each transaction
+    /// depends only on earlier entries, so a part of the batch that a later leader keeps is valid by itself.
+    /// </remarks>
+    public static void OnBatch(NodeState node, AppendBatch batch, Effects effects)
+    {
+        node.Leadership?.Evaluating = null;
+        var basis = batch.Basis;
+        if (node.Leadership is not { Transfer: null } || basis.First.Term != node.Term
+            || basis.First.Index != node.Log.Last.Index.Next) return;
+
+        var entries = new LogEntry[batch.Proposals.Count];
+        for (var i = 0; i < entries.Length; i++)
+            entries[i] = EntryOf(node, batch.Proposals[i], basis.IdAt(i), basis.Time, basis.Moment);
+        effects.Add(new BatchAppended(batch));
+        if (entries.Length > 0) LeaderReplication.Append(node, entries, effects);
+    }
+
+    static LogEntry EntryOf(NodeState node, Proposal proposal, EntryId id, DateTimeOffset time, LogMoment moment) =>
+        proposal.Session is OpenSession open
+            ? new OpenSessionEntry(id, time, open.Limits)
+                { Moment = moment, Name = moment.Format < Formats.GroupClock ? null : RandomSessionId(node) }
+            : EntryOf(proposal, id, time, moment);
+
+    /// <summary>The entry of any proposal except one that opens a session.</summary>
+    public static LogEntry EntryOf(Proposal proposal, EntryId id, DateTimeOffset time,
         LogMoment moment) => proposal.Session switch
     {
-        OpenSession open =>
-            new OpenSessionEntry(id, time, open.Limits)
-                { Moment = moment, Name = moment.Format < Formats.GroupClock ? null : RandomSessionId(node) },
         KeepSession keep =>
             new KeepSessionEntry(id, time, keep.Session, keep.LowestUnanswered, keep.Closes) { Moment = moment },
         _ when proposal.Agreement is { } gained => new AgreementEntry(id, time, gained) { Moment = moment },

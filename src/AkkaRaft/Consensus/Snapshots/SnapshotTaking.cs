@@ -28,7 +28,7 @@ internal static class SnapshotTaking
     {
         AnswerRequests(node, effects);
         EndSlowTransfers(node, effects);
-        if (node.Log.Base.Index < node.Options.Obsolete) Compact(node, effects);
+        if (node.Log.Base.Index < node.Obsolete) Compact(node, effects);
         if (!IsDue(node) || node.Applying > node.Log.Durable || !node.Log.TryGetId(node.Applying, out var last)) return;
 
         node.Taking = new SnapshotMeta(last, node.Configurations.CommittedAt(node.Applying))
@@ -119,7 +119,7 @@ internal static class SnapshotTaking
     public static void Compact(NodeState node, Effects effects)
     {
         if (node.Snapshot is not { } snapshot) return;
-        var index = LogIndex.Max(node.Options.Obsolete,
+        var index = LogIndex.Max(node.Obsolete,
             BeforeLast(node, snapshot, node.Options.TrailingEntries, node.Options.TrailingBytes));
         // the state machine needs the rest itself
         index = LogIndex.Min(index, LogIndex.Min(snapshot.Last.Index, node.Applied));

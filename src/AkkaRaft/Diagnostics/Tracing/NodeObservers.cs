@@ -47,6 +47,11 @@ internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
         foreach (var each in all) each.HandlerRuns(entry);
     }
 
+    public void HandlerEvaluated(CommandEntry entry)
+    {
+        foreach (var each in all) each.HandlerEvaluated(entry);
+    }
+
     public void HandlerReturns(CommandEntry entry)
     {
         foreach (var each in all) each.HandlerReturns(entry);

@@ -208,7 +208,8 @@ internal static class EntryFormat
         switch (entry)
         {
             case NoOpEntry noOp:
-                written.NoOp = new Proto.NoOp { Seed = Write(noOp.Seed), Origin = noOp.Origin };
+                written.NoOp = new Proto.NoOp
+                    { Seed = Write(noOp.Seed), Origin = noOp.Origin, IsTransactional = noOp.IsTransactional };
                 break;
             case ConfigurationEntry configuration:
                 written.Configuration = Write(configuration.Configuration);
@@ -287,7 +288,10 @@ internal static class EntryFormat
         return entry.KindCase switch
         {
             Proto.Entry.KindOneofCase.NoOp => new NoOpEntry(id, time)
-                { Moment = moment, Seed = Seed(entry.NoOp.Seed), Origin = entry.NoOp.Origin },
+            {
+                Moment = moment, Seed = Seed(entry.NoOp.Seed), Origin = entry.NoOp.Origin,
+                IsTransactional = entry.NoOp.IsTransactional,
+            },
             Proto.Entry.KindOneofCase.Command =>
                 new CommandEntry(id, time, Read(entry.Command, "command")) { Moment = moment },
             Proto.Entry.KindOneofCase.Configuration =>
@@ -311,6 +315,7 @@ internal static class EntryFormat
         Inside = { capabilities.Members.Select(type => new Proto.TypeMembers
             { Name = WireChecks.Manifest(type.Key), Members = { type.Value } }) },
         Version = (uint)capabilities.Version,
+        IsTransactional = capabilities.IsTransactional,
     };
 
     public static Capabilities Read(Proto.Capabilities capabilities) => new()
@@ -321,6 +326,7 @@ internal static class EntryFormat
         Version = capabilities.Version is > 0 and <= int.MaxValue
             ? (int)capabilities.Version
             : throw WireChecks.Bad($"there is no version {capabilities.Version} of a state machine"),
+        IsTransactional = capabilities.IsTransactional,
     };
 
     /// <summary>Writes a random seed as 16 bytes, or as none if it is 0.</summary>

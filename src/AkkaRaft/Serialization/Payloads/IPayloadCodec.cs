@@ -87,4 +87,7 @@ internal interface IPayloadCodec
 
     /// <summary>Like <see cref="Decode"/>, and reports how the writer's version of the types differs.</summary>
     DecodedPayload Inspect(Payload payload) => new(Decode(payload));
+
+    /// <summary>Like <see cref="Inspect"/>, with all types that <see cref="Decode"/> reads.</summary>
+    DecodedPayload InspectStored(Payload payload) => Inspect(payload);
 }

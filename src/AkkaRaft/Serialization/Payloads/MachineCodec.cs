@@ -90,6 +90,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public object Decode(Payload payload) => _process.Decode(payload);
 
+    public DecodedPayload InspectStored(Payload payload) => _process.Inspect(payload);
+
     public object DecodeState(Payload payload) => _process.DecodeState(payload);
 
     static string CasesOf(Type type) => $"~cases of {TypeNames.Of(type)}";

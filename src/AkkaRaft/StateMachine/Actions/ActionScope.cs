@@ -1,4 +1,5 @@
 using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
@@ -15,10 +16,12 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
     /// <summary>A timer's longest delay, which keeps its due time far from an overflow.</summary>
     static readonly TimeSpan MaxDelay = TimeSpan.FromDays(365_000);
 
-    readonly List<Action> _staged = [];
+    readonly List<StateWrite> _staged = [];
     StoredValues? _values;
 
     public IPayloadCodec? Codec { get; set; }
+
+    public IReadOnlyList<StateWrite> Staged => _staged;
 
     public void SetTimer(string name, object command, bool isHeld, TimeSpan delay = default, bool repeats = false,
         DateTimeOffset? at = null)
@@ -39,14 +42,14 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
             Period = repeats ? delay.Ticks : 0,
             IsNeverHeld = !isHeld,
         };
-        _staged.Add(() => state.Timers.Set(key, timer));
+        Stage(new StateWrite(Proto.WriteKind.SetTimer, ActionRows.Of(key, timer)));
     }
 
     public void CancelTimer(string name)
     {
         Running("A timer was canceled");
         var key = Encoding.UTF8.GetBytes(RaftSelection.Checked(name));
-        _staged.Add(() => state.Timers.Set(key, null));
+        Stage(new StateWrite(Proto.WriteKind.CancelTimer, Row.Of(key, Row.NoValue, [])));
     }
 
     public string Send(object message, string? key)
@@ -60,7 +63,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         };
         if (key is not null) stored.Key = RaftSelection.Checked(key);
-        _staged.Add(() => state.Outbox.Set(ordinal.Key, stored));
+        Stage(new StateWrite(Proto.WriteKind.Send, ActionRows.Of(ordinal.Key, stored)));
         return OutboxSection.IdOf(ordinal, stored);
     }
 
@@ -74,14 +77,14 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
             Clock = entry.GroupClock.Ticks,
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         });
-        _staged.Add(() => state.Feeds.Add(feed, row));
+        Stage(new StateWrite(Proto.WriteKind.Publish, row) { Feed = feed });
     }
 
     /// <returns>Whether anything was staged.</returns>
     public bool Commit()
     {
         if (_staged.Count == 0) return false;
-        foreach (var change in _staged) change();
+        foreach (var change in _staged) change.ApplyTo(state);
         _staged.Clear();
         return true;
     }
@@ -101,6 +104,12 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         Require(state.Outbox.Restored.Values, "outbox messages", "outbox",
             (stored, message) => machine.Actions.Outboxes.Any(
                 type => type.IsInstanceOfType(message) || FlattenedValues.Includes(stored, message, type)));
+    }
+
+    void Stage(StateWrite action)
+    {
+        scope.Transaction?.Count(action.Size);
+        _staged.Add(action);
     }
 
     void Require(IEnumerable<Proto.Payload> samples, string what, string needed, Func<Payload, object, bool> isHandled)

@@ -6,8 +6,11 @@ internal sealed class ApplyOutput
     /// <summary>The results of the entries that clients wait for, in log order.</summary>
     public List<EntryResult> Results { get; } = [];
 
-    /// <summary>The last entry at which the user's code ran; zero if none.</summary>
+    /// <summary>The last entry at which the user's code ran, here or on the leader; zero if none.</summary>
     public LogIndex LastRun { get; set; }
+
+    /// <summary>The last version step of a transactional group, which no build should replay; zero if none.</summary>
+    public LogIndex UpgradedAt { get; set; }
 
     /// <summary>Commands whose handler threw here.</summary>
     public ImmutableList<ThrownCommand> Thrown { get; set; } = [];

@@ -20,6 +20,9 @@ internal sealed class ApplyScope
     /// <summary>Whether the caller is the handler, and not a task that an earlier one has left behind.</summary>
     public bool IsRunning => _running == this;
 
+    /// <summary>The transaction that the leader is evaluating; null in any other handler.</summary>
+    public TransactionScope? Transaction { get; set; }
+
     /// <summary>An error of this node alone. It stops the node even if the handler catches it.</summary>
     public Exception? Fault { get; private set; }
 
@@ -35,22 +38,26 @@ internal sealed class ApplyScope
         return scope._random ??= new EntryRandom(state.Seed, index);
     }
 
-    // The time is the state's wall clock, not the entry's. A leader with a compacted log may not know the latest time
-    // in it, and may stamp an earlier one.
+    // The time is never before the state's wall clock. A leader with a compacted log may not know the latest time in
+    // it, and may stamp an earlier one.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Begin(LogEntry entry, ReplicatedState state)
     {
-        Entry = new EntryContext(entry.Index, entry.Term, state.WallClock)
+        Entry = new EntryContext(entry.Index, entry.Term, entry.Time > state.WallClock ? entry.Time : state.WallClock)
             { GroupClock = entry.Moment.Clock, Version = state.Version };
         (_running, _state, _random, IsUpgrade) = (this, state, null, entry is AgreementEntry);
     }
 
     public void End() => (_running, Entry) = (null, null);
 
-    /// <summary>Records the running handler's <see cref="Fault"/>, and returns it to be thrown.</summary>
+    /// <summary>
+    /// Records that this build cannot do what another may, and returns the error to be thrown. It ends a transaction,
+    /// and is the <see cref="Fault"/> of any other handler.
+    /// </summary>
     public Exception Poison(Exception fault)
     {
-        if (IsRunning) Fault ??= fault;
+        if (Transaction is { } transaction) transaction.Unreadable ??= fault;
+        else if (IsRunning) Fault ??= fault;
         return fault;
     }
 }

@@ -6,8 +6,9 @@ using Proto = AkkaRaft.Serialization.Proto;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// Applies committed entries: deduplicates, decodes, runs the handler, encodes its result. Like
-/// <see cref="RaftCore"/> it takes inputs and returns values, and knows no actor, clock or disk.
+/// Applies committed entries. For a command it deduplicates, decodes, runs the handler and encodes its result; of a
+/// transaction it stores the writes. Like <see cref="RaftCore"/> it takes inputs and returns values, and knows no
+/// actor, clock or disk.
 /// </summary>
 /// <remarks>
 /// The methods that run for each command are optimized at their first call, here and in what they use: the replay of a
@@ -16,6 +17,7 @@ namespace AkkaRaft.StateMachine;
 internal sealed class EntryApplier(
     MachineDefinition machine, ApplyScope scope, ReplicatedState state, IPayloadCodec codec, ActionScope actions)
 {
+    readonly TransactionReader _transactions = new(machine.Tables);
     ApplyOutput _output = new();
 
     public INodeObserver? Observer { get; init; }
@@ -70,6 +72,7 @@ internal sealed class EntryApplier(
                 state.Sessions.Keep(keep.Session, keep.LowestUnanswered, keep.Closes)),
             AgreementEntry agreement => Agree(agreement),
             NoteEntry note => Apply(note, committed),
+            NoOpEntry { Index.Value: 1 } => RequireSameKind(entry),
             _ => null,
         };
         if (ended is { } answer && committed.WantsResult) _output.Results.Add(answer);
@@ -83,6 +86,7 @@ internal sealed class EntryApplier(
     {
         result = null;
         var payload = PayloadReference.In(entry.Command) is { } large ? state.Fragments.Take(large) : entry.Command;
+        if (payload.SerializerId == Payload.TransactionId) return ApplyTransaction(entry, payload);
         if (entry.Stamp is { } attempt
             && state.Sessions.Judge(attempt, out var known) is var verdict and not EntryVerdict.New)
             return SessionEntryResults.Of(entry.Id, verdict, known);
@@ -97,11 +101,49 @@ internal sealed class EntryApplier(
         var encoded = Encode(entry, result);
         if (entry.Stamp is not { } stamp)
             return new EntryResult(entry.Id, encoded.Value, encoded.Error) { Failure = encoded.Failure };
-        // An oversized result would evict all others from its session, and then be evicted itself.
-        var isKept = state.Format < Formats.Tables || !state.Sessions.IsTooLarge(stamp, encoded);
-        state.Sessions.Record(stamp, isKept ? encoded : encoded.Forgotten());
+        Record(stamp, encoded);
         return SessionEntryResults.Of(entry.Id, EntryVerdict.Done, encoded);
     }
+
+    // The leader has judged the session, and later transactions have read these writes. So they are stored even if the
+    // session has ended since. That is still exactly once: an ended session refuses every further copy.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    EntryResult? ApplyTransaction(CommandEntry entry, Payload payload)
+    {
+        SessionResult? known = null;
+        var verdict = entry.Stamp is { } attempt ? state.Sessions.Judge(attempt, out known) : EntryVerdict.New;
+        Transaction transaction;
+        try
+        {
+            transaction = _transactions.Read(payload);
+            transaction.ApplyTo(state, entry.Moment.Clock);
+        }
+        catch (Exception cause) when (cause is not RaftInvariantException)
+        {
+            throw Fault(entry, payload.Manifest, $"its writes cannot be stored: {cause.Message}", cause);
+        }
+
+        // An entry between evaluation and apply may have made room in the session. The client then retries.
+        if (transaction.IsSkipped)
+            return SessionEntryResults.Of(entry.Id, verdict == EntryVerdict.New ? EntryVerdict.BeyondLimit : verdict,
+                known);
+
+        _output.LastRun = entry.Index;
+        if (entry.Stamp is { } stamp && verdict == EntryVerdict.New)
+            Record(stamp, new SessionResult(entry.Index, transaction.Result, null) { Failure = transaction.Failure });
+        return new EntryResult(entry.Id, transaction.Result, null) { Failure = transaction.Failure };
+    }
+
+    // An oversized result would evict all others from its session, and then be evicted itself.
+    void Record(SessionStamp stamp, SessionResult result) => state.Sessions.Record(stamp,
+        state.Format < Formats.Tables || !state.Sessions.IsTooLarge(stamp, result) ? result : result.Forgotten());
+
+    EntryResult? RequireSameKind(LogEntry entry) =>
+        MachineKinds.WhyNot(machine.TransactionsSince, state.IsTransactional, state.Version) is { } why
+            ? throw new StateMachineFailedException(entry.Id, "the group's kind of state machine",
+                $"The state machine {machine.Type} could not apply entry {entry.Index}, and the node stops: {why}. No "
+                + "data is lost.", null)
+            : null;
 
     EntryResult? Apply(NoteEntry entry, CommittedEntry committed)
     {
@@ -249,8 +291,10 @@ internal sealed class EntryApplier(
         var from = state.Version;
         if (machine.Versions.WhyTooOld(entry.Gained) is { } why) throw Fault(entry, "the group's agreement", why, null);
         state.Agree(entry.Gained);
+        RequireSameKind(entry);
         if (state.Version == from) return null;
         _output.LastRun = entry.Index;
+        if (state.IsTransactional) _output.UpgradedAt = entry.Index;
         scope.Begin(entry, state);
         try
         {

@@ -12,6 +12,9 @@ internal enum MachineWork : byte
     Snapshot = 4,
     Restore = 5,
     Message = 6,
+
+    /// <summary>A handler on the leader. Its number is a <see cref="HandlerRunId"/>.</summary>
+    Transaction = 7,
 }
 
 /// <summary>
@@ -40,6 +43,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     {
         MachineWork.Entry => $"the deserialization, version step or state check at index {number}",
         MachineWork.Command => $"the handler of command {type} at index {number}",
+        MachineWork.Transaction => $"the handler of command {type}",
         MachineWork.Query => $"the handler of query {type}",
         MachineWork.Snapshot => $"the function that takes the snapshot at index {number}",
         MachineWork.Restore => $"the function that restores the snapshot at index {number}",

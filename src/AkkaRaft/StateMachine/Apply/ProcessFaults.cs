@@ -3,6 +3,9 @@ namespace AkkaRaft.StateMachine;
 /// <summary>Distinguishes errors local to this process from a command's errors, which every node gets.</summary>
 internal static class ProcessFaults
 {
+    public static bool IsOutOfMemory(Exception? thrown) =>
+        thrown?.GetBaseException() is OutOfMemoryException cause && Includes(cause);
+
     public static bool Includes(Exception? thrown) => thrown switch
     {
         null => false,

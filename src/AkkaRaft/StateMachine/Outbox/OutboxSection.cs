@@ -36,14 +36,17 @@ internal sealed class OutboxSection : IStateSection
         if (message is not null) _counts[(int)message.State]++;
     }
 
+    /// <summary>A copy of the message that an outcome is for; null if it is no longer pending.</summary>
+    public Proto.OutboxMessage? Find(DeliveryEnded ended) => _rows.Find(ended.Message.Key) is { Exists: true } row
+        && ActionRows.MessageIn(row) is { State: Proto.ActionState.Pending } message ? message : null;
+
     /// <summary>Consumes a delivery's outcome. This is never rolled back.</summary>
     /// <returns>The message; null if another outcome or an operator came first.</returns>
     public Payload? End(DeliveryEnded ended)
     {
-        if (_rows.Find(ended.Message.Key) is not { Exists: true } row
-            || ActionRows.MessageIn(row) is not { State: Proto.ActionState.Pending } message) return null;
+        if (Find(ended) is not { } message) return null;
         (message.State, message.Error) = (Proto.ActionState.Failed, ended.Error ?? "");
-        Set(row.Key, ended.Error is null ? null : message);
+        Set(ended.Message.Key, ended.Error is null ? null : message);
         return ActionRows.PayloadOf(message.Message);
     }
 

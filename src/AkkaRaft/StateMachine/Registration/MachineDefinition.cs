@@ -21,6 +21,9 @@ internal sealed class MachineDefinition(Type type)
 
     public ActionDeclarations Actions { get; } = new();
 
+    /// <summary>The version from which handlers run on the leader; null for a deterministic machine.</summary>
+    public int? TransactionsSince { get; set; }
+
     /// <summary>The application's checksum, by which replicas are compared instead of their snapshots.</summary>
     public Func<long>? Checksum { get; set; }
 
@@ -64,6 +67,7 @@ internal sealed class MachineDefinition(Type type)
             TakesSnapshots = _states.Count > 0,
             TablesSince = _states.Where(state => state.Value.Form == Proto.SnapshotForm.Tables)
                 .Select(state => (int?)state.Key).FirstOrDefault(),
+            TransactionsSince = TransactionsSince,
             HasChecksum = Checksum is not null,
             HasValueState = _states.Values.Any(state => state.Form == Proto.SnapshotForm.Value),
             StateTypes = [.. _states.Values.SelectMany(state => state.Types).Concat(Actions.Types).Distinct()],

@@ -85,6 +85,12 @@ internal sealed class SessionTable : IStateSection
             : EntryVerdict.New;
     }
 
+    /// <summary>Whether <see cref="Judge"/> would let the handler run at this time. It changes nothing.</summary>
+    public bool IsNew(SessionStamp stamp, DateTimeOffset now) =>
+        _sessions.TryGetValue(stamp.Session, out var session) && session.Deadline > now
+        && stamp.Sequence - Math.Max(session.LowestUnanswered, stamp.LowestUnanswered) is >= 0 and var ahead
+        && ahead < session.Limits.MaxResults && !session.Results.ContainsKey(stamp.Sequence);
+
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Record(SessionStamp stamp, SessionResult result)
     {

@@ -28,6 +28,7 @@ internal static class SnapshotLayout
             Version = (uint)group.Format,
             ClockMs = group.Clock.ToUnixTimeMilliseconds(),
             Sessions = images[0].Count,
+            IsTransactional = group.IsTransactional,
         };
         if (group.Format >= Formats.GroupClock) saved.WallMs = group.WallClock.ToUnixTimeMilliseconds();
         if (group.Agreed is { } agreed) saved.Agreed = EntryFormat.Write(agreed);
@@ -53,7 +54,7 @@ internal static class SnapshotLayout
     {
         var saved = Parser<Proto.SavedSessions>.Read(await ReadMessage(reader, "its sessions"));
         WireChecks.Version(saved.Version);
-        group.Format = (int)saved.Version;
+        (group.Format, group.IsTransactional) = ((int)saved.Version, saved.IsTransactional);
         group.Clock = EntryFormat.Time(saved.ClockMs);
         group.WallClock = EntryFormat.Time(saved.Version < Formats.GroupClock ? saved.ClockMs : saved.WallMs);
         group.Agreed = saved.Agreed is { } agreed ? EntryFormat.Read(agreed) : null;

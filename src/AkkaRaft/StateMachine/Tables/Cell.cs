@@ -14,8 +14,8 @@ public sealed class Cell<T>
         (_store, _stored, _initial) = (store, stored, initial);
 
     /// <summary>
-    /// The value. As in a <see cref="Table{TKey, TValue}"/> each read returns a new object, and only command handlers
-    /// and <c>Version</c> steps may write.
+    /// The value. As in a <see cref="Table{TKey, TValue}"/>, a change is stored only when it is written back, and only
+    /// command handlers and <c>Version</c> steps may write.
     /// </summary>
     public T Value
     {
@@ -25,5 +25,5 @@ public sealed class Cell<T>
 
     // A copy: a handler that changed the object itself would change this node alone.
     T Initial => _initial is null or ReadOnlyMemory<byte> ? _initial
-        : (T)_store.Values.ReadBack(_store.Values.Write(_initial, borrows: true), _initial, typeof(T));
+        : (T)_store.CopyOfInitial(_stored, _initial);
 }

@@ -9,8 +9,9 @@ namespace AkkaRaft;
 /// <c>Version</c> steps may write it.
 /// </summary>
 /// <remarks>
-/// Rows are held serialized, so each read returns a new object. To change a value, write it back:
-/// <c>orders[id] = orders[id] with { IsPaid = true }</c>.
+/// Rows are held serialized, so a change is stored only when it is written back:
+/// <c>orders[id] = orders[id] with { IsPaid = true }</c>. Within a command of a
+/// <see cref="TransactionalStateMachine"/>, a key always gives the same object; elsewhere each read gives a new one.
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>

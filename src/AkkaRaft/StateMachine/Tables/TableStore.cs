@@ -15,11 +15,11 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     readonly SortedDictionary<string, StoredTable> _tables = new(StringComparer.Ordinal);
 
-    // The running command's undo log. Each item is one replaced row, or all the rows of a cleared table.
-    readonly List<(StoredTable Table, Row Written, Row Old, TableRows? OldRows)> _undo = [];
-
     IPayloadCodec? _codec;
     StoredValues? _values;
+
+    /// <summary>The changes of the running command, or of the batch that a leader is evaluating.</summary>
+    public UndoLog Undo { get; } = new();
 
     /// <summary>The tables' file and flushes; null while the tables are in memory.</summary>
     public DiskTables? Disk { get; private set; }
@@ -49,26 +49,57 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             $"The name \"{name}\" is declared twice. Each table and each cell has a name of its own.");
     }
 
+    /// <summary>The table that a transaction writes. It is created if this build does not declare it.</summary>
+    public StoredTable Named(string name, string keyShape)
+    {
+        if (!_tables.TryGetValue(name, out var table)) _tables.Add(name, table = new StoredTable(name, keyShape));
+        return table.KeyShape == keyShape ? table : throw new IncompatibleStateException(
+            $"\"{name}\" is stored with keys of {keyShape}, and declared with {table.KeyShape}. Declare it as before. "
+            + "To change its keys, declare a table of another name too, and copy the rows in a Version step");
+    }
+
+    /// <summary>Finds the tables whose values need one object per key. The codec must know their types.</summary>
+    public void FindMutableValues()
+    {
+        foreach (var table in _tables.Values)
+            table.HasMutableValues = table.ValueType is { } type && !Codec.IsImmutable(type);
+    }
+
     public string? Open(IPayloadCodec codec, IEnumerable<Type> types)
     {
         _codec = codec;
         return null;
     }
 
-    /// <summary>Decodes a row into a new object. Read-only bytes are shared, since no row ever changes.</summary>
+    /// <summary>Decodes a row. Read-only bytes are shared, since no row ever changes.</summary>
     public TValue Decode<TValue>(StoredTable table, Row row)
     {
+        var transaction = scope.Transaction;
+        // A scan has the rows of its beginning, and writing such an old value back would lose an update.
+        if (transaction is not null) row = transaction.Latest(table, row);
         if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
+        if (transaction?.Objects.Find(table, row) is { } known) return (TValue)known;
         try
         {
-            return TryDecode(table.ValueOf(row), typeof(TValue), out var value) ? (TValue)value!
-                : throw Flattened(table, row);
+            if (!TryDecode(table.ValueOf(row), typeof(TValue), out var value)) throw Flattened(table, row);
+            transaction?.Objects.Set(table, row, value);
+            return (TValue)value!;
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
             // Another build may read the row, so this must never become a command's outcome.
             throw scope.Poison(Unreadable(table, row, cause));
         }
+    }
+
+    /// <summary>A copy of a cell's initial value, which stands for its row.</summary>
+    public object CopyOfInitial(StoredTable cell, object initial)
+    {
+        var row = Row.Of([], Row.NoValue, []);
+        var copy = scope.Transaction?.Objects.Find(cell, row)
+            ?? Values.ReadBack(Values.Write(initial, borrows: true), initial, cell.ValueType!);
+        scope.Transaction?.Objects.Set(cell, row, copy);
+        return copy;
     }
 
     public void Put<TValue>(StoredTable table, ReadOnlySpan<byte> key, TValue value)
@@ -80,24 +111,23 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         var row = typeof(TValue) == typeof(ReadOnlyMemory<byte>)
             ? table.RowOf(ownKey, ValueForm.Bytes, ((ReadOnlyMemory<byte>)(object)value!).Span)
             : table.RowOf(ownKey, value is null ? null : Encode(table, value));
-        Remember((table, row, table.Rows.Put(row), null));
+        if (table.HasMutableValues) scope.Transaction?.Objects.Set(table, row, value);
+        Write(new StateWrite(Proto.WriteKind.Put, row) { Table = table });
     }
 
     /// <returns>The removed row, or the default.</returns>
     public Row Remove(StoredTable table, ReadOnlySpan<byte> key)
     {
         RequireWriter(table);
-        var old = table.Rows.Remove(key);
-        if (old.Exists) Remember((table, old, old, null));
+        var old = table.Rows.Find(key);
+        if (old.Exists) Write(new StateWrite(Proto.WriteKind.Remove, old) { Table = table });
         return old;
     }
 
     public void Clear(StoredTable table)
     {
         RequireWriter(table);
-        if (table.Rows.Count == 0) return;
-        Remember((table, default, default, table.Rows));
-        table.Rows = new TableRows();
+        if (table.Rows.Count > 0) Write(new StateWrite(Proto.WriteKind.Clear, default) { Table = table });
     }
 
     /// <summary>Throws unless the caller may write. Called even for no-op writes, to show mistakes early.</summary>
@@ -110,6 +140,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         if (scope.Entry!.Value.Version < since)
             throw new InvalidOperationException($"\"{table.Name}\" was written in version {scope.Entry.Value.Version}, "
                 + $"and the state is in tables since version {since}. Register this handler with since: {since}.");
+        scope.Transaction?.Count(0);
     }
 
     public void Drop(string name)
@@ -130,22 +161,14 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public bool Commit()
     {
-        var hasWritten = _undo.Count > 0;
-        _undo.Clear();
+        var hasWritten = Undo.Count > 0;
+        Undo.Clear();
         return hasWritten;
     }
 
     public bool TryRollBack()
     {
-        for (var i = _undo.Count - 1; i >= 0; i--)
-        {
-            var (table, written, old, oldRows) = _undo[i];
-            if (oldRows is not null) table.Rows = oldRows;
-            else if (old.Exists) table.Rows.Put(old);
-            else table.Rows.Remove(written.Key);
-        }
-
-        _undo.Clear();
+        Undo.RollBackTo(0);
         return true;
     }
 
@@ -227,15 +250,13 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     StoredTable ToRestore(string name, string keyShape, ImmutableArray<string> enums)
     {
-        if (!_tables.TryGetValue(name, out var table)) _tables.Add(name, table = new StoredTable(name, keyShape));
+        var table = Named(name, keyShape);
         if (KeyEnums.Renumbered(enums, table.DeclaredEnums) is { } member)
             throw new IncompatibleStateException($"the keys of \"{name}\" are stored with the enum member {member}, "
                 + "which has another number now, so its rows would belong to another member. Give each member its "
                 + "old number");
         table.SavedEnums = enums;
-        return table.KeyShape == keyShape ? table : throw new IncompatibleStateException(
-            $"\"{name}\" is stored with keys of {keyShape}, and declared with {table.KeyShape}. Declare it as before. "
-            + "To change its keys, declare a table of another name too, and copy the rows in a Version step");
+        return table;
     }
 
     // Reading all rows would make startup too slow, so only both ends of the table are checked.
@@ -255,6 +276,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     void RequireReadable(StoredTable table, Row row)
     {
+        // A replica of a transactional group stores rows that a newer build wrote, and never reads them to apply.
+        if (state.IsTransactional) return;
         try
         {
             if (table.ValueType is { } type) TryDecode(table.ValueOf(row), type, out _);
@@ -287,7 +310,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// <returns>False for a value that is also a sequence, of which log format 5 stored only the elements.</returns>
     bool TryDecode(Payload? stored, Type type, out object? value)
     {
-        value = Decode(stored, Codec);
+        value = scope.Transaction is { } transaction && stored is not null && ValueForm.Of(stored) != ValueForm.Bytes
+            ? transaction.Read(Codec.InspectStored(stored))
+            : Decode(stored, Codec);
         if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) value = new ReadOnlyMemory<byte>(bytes);
         if (type.IsInstanceOfType(value) || (value is null && ContractMember.CanBeNull(type))) return true;
         value = value is not null && FlattenedValues.Includes(stored!, value, type)
@@ -307,10 +332,11 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         + $"{QuotedError.WithoutOutcome(cause.Message)} Change the type so that it reads the stored values "
         + "(docs/changing-types.md)", cause);
 
-    // An upgrade that fails stops the node, so it needs no undo log, which would hold a second copy of the state.
-    void Remember((StoredTable, Row, Row, TableRows?) change)
+    void Write(StateWrite write)
     {
-        if (!scope.IsUpgrade) _undo.Add(change);
+        if (scope.Transaction is { } transaction) transaction.Write(write, Undo);
+        // An upgrade that fails stops the node, so it needs no undo log, which would hold a second copy of the state.
+        else write.ApplyToTable(scope.IsUpgrade ? null : Undo);
     }
 
     StoredTable? ForUpgrade(string name) => scope is { IsRunning: true, IsUpgrade: true }

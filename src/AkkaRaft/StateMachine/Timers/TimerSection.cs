@@ -52,18 +52,20 @@ internal sealed class TimerSection : IStateSection
         if (timer is not null) Index(name, timer);
     }
 
+    /// <summary>A copy of the timer that a firing is for; null if the firing is obsolete.</summary>
+    public Proto.Timer? Find(TimerFired fired) =>
+        _all.Find(Encoding.UTF8.GetBytes(fired.Name)) is { Exists: true } row
+        && ActionRows.TimerIn(row) is { State: Proto.ActionState.Pending } timer
+        && timer.SetAt == fired.SetAt.Value && timer.Due == fired.Due ? timer : null;
+
     /// <summary>Consumes one firing. This is never rolled back, or a handler that throws would loop.</summary>
     /// <returns>Its command; null if the firing is obsolete.</returns>
     public Payload? Fire(TimerFired fired, TimeSpan clock)
     {
-        var name = Encoding.UTF8.GetBytes(fired.Name);
-        if (_all.Find(name) is not { Exists: true } row) return null;
-        var timer = ActionRows.TimerIn(row);
-        if (timer.State != Proto.ActionState.Pending || timer.SetAt != fired.SetAt.Value || timer.Due != fired.Due)
-            return null;
+        if (Find(fired) is not { } timer) return null;
         // A periodic timer fires only once for all the periods that it has missed.
         if (timer.Period > 0) timer.Due += ((Math.Max(0, clock.Ticks - timer.Due) / timer.Period) + 1) * timer.Period;
-        Set(name, timer.Period > 0 ? timer : null);
+        Set(Encoding.UTF8.GetBytes(fired.Name), timer.Period > 0 ? timer : null);
         return ActionRows.PayloadOf(timer.Command);
     }
 

@@ -26,6 +26,7 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Propo
             proposals.Propose([order], appended =>
             {
                 if (appended is { } entry) _orders.Add(entry, (client, request.RequestId));
+                else client.Tell(request.Refuse(context.Id, hints.Nobody, ""), context.Self);
             });
         }
         else
@@ -34,7 +35,7 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Propo
             {
                 Rows = Page(request),
                 UtcTicks = context.Now.Utc.UtcTicks,
-                Clock = GroupClock.Next(node.State).Clock + (context.Now.Monotonic - node.State.Now.Monotonic),
+                Clock = GroupClock.At(node.State, context.Now.Monotonic),
             });
         }
     }

@@ -182,7 +182,11 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
     {
         _unappendedReports++;
         proposals.Propose([new AttemptMarked(message, Begins: false)], appended =>
-            (_unappendedReports, _stopsAfter) = (_unappendedReports - 1, appended?.Index ?? _stopsAfter));
+        {
+            _unappendedReports--;
+            if (appended is { } entry) _stopsAfter = entry.Index;
+            else survivedAttempts.Add(message);
+        });
     }
 
     sealed class Wake : INoSerializationVerificationNeeded

@@ -36,9 +36,8 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
         if (view.ByClock.Count + view.ByWall.Count == 0) return TimeSpan.MaxValue;
         if (node.State.LastMoment.Format < Formats.Actions) return AwaitFormat();
 
-        // The core's time is that of its last step, so add what has passed since.
         var now = context.Now.Monotonic;
-        var clock = (GroupClock.Next(node.State).Clock + (now - node.State.Now.Monotonic)).Ticks;
+        var clock = GroupClock.At(node.State, now).Ticks;
         var wall = view.ByWall.Count == 0 ? -1 : WallOfMajority(now, isEstimate: false);
         if (!ReferenceEquals(view, _next.View) || clock >= _next.Clock || wall >= _next.Wall)
         {

@@ -14,12 +14,13 @@ internal sealed class FragmentFeed(NodeContext context, ActiveNode node, Proposa
     int _offset;
     bool _awaitsAppend;
 
-    int FragmentBytes => Math.Clamp(context.Settings.AppendMaxBytes - RaftSettings.EntryOverhead, 2048, 64 * 1024);
+    int FragmentBytes => context.Settings.FragmentBytes;
 
     /// <returns>The remaining proposals, which fit into one entry each.</returns>
     public ReadOnlySpan<Proposal> TakeLarge(ReadOnlySpan<Proposal> batch)
     {
-        if (context.Settings.MaxPayloadSize == 0 || node.State.Role != RaftRole.Leader) return batch;
+        if (context.Settings.MaxPayloadSize == 0 || node.State.Role != RaftRole.Leader || proposals.Evaluates)
+            return batch;
         var before = _commands.Count;
         foreach (var proposal in batch)
         {
@@ -31,6 +32,8 @@ internal sealed class FragmentFeed(NodeContext context, ActiveNode node, Proposa
 
     public void AfterMessage()
     {
+        // The group switches to transactions, which never log a command. Fragments without their entry have no effect.
+        while (_commands.Count > 0 && proposals.Evaluates) proposals.Add([_commands.Dequeue()], writes);
         while (!_awaitsAppend && _commands.TryPeek(out var next) && proposals.MayPropose && HasRoom())
         {
             if (_offset < next.Command!.Bytes.Length)

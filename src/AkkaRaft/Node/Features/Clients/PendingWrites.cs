@@ -18,7 +18,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     readonly Dictionary<EntryId, PendingRequest> _appended = replies.NewBacklog<EntryId>();
 
     /// <summary>The writes that count toward <c>max-pending-proposals</c>.</summary>
-    public int Count => _appended.Count + _batch.Count;
+    public int Count => _appended.Count + _unappended.Count;
 
     /// <summary>The proposals that were admitted since the last flush.</summary>
     public ReadOnlySpan<Proposal> Batch => CollectionsMarshal.AsSpan(_batch);
@@ -67,6 +67,13 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         if (!_unappended.Remove(proposalId, out var request)) return;
         _appended.Add(entry, request);
         if (request.Trace is { } trace) context.Traced.Appended(trace, entry.Index);
+    }
+
+    public object? TakeDecoded(long proposalId)
+    {
+        if (!_unappended.TryGetValue(proposalId, out var request)) return null;
+        (var decoded, request.Decoded) = (request.Decoded.Value, default);
+        return decoded;
     }
 
     public void OnRefused(long proposalId, RequestRefusal reason)

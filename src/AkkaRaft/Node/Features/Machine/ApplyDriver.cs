@@ -21,6 +21,9 @@ internal sealed class ApplyDriver(NodeContext context, ActiveNode node, PendingW
     {
         context.Metrics.Applied(applied.UpTo - node.State.Applied);
         node.Step(new Applied(applied.UpTo)
-            { HasDeadlines = applied.HasDeadlines, StateBytes = applied.StateBytes ?? 0 });
+        {
+            HasDeadlines = applied.HasDeadlines, StateBytes = applied.StateBytes ?? 0,
+            Obsolete = applied.Output?.UpgradedAt ?? LogIndex.Zero,
+        });
     }
 }

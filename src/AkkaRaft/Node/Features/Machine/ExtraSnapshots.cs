@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Requests snapshots regardless of the log's size: after a failed command, which a later build must not replay; after
-/// tables on disk have shrunk; and before a clean stop.
+/// Requests snapshots regardless of the log's size: after a failed command or a transactional machine's version step,
+/// which a later build must not replay; after tables on disk have shrunk; and before a clean stop.
 /// </summary>
 internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRequests requests,
     CommandFailures failures) : INodeFeature
@@ -17,19 +17,19 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRe
 
     readonly Throttle _snapshots = new(TimeSpan.FromSeconds(30));
 
-    LogIndex _shrunkAt;
+    LogIndex _wanted;
     LogIndex _lastRun;
     long? _bytes;
     ActionView? _actions;
     bool _isStopping;
 
-    LogIndex Wanted => LogIndex.Max(_shrunkAt, failures.NeedsSnapshot);
+    LogIndex Wanted => LogIndex.Max(_wanted, failures.NeedsSnapshot);
 
     public void OnApplied(EntriesApplied applied)
     {
         (_bytes, _actions) = (applied.StateBytes, applied.Actions);
         _lastRun = LogIndex.Max(_lastRun, applied.Output?.LastRun ?? LogIndex.Zero);
-        if (applied.HasShrunk) _shrunkAt = _lastRun;
+        if (applied.HasShrunk || applied.Output?.UpgradedAt > LogIndex.Zero) _wanted = _lastRun;
     }
 
     public void OnTick()

@@ -92,6 +92,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
             .Aggregate(Mine, (all, one) => all.Intersect(one));
     }
 
+    /// <summary>Whether the type has no handler in the version that the group runs.</summary>
+    public bool NeedsNewerVersion(Type type) => mine.VersionOf(type) > Version;
+
     public bool Accepts(Type type, Configuration members)
     {
         UseConfiguration(members);

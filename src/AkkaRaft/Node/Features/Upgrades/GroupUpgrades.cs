@@ -45,7 +45,8 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
     {
         var (members, type) = (node.State.Configuration, decoded.Value.GetType());
-        if (!agreement.Accepts(type, members))
+        // Only the leader runs a transactional group's commands, and no other member ever reads them.
+        if (proposals.Evaluates ? agreement.NeedsNewerVersion(type) : !agreement.Accepts(type, members))
         {
             var whyNot = Agrees ? agreement.WhyNot(type, members) : agreement.WhyNotYet(type, members);
             if (whyNot is null && Agrees && AwaitsFormat)
@@ -58,6 +59,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
             return (null, $"The group takes commands above max-command-size from format {Formats.Tables} on: "
                 + $"{FormatSwitch.HeldUp(node.State) ?? "it is switching"}. This one was definitely not applied.");
         if (Agrees && decoded.Unknown is [var unknown, ..]) return (null, agreement.WhyNot(unknown, members));
+        if (proposals.Evaluates) return (command, null);
         var (codec, format) = (context.Options.Codec, node.State.LastMoment.Format);
         var readers = agreement.ReadersIn(members);
         var areAlike = !Agrees || (!decoded.IsOfOtherVersion && codec.AreAlike(type, readers, format));

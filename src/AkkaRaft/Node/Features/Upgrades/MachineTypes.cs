@@ -17,6 +17,7 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
         Commands = Capabilities.None.Commands.Union(machine.CommandTypes.SelectMany(type => Names(type, codec))),
         Members = codec?.ShapesForPeers(machine.CommandTypes.Concat(machine.StateTypes)) ?? Capabilities.None.Members,
         Version = machine.Version,
+        IsTransactional = machine.TransactionsSince is not null,
     };
 
     /// <summary>The names under which members may know a command.</summary>

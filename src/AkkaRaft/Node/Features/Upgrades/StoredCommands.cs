@@ -21,6 +21,10 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
                 + "Start a release of the application that has it";
         }
 
+        if (kinds is [NoOpEntry { Index.Value: 1 } first, ..]
+            && MachineKinds.WhyNot(machine.TransactionsSince, first.IsTransactional, version: 1) is { } otherKind)
+            return otherKind;
+
         var areAlike = IsAsBefore(agreements.Aggregate(agreed, (all, gained) => all?.With(gained) ?? gained));
         return Unfit(areAlike ? kinds : entries) is var (entry, why)
             ? $"entry {entry.Id} of the log cannot be applied: {why}"
@@ -31,16 +35,20 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     /// The last entry that the state machine could not apply. This node has a snapshot instead, but a new node would
     /// stop there.
     /// </summary>
-    public LogIndex LastObsolete(IReadOnlyList<LogEntry> entries, Capabilities? agreed) =>
-        IsAsBefore(agreed)
-        ? LogIndex.Zero
+    public LogIndex LastObsolete(EntryList entries, Capabilities? agreed) =>
+        machine.TransactionsSince is not null && agreed is { IsTransactional: true } ? LastVersionStep(entries)
+        : IsAsBefore(agreed) ? LogIndex.Zero
         : Unfit(entries.Reverse())?.Entry.Index ?? LogIndex.Zero;
+
+    // Any build applies transactions. It may have dropped a version step, and the handlers from before the switch.
+    static LogIndex LastVersionStep(EntryList entries) => entries.Landmarks()
+        .LastOrDefault(entry => entry is AgreementEntry { Gained.Version: > 1 })?.Index ?? LogIndex.Zero;
 
     // Whether the agreed types match this node's. Then decoding one entry of each kind is enough.
     bool IsAsBefore(Capabilities? agreed) => agreed is not null && agreed.Commands.IsSubsetOf(_mine.Commands)
         && _mine.Members.All(type => agreed.MembersOf(type.Key).SetEquals(type.Value));
 
-    /// <summary>All agreements (entries that list what all members support), and each kind's first command.</summary>
+    /// <summary>The first entry, all agreements (on what all members support), and each kind's first command.</summary>
     static List<LogEntry> Kinds(EntryList entries)
     {
         List<LogEntry> kinds = [];
@@ -48,7 +56,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         (int, string)? last = null;
         foreach (var entry in entries.Landmarks())
         {
-            if (entry is AgreementEntry) kinds.Add(entry);
+            if (entry is AgreementEntry or NoOpEntry { Index.Value: 1 }) kinds.Add(entry);
             if (entry is not CommandEntry { Command: var command }) continue;
             var kind = (command.SerializerId, command.Manifest);
             if (kind != last && seen.Add(kind)) kinds.Add(entry);
@@ -62,7 +70,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     {
         foreach (var entry in entries.OfType<CommandEntry>())
         {
-            if (WhyNot(entry.Command) is { } why) return (entry, why);
+            if (!entry.IsTransaction && WhyNot(entry.Command) is { } why) return (entry, why);
         }
 
         return null;

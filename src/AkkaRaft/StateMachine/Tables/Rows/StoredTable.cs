@@ -24,6 +24,9 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <summary>A cell's value while it has no row.</summary>
     public object? Initial { get; init; }
 
+    /// <summary>Whether a handler could change an object that it has read.</summary>
+    public bool HasMutableValues { get; set; }
+
     public TableRows Rows { get; set; } = new();
 
     public Row RowOf(ReadOnlySpan<byte> key, Payload? value) => value is null ? Row.Of(key, Row.NoValue, [])
@@ -36,6 +39,8 @@ internal sealed class StoredTable(string name, string keyShape)
     }
 
     public bool HasBytes(Row row) => row.Form != Row.NoValue && _forms[row.Form - 1] == ValueForm.Bytes;
+
+    public ValueForm? FormOf(Row row) => row.Form == Row.NoValue ? null : _forms[row.Form - 1];
 
     public Payload? ValueOf(Row row) => TableImage.ValueOf(row, _forms);
 

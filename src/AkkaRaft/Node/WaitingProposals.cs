@@ -1,0 +1,86 @@
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>The proposals of a transactional group's leader, until they are evaluated and appended.</summary>
+/// <remarks>
+/// Those of clients and the node's own each keep their order. They take turns in a batch, so that slow commands do not
+/// starve timers, deliveries and state checks, nor those the commands.
+/// </remarks>
+internal sealed class WaitingProposals(long maxBytes)
+{
+    /// <summary>More than the state machine evaluates in the time of one batch.</summary>
+    const int MaxOffered = 4096;
+
+    readonly Queue<Waiting> _own = [];
+    readonly Queue<Waiting> _ofClients = [];
+    long _bytes;
+    int _agreements;
+    bool _isOwnTurn;
+
+    /// <summary>Whether proposals must wait here: the group is transactional, or its leader has proposed so.</summary>
+    public bool IsInUse { get; set; }
+
+    public int Count => _own.Count + _ofClients.Count;
+
+    public void Add(Proposal proposal, IProposer? proposer)
+    {
+        var (id, size) = (proposal.ProposalId, proposal.Command?.Size ?? 0);
+        if (size > 0 && _bytes > 0 && _bytes + size > maxBytes)
+        {
+            proposer?.OnRefused(id, RequestRefusal.Overloaded);
+            return;
+        }
+
+        QueueOf(id).Enqueue(new Waiting(proposal, proposer));
+        _bytes += size;
+        if (proposal.Agreement is not null) _agreements++;
+    }
+
+    /// <summary>The candidates for the next batch. They stay here until they are appended.</summary>
+    public List<Candidate> Offer()
+    {
+        List<Candidate> offered = new(Math.Min(Count, MaxOffered + 1));
+        var (own, ofClients) = (_own.GetEnumerator(), _ofClients.GetEnumerator());
+        // A command may have been admitted only because an agreement precedes it.
+        var (hasOwn, hasClients) = (true, _agreements == 0);
+        _isOwnTurn = !_isOwnTurn;
+        for (var isOwn = _isOwnTurn; (hasOwn || hasClients) && offered.Count < MaxOffered; isOwn = !isOwn)
+        {
+            if (isOwn && hasOwn && (hasOwn = own.MoveNext())) offered.Add(own.Current);
+            if (!isOwn && hasClients && (hasClients = ofClients.MoveNext())) offered.Add(ofClients.Current);
+        }
+
+        return offered;
+    }
+
+    public void OnAppended(long proposalId, EntryId entry)
+    {
+        var appended = Dequeue(QueueOf(proposalId));
+        Invariant.Holds(appended.Proposal.ProposalId == proposalId);
+        appended.Proposer?.OnAppended(proposalId, entry);
+    }
+
+    public void RefuseAll(RequestRefusal reason)
+    {
+        List<Waiting> refused = [];
+        while (Count > 0) refused.Add(Dequeue(_own.Count > 0 ? _own : _ofClients));
+        foreach (var each in refused) each.Proposer?.OnRefused(each.Proposal.ProposalId, reason);
+    }
+
+    Queue<Waiting> QueueOf(long proposalId) => proposalId < 0 ? _own : _ofClients;
+
+    Waiting Dequeue(Queue<Waiting> queue)
+    {
+        var next = queue.Dequeue();
+        _bytes -= next.Proposal.Command?.Size ?? 0;
+        if (next.Proposal.Agreement is not null) _agreements--;
+        return next;
+    }
+
+    sealed class Waiting(Proposal proposal, IProposer? proposer)
+        : Candidate(proposal, proposer?.TakeDecoded(proposal.ProposalId))
+    {
+        public IProposer? Proposer => proposer;
+    }
+}

@@ -1,0 +1,213 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Turns a leader's proposals into the entries of one batch, by running their handlers in order.</summary>
+/// <remarks>
+/// The handlers change the real tables, so that each sees the writes before it, and all of that is rolled back before
+/// <see cref="Evaluate"/> returns. So queries, snapshots, flushes and state checks see only committed state, and a
+/// failover has nothing to discard. Failures and duplicates become entries too: every answer then needs a commit, and a
+/// deposed leader gives none from its stale state.
+/// </remarks>
+internal sealed class BatchEvaluator
+{
+    /// <summary>A batch ends at about this size, and after this time, so that queries are not held up.</summary>
+    const int MaxBatchBytes = 1024 * 1024;
+
+    static readonly TimeSpan MaxBatchTime = TimeSpan.FromMilliseconds(5);
+
+    readonly TableStore _tables;
+    readonly ReplicatedState _state;
+    readonly StartMachine _start;
+    readonly CommandEvaluator _commands;
+    readonly BatchOverlay _overlay;
+    readonly TransactionReader _reader;
+    readonly TransactionWriter _writer = new();
+
+    public BatchEvaluator(MachineDefinition machine, ReplicatedState state, StartMachine start,
+        CommandEvaluator commands)
+    {
+        (_tables, _state, _start, _commands) = (machine.Tables!, state, start, commands);
+        (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
+        _tables.FindMutableValues();
+    }
+
+    /// <summary>After an exception the state is unusable.</summary>
+    public BatchEvaluated Evaluate(EvaluateBatch batch)
+    {
+        Invariant.Holds(_state.IsTransactional && _tables.Undo.Count == 0
+            && _state.Applied.Next + batch.Unapplied.Count == batch.Basis.First.Index);
+        try
+        {
+            foreach (var entry in batch.Unapplied) Stage(entry);
+            var output = Run(batch);
+            _tables.Undo.RollBackTo(0);
+            _overlay.Clear();
+            _commands.Reset();
+            return output;
+        }
+        catch (Exception cause) when (cause is not TablesUnreadableException && _tables.Disk?.Fault is { } fault)
+        {
+            throw new TablesUnreadableException(fault);
+        }
+    }
+
+    // The node sends only entries of earlier batches that were no barrier.
+    void Stage(LogEntry entry)
+    {
+        if (entry is not CommandEntry command) return;
+        var transaction = _reader.Read(command.Command);
+        _overlay.Add(command.Stamp, transaction);
+        foreach (var write in transaction.Writes)
+        {
+            if (write.Table is not null) write.ApplyToTable(_tables.Undo);
+        }
+    }
+
+    BatchEvaluated Run(EvaluateBatch batch)
+    {
+        var (output, began, bytes) = (new BatchEvaluated(batch.Basis), _start.Time.GetTimestamp(), 0L);
+        foreach (var candidate in batch.Candidates)
+        {
+            var proposal = candidate.Proposal;
+            if (proposal is { Command: not null } or { Note: TimerFired or DeliveryEnded })
+            {
+                bytes += Append(candidate, batch.Rules, output);
+            }
+            else
+            {
+                // No other entry changes what a handler or the overlay would find, except that a session may end.
+                output.Entries.Add(proposal);
+                output.IsBarrier = proposal is { Agreement: not null } or { Note: ActionOrder };
+            }
+
+            output.IsBarrier |= bytes >= MaxBatchBytes;
+            if (output.IsBarrier || output.Successor is not null
+                || _start.Time.GetElapsedTime(began) >= MaxBatchTime) break;
+        }
+
+        return output;
+    }
+
+    /// <summary>
+    /// Adds a candidate's transaction to the batch. A large one follows its fragments, and that moves its index, which
+    /// the handler may have put into revisions, ids and rows. So it is undone, and runs again at its final index.
+    /// </summary>
+    /// <returns>The memory that it takes.</returns>
+    long Append(Candidate candidate, EvaluationRules rules, BatchEvaluated output)
+    {
+        var (mark, fragments, proposal) = (_tables.Undo.Count, 0, candidate.Proposal);
+        while (true)
+        {
+            var id = output.Basis.IdAt(output.Entries.Count + fragments);
+            if (Decide(candidate, id, rules, output) is not var (transaction, type, failed)) return 0;
+            var payload = _writer.Write(transaction, type);
+            var large = payload.Bytes.Length > rules.MaxEntryBytes ? payload.Bytes : default;
+            var needed = (large.Length + rules.FragmentBytes - 1) / rules.FragmentBytes;
+            if (needed > fragments)
+            {
+                // With room to spare, because the next run may write more.
+                _tables.Undo.RollBackTo(mark);
+                fragments = Math.Max(needed + 1, 2 * fragments);
+                continue;
+            }
+
+            for (var i = 0; i < fragments; i++) output.Entries.Add(FragmentOf(large, i, rules.FragmentBytes));
+            output.Entries.Add(new Proposal(proposal.ProposalId, large.IsEmpty ? payload : PayloadReference.To(payload))
+                { Stamp = proposal.Stamp });
+            output.IsBarrier = fragments > 0;
+            if (failed is not null) output.Failures = output.Failures.Add(failed);
+            _overlay.Add(proposal.Stamp, transaction);
+            // The undo log holds the replaced rows, which never leave this node.
+            return payload.Size + (_commands.ReplacedBytes / 16);
+        }
+    }
+
+    // Those beyond the end are empty, and only fill their indexes.
+    static Proposal FragmentOf(ReadOnlyMemory<byte> bytes, int number, int size)
+    {
+        var offset = Math.Min(number * size, bytes.Length);
+        var part = bytes.Slice(offset, Math.Min(size, bytes.Length - offset));
+        return new Proposal { Note = new Fragment(offset, new Payload(0, "", part)) };
+    }
+
+    /// <returns>Null if the candidate is left to a successor.</returns>
+    (Transaction, string Type, FailedEvaluation?)? Decide(Candidate candidate, EntryId id, EvaluationRules rules,
+        BatchEvaluated output)
+    {
+        var (proposal, basis) = (candidate.Proposal, output.Basis);
+        _commands.Reset();
+        if (!IsDue(proposal, basis.Moment, out var command))
+        {
+            var skipped = TypeNames.CurrentIn(proposal.Command?.Manifest ?? "");
+            return (new Transaction(_commands.Writes) { IsSkipped = true }, skipped, null);
+        }
+
+        // The result of a delivery is a command, and commands are not stored.
+        var transaction = new Transaction(_commands.Writes)
+            { Cause = proposal.Note is DeliveryEnded ended ? ended with { Result = null } : proposal.Note };
+        if (command is null) return (transaction, "", null);
+        if (rules.FatalRuns.Count > 0 && rules.FatalRuns.Contains(HandlerRunId.Of(proposal)))
+            return Withhold(transaction, id, TypeNames.CurrentIn(command.Manifest), new InvalidOperationException(
+                "Two leaders have died or hung in this run of the handler, so it was not run again. Check the handler "
+                + "for a stack overflow, an endless loop, a blocking call, or running out of memory."));
+
+        var outcome = _commands.Run(new CommandEntry(id, basis.Time, command)
+            { Moment = basis.Moment, Stamp = proposal.Stamp }, candidate, rules);
+        if (outcome.Error is { } error) return Fail(transaction, id, outcome.Type, error, kept: null);
+        if (outcome.Gap is not { } gap) return (transaction with { Result = outcome.Result }, outcome.Type, null);
+        if (rules.FindSuccessor(gap) is not { } successor)
+            return Withhold(transaction, id, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
+        output.Successor = (successor, gap);
+        return null;
+    }
+
+    /// <param name="proposal">A command, a firing or a delivery's outcome.</param>
+    /// <param name="moment">The batch's clock.</param>
+    /// <param name="command">What the handler gets; null for a delivery without a result.</param>
+    /// <returns>False if it is a duplicate, or obsolete.</returns>
+    bool IsDue(Proposal proposal, LogMoment moment, out Payload? command)
+    {
+        command = proposal.Command;
+        switch (proposal.Note)
+        {
+            case TimerFired fired when _overlay.Find(fired) is { } timer:
+                command = ActionRows.PayloadOf(timer.Command);
+                return true;
+            case DeliveryEnded ended when _overlay.Find(ended) is { } message:
+                command = ended.Error is null ? ended.Result : ActionRows.PayloadOf(message.Message);
+                return true;
+            default:
+                return command is not null && (proposal.Stamp is not { } stamp || _overlay.IsNew(stamp, moment));
+        }
+    }
+
+    // A client learns that its command could not run. Nobody waits for a timer or a delivery, so these are kept for an
+    // operator, who can resume them under another build.
+    (Transaction, string, FailedEvaluation?) Withhold(Transaction transaction, EntryId id, string type, Exception why)
+    {
+        switch (transaction.Cause)
+        {
+            case TimerFired fired when _overlay.Find(fired) is { } timer:
+                timer.State = Proto.ActionState.Held;
+                transaction.Writes.Add(new StateWrite(Proto.WriteKind.SetTimer,
+                    ActionRows.Of(Encoding.UTF8.GetBytes(fired.Name), timer)));
+                return Fail(transaction with { Cause = null }, id, type, why,
+                    $"The timer \"{fired.Name}\" is held until akkaraft timers resume.");
+            case DeliveryEnded ended when _overlay.Find(ended) is { } message:
+                var error = ended.Error ?? CommandFailure.Of(FailureEffect.RolledBack, why).Message;
+                return Fail(transaction with { Cause = ended with { Error = error } }, id, type, why,
+                    $"The outbox message {OutboxSection.IdOf(ended.Message, message)} is kept for akkaraft outbox "
+                    + "retry.");
+            default:
+                return Fail(transaction, id, type, why, kept: null);
+        }
+    }
+
+    static (Transaction, string, FailedEvaluation?) Fail(Transaction transaction, EntryId id, string type,
+        Exception cause, string? kept) =>
+        (transaction with { Failure = CommandFailure.Of(FailureEffect.RolledBack, cause) }, type,
+            new FailedEvaluation(id, type, cause, kept));
+}

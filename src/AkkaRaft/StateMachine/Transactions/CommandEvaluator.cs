@@ -1,0 +1,151 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>How one run of a handler ended. Unless it has an error or a gap, its writes are in the tables.</summary>
+/// <param name="Type">The name of the command's type.</param>
+internal readonly record struct HandlerOutcome(string Type)
+{
+    public Payload? Result { get; init; }
+
+    public Exception? Error { get; init; }
+
+    public BuildGap? Gap { get; init; }
+}
+
+/// <summary>Runs one handler on the leader, and collects its writes, or rolls them back if it fails.</summary>
+internal sealed class CommandEvaluator(
+    MachineDefinition machine, ApplyScope scope, ReplicatedState state, StartMachine start, ActionScope actions)
+{
+    readonly TableStore _tables = machine.Tables!;
+    readonly TransactionScope _transaction = new();
+    (Type? Type, string Name) _lastType;
+
+    /// <summary>The writes of the last run; empty if it did not succeed.</summary>
+    public List<StateWrite> Writes => _transaction.Writes;
+
+    public long ReplacedBytes => _transaction.ReplacedBytes;
+
+    /// <summary>Forgets the last run, without a rollback.</summary>
+    public void Reset() => _transaction.Reset();
+
+    /// <param name="entry">The entry that the transaction will be, with the command as its payload.</param>
+    /// <param name="candidate">What it runs for.</param>
+    /// <param name="rules">Whether unknown members may be dropped.</param>
+    [SuppressMessage("Design", "CA1031", Justification = "What a handler throws is its command's outcome.")]
+    public HandlerOutcome Run(CommandEntry entry, Candidate candidate, EvaluationRules rules)
+    {
+        Reset();
+        var mark = _tables.Undo.Count;
+        var outcome = new HandlerOutcome(TypeNames.CurrentIn(entry.Command.Manifest));
+        scope.Transaction = _transaction;
+        try
+        {
+            Run(entry, candidate, rules, ref outcome);
+        }
+        catch (Exception cause) when (cause is not RaftInvariantException)
+        {
+            outcome = outcome with { Error = cause };
+        }
+        finally
+        {
+            scope.End();
+            scope.Transaction = null;
+        }
+
+        RequireSoundNode(entry, outcome);
+        Writes.AddRange(actions.Staged);
+        actions.Discard();
+        outcome = Judge(outcome, rules);
+        if (outcome is { Error: null, Gap: null }) return outcome;
+        _tables.Undo.RollBackTo(mark);
+        Reset();
+        return outcome with { Result = null };
+    }
+
+    void Run(CommandEntry entry, Candidate candidate, EvaluationRules rules, ref HandlerOutcome outcome)
+    {
+        object command;
+        try
+        {
+            command = candidate.TakeDecoded() ?? _transaction.Read(start.Codec.InspectStored(entry.Command));
+        }
+        catch (PayloadUnreadableException cause)
+        {
+            outcome = outcome with { Gap = BuildGap.Of(cause) with { Command = outcome.Type } };
+            return;
+        }
+
+        outcome = new HandlerOutcome(NameOf(command.GetType()));
+        var handler = HandlerOf(command, candidate.Proposal);
+        outcome = outcome with { Gap = handler is null ? BuildGap.OfHandler(outcome.Type) : DroppedMembers(rules) };
+        if (handler is null || outcome.Gap is not null) return;
+
+        start.Activity.Begin(MachineWork.Transaction, HandlerRunId.Of(candidate.Proposal), command.GetType());
+        scope.Begin(entry, state);
+        var result = handler(command);
+        start.Observer?.HandlerEvaluated(entry);
+        scope.End();
+        if (result is not null) outcome = outcome with { Result = Encode(result) };
+    }
+
+    Func<object, object?>? HandlerOf(object command, Proposal proposal)
+    {
+        if (proposal.Note is not DeliveryEnded { Error: { } error })
+            return machine.Commands.Find(command, state.Version);
+        return message =>
+        {
+            machine.Actions.FailureHandlerOf(message)?.Invoke(message, error);
+            return null;
+        };
+    }
+
+    // Nothing is committed yet, so a result that its caller could never get fails the command.
+    Payload Encode(object result)
+    {
+        if (TypedResults.WhyAsync(result) is { } why)
+            throw new InvalidOperationException($"The command failed: {why}.");
+        try
+        {
+            var encoded = start.Codec.Encode(result, state.Format);
+            _transaction.Count(encoded.Size);
+            return encoded;
+        }
+        catch (PayloadUnwritableException cause)
+        {
+            throw new InvalidOperationException(
+                $"The handler's result cannot be serialized: {QuotedError.WithoutOutcome(cause.Message)}", cause);
+        }
+    }
+
+    // The handler may have caught these errors, and gone on with a default.
+    HandlerOutcome Judge(HandlerOutcome outcome, EvaluationRules rules)
+    {
+        if (_transaction.Unreadable is { } unreadable)
+            return outcome with { Gap = BuildGap.Of(unreadable), Error = null };
+        if (_transaction.TooLarge is { } tooLarge) return outcome with { Error = tooLarge };
+        // A write could put a row back without its new members, or rest on a decision that ignored them.
+        return outcome is { Error: null, Gap: null } && Writes.Count > 0
+            ? outcome with { Gap = DroppedMembers(rules) }
+            : outcome;
+    }
+
+    BuildGap? DroppedMembers(EvaluationRules rules) => _transaction.Unknown.Count == 0 ? null
+        : BuildGap.Of(_transaction.Unknown) is var gap && rules.DropsUnknownMembers && rules.FindSuccessor(gap) is null
+            ? null
+            : gap;
+
+    // These are faults of this node, and must not become a command's outcome. They may also have struck in the middle
+    // of a write, so that no rollback can be trusted. The batch is lost with the machine.
+    void RequireSoundNode(CommandEntry entry, HandlerOutcome outcome)
+    {
+        if (_tables.Disk?.Fault is { } unreadable) throw new Storage.TablesUnreadableException(unreadable);
+        if (ProcessFaults.IsOutOfMemory(outcome.Error))
+            throw new StateMachineFailedException(entry.Id, outcome.Type, $"The handler of command {outcome.Type} ran "
+                + "out of memory, and the node stops. Nothing of that run was appended, and no data is lost. Start the "
+                + "node again, and make the handler use less memory.", outcome.Error);
+    }
+
+    string NameOf(Type type) => (_lastType.Type == type ? _lastType : _lastType = (type, TypeNames.Of(type))).Name;
+}

@@ -1,0 +1,63 @@
+using Akka.Actor;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// Leader to machine: turn as many of these proposals into entries as fit into a batch, and keep no change. Answered by
+/// <see cref="BatchEvaluated"/>.
+/// </summary>
+/// <param name="Basis">The first entry of the batch, and its clocks.</param>
+/// <param name="Unapplied">The entries between those that the machine was given to apply and the batch.</param>
+/// <param name="Candidates">The proposals, in order.</param>
+/// <param name="Rules">What the node knows besides the replicated state.</param>
+internal sealed record EvaluateBatch(BatchBasis Basis, IReadOnlyList<LogEntry> Unapplied,
+    IReadOnlyList<Candidate> Candidates, EvaluationRules Rules) : INoSerializationVerificationNeeded;
+
+/// <summary>A proposal that waits for its evaluation.</summary>
+internal class Candidate(Proposal proposal, object? decoded = null)
+{
+    object? _decoded = decoded;
+
+    public Proposal Proposal => proposal;
+
+    /// <summary>The command as admission has decoded it, but only once: a handler may change the object.</summary>
+    public object? TakeDecoded() => Interlocked.Exchange(ref _decoded, null);
+}
+
+/// <param name="MaxEntryBytes">A larger transaction is split into fragments.</param>
+/// <param name="FragmentBytes">The size of a fragment.</param>
+internal sealed record EvaluationRules(int MaxEntryBytes, int FragmentBytes)
+{
+    /// <summary>For a machine without a log, in which each transaction is one entry.</summary>
+    public static readonly EvaluationRules Unfragmented = new(int.MaxValue, TransactionScope.MaxBytes);
+
+    /// <summary>Finds a voter that could run what this build cannot. Called on the machine's thread.</summary>
+    public Func<BuildGap, NodeId?> FindSuccessor { get; init; } = _ => null;
+
+    /// <summary>Whether a command may write although it read members that no voter's build has.</summary>
+    public bool DropsUnknownMembers { get; init; }
+
+    /// <summary>The <see cref="HandlerRunId"/>s in which too many processes have died or hung.</summary>
+    public ImmutableHashSet<long> FatalRuns { get; init; } = [];
+}
+
+/// <summary>Machine to leader: the entries for the first candidates, with fragments that have proposal id 0.</summary>
+internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerificationNeeded
+{
+    public List<Proposal> Entries { get; } = [];
+
+    /// <summary>Whether the next batch needs these entries applied, because they cannot be staged.</summary>
+    public bool IsBarrier { get; set; }
+
+    /// <summary>Set if the next candidate needs another build, which this voter has.</summary>
+    public (NodeId Node, BuildGap Gap)? Successor { get; set; }
+
+    public ImmutableList<FailedEvaluation> Failures { get; set; } = [];
+}
+
+/// <summary>A transaction that records a failure.</summary>
+/// <param name="Entry">Its entry.</param>
+/// <param name="Type">The type of its command.</param>
+/// <param name="Cause">What the handler threw, or why it did not run.</param>
+/// <param name="Kept">Names the timer or outbox message that now waits for an operator, if any.</param>
+internal sealed record FailedEvaluation(EntryId Entry, string Type, Exception Cause, string? Kept);

@@ -1,0 +1,23 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// Identifies what a handler runs for, equally on every leader: one request with all its retries, one firing of a
+/// timer, or the outcome of one outbox message. It has 55 bits, to fit the <see cref="HandlerMarker"/>.
+/// </summary>
+internal static class HandlerRunId
+{
+    /// <returns>0 for a command without a session, which no client retries.</returns>
+    public static long Of(Proposal proposal) => proposal switch
+    {
+        { Stamp: var (session, sequence, _) } => Hash([1, session.Value, sequence]),
+        { Note: TimerFired fired } => Hash(
+            [2, fired.SetAt.Value, fired.Due, (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(fired.Name))]),
+        { Note: DeliveryEnded ended } => Hash([3, ended.Message.Index, ended.Message.Ordinal]),
+        _ => 0,
+    };
+
+    static long Hash(ReadOnlySpan<long> parts) => (long)(XxHash3.HashToUInt64(MemoryMarshal.AsBytes(parts)) >> 9) | 1;
+}

@@ -1,0 +1,89 @@
+using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Deserializes transactions into rows of this replica's tables. It needs no application type.</summary>
+internal sealed class TransactionReader(TableStore? tables)
+{
+    // Parsed targets by the hash of their bytes. A machine has few.
+    readonly Dictionary<ulong, Target> _known = [];
+    readonly List<Target> _targets = [];
+    readonly List<StateWrite> _writes = [];
+
+    /// <returns>A transaction whose list of writes is valid until the next call.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public Transaction Read(Payload payload)
+    {
+        if (!payload.IsIntact) throw WireChecks.Bad("the checksum of its transaction does not match");
+        _targets.Clear();
+        _writes.Clear();
+        (MachineNote? cause, Payload? result, CommandFailure? failure, var isSkipped) = (null, null, null, false);
+        var fields = new MessageFields(payload.Bytes);
+        while (fields.MoveNext())
+        {
+            switch (fields.Tag)
+            {
+                case TransactionTags.Cause:
+                    cause = NoteFormat.Read(Parser<Proto.Note>.Read(fields.Bytes().Span));
+                    break;
+                case TransactionTags.Target:
+                    _targets.Add(ReadTarget(fields.Bytes().Span));
+                    break;
+                case TransactionTags.Write:
+                    _writes.Add(ReadWrite(fields.Bytes()));
+                    break;
+                case TransactionTags.Result:
+                    // A copy: the session that keeps the result must not keep the whole transaction in memory.
+                    result = WireChecks.Present(EntryFormat.TryRead(fields.Bytes().ToArray(), "result"), "result");
+                    break;
+                case TransactionTags.Failure:
+                    failure = NoteFormat.Read(Parser<Proto.CommandFailure>.Read(fields.Bytes().Span));
+                    break;
+                case TransactionTags.IsSkipped:
+                    isSkipped = fields.Int64() != 0;
+                    break;
+            }
+        }
+
+        return new Transaction(_writes) { Cause = cause, Result = result, Failure = failure, IsSkipped = isSkipped };
+    }
+
+    Target ReadTarget(ReadOnlySpan<byte> bytes)
+    {
+        var hash = XxHash3.HashToUInt64(bytes);
+        if (_known.TryGetValue(hash, out var known) && bytes.SequenceEqual(known.Bytes)) return known;
+        var read = Parser<Proto.WriteTarget>.Read(bytes);
+        return _known[hash] = new Target(bytes.ToArray(), read.Name, read.KeyShape,
+            read.Form is { } form ? new ValueForm(form.Serializer, form.Manifest) : null);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    StateWrite ReadWrite(ReadOnlyMemory<byte> message)
+    {
+        var (kind, target) = (Proto.WriteKind.Unspecified, (Target?)null);
+        ReadOnlySpan<byte> key = [], value = [];
+        var fields = new MessageFields(message);
+        while (fields.MoveNext())
+        {
+            if (fields.Tag == TransactionTags.WriteKind) kind = (Proto.WriteKind)fields.Int64();
+            else if (fields.Tag == TransactionTags.WriteTarget) target = _targets[checked((int)fields.Int64()) - 1];
+            else if (fields.Tag == TransactionTags.WriteKey) key = fields.Bytes().Span;
+            else if (fields.Tag == TransactionTags.WriteValue) value = fields.Bytes().Span;
+        }
+
+        if (kind is <= Proto.WriteKind.Unspecified or > Proto.WriteKind.Publish)
+            throw WireChecks.Bad("it has a write of no kind that this version of AkkaRaft knows");
+        if (kind > Proto.WriteKind.Clear)
+            return new StateWrite(kind, Row.Of(key, Row.NoValue, value)) { Feed = target?.Name };
+
+        var table = tables!.Named(WireChecks.Present(target, "table").Name, target.KeyShape);
+        return new StateWrite(kind, target.Form is { } form ? table.RowOf(key, form, value) : table.RowOf(key, null))
+            { Table = table };
+    }
+
+    sealed record Target(byte[] Bytes, string Name, string KeyShape, ValueForm? Form);
+}

@@ -1,0 +1,89 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
+using WriteKind = AkkaRaft.Serialization.Proto.WriteKind;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>What the handler that runs on a leader has read and written so far.</summary>
+internal sealed class TransactionScope
+{
+    /// <summary>The most bytes of a transaction's writes and result.</summary>
+    public const int MaxBytes = 16 * 1024 * 1024;
+
+    /// <summary>The most bytes of rows that it replaces or removes, which the undo log keeps in memory.</summary>
+    public const int MaxReplacedBytes = 256 * 1024 * 1024;
+
+    // The position of each written key in Writes.
+    readonly Dictionary<RowKey, int> _written = [];
+    long _bytes;
+
+    /// <summary>The writes to tables, with only the last one of each key.</summary>
+    public List<StateWrite> Writes { get; } = [];
+
+    public RowObjects Objects { get; } = new();
+
+    public long ReplacedBytes { get; private set; }
+
+    /// <summary>The members of values that were read, and that this build's types lack.</summary>
+    public List<UnknownMember> Unknown { get; } = [];
+
+    /// <summary>Why this build could not read a row or write a type. It counts even if the handler caught it.</summary>
+    public Exception? Unreadable { get; set; }
+
+    /// <summary>Set once a limit is exceeded. It counts even if the handler caught it.</summary>
+    public Exception? TooLarge { get; private set; }
+
+    public void Reset()
+    {
+        RowKey.Clear(_written);
+        Writes.Clear();
+        Objects.Clear();
+        Unknown.Clear();
+        (_bytes, ReplacedBytes, Unreadable, TooLarge) = (0, 0, null, null);
+    }
+
+    /// <summary>Notes what a value has lost in decoding, and returns it.</summary>
+    public object Read(DecodedPayload decoded)
+    {
+        foreach (var member in decoded.Unknown ?? [])
+        {
+            if (!Unknown.Contains(member)) Unknown.Add(member);
+        }
+
+        return decoded.Value;
+    }
+
+    /// <summary>The row that this transaction has put at the same key, if any; otherwise the given one.</summary>
+    public Row Latest(StoredTable table, Row row) =>
+        _written.Count > 0 && _written.TryGetValue(new RowKey(table.Rows, row), out var at) ? Writes[at].Row : row;
+
+    /// <summary>Changes a table. A key that is written again needs no second write in the log, and no undo.</summary>
+    public void Write(StateWrite write, UndoLog undo)
+    {
+        var key = new RowKey(write.Table!.Rows, write.Row);
+        if (write.Kind != WriteKind.Clear && _written.TryGetValue(key, out var at))
+        {
+            Count(write.Size - Writes[at].Size);
+            (Writes[at] = write).ApplyToTable(undo: null);
+            return;
+        }
+
+        Count(write.Size);
+        if (write.Kind != WriteKind.Clear) _written.Add(key, Writes.Count);
+        Writes.Add(write);
+        ReplacedBytes += write.ApplyToTable(undo).Bytes?.Length ?? 0;
+        Count(0);
+    }
+
+    /// <summary>Adds bytes to the transaction's size.</summary>
+    /// <exception cref="InvalidOperationException">It exceeds a limit, or did before.</exception>
+    public void Count(int bytes)
+    {
+        if ((_bytes += bytes) <= MaxBytes && ReplacedBytes <= MaxReplacedBytes && TooLarge is null) return;
+        throw TooLarge ??= new InvalidOperationException(
+            (_bytes > MaxBytes ? $"The command's writes and result exceed {MaxBytes >> 20} MiB"
+                : $"The rows that the command replaces or removes exceed {MaxReplacedBytes >> 20} MiB")
+            + ", the limit of a transaction. Split it into several commands, or let it do a part and set a timer for "
+            + "the rest. Clear() counts as one small write, and a Version step has no limit.");
+    }
+}
