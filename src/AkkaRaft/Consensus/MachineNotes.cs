@@ -71,10 +71,30 @@ internal sealed record CheckBegun : MachineNote
 /// <summary>The result of a state check. It is in the log so that every node reports it.</summary>
 internal sealed record CheckEnded(RaftStateCheckStatus Status) : MachineNote
 {
-    public override int Size => 64 + (Status.Divergence is { } found
+    /// <summary>From format 6: the state that a majority had at the check, unless replicas have diverged.</summary>
+    public StateDigest? Digest { get; init; }
+
+    public override int Size => 64 + (Digest is null ? 0 : 48) + (Status.Divergence is { } found
         ? found.Replicas.Sum(nodes => 72 * nodes.Count) + (3 * $"{found.Table}{found.Key}".Length)
         : 0);
+
+    /// <summary>
+    /// The check that a replay verifies, given the one before. After a divergence there is none: the replicas must be
+    /// able to restart until an operator has chosen a state.
+    /// </summary>
+    public CheckEnded? Superseding(CheckEnded? earlier) =>
+        Digest is not null ? this : Status.Divergence is null ? earlier : null;
 }
+
+/// <summary>
+/// The digest of a whole state. Later releases compare it with theirs, so one that hashes rows differently must change
+/// <paramref name="Contracts"/> too.
+/// </summary>
+/// <param name="Contracts">A hash of the state's types. Digests with different ones are not comparable.</param>
+/// <param name="Rows">The number of rows.</param>
+/// <param name="Hash">The sum of the rows' hashes.</param>
+/// <param name="Build">For a large state, a hash of the leader's code; otherwise 0.</param>
+internal sealed record StateDigest(ulong Contracts, long Rows, ulong Hash, ulong Build);
 
 /// <summary>
 /// A part of a large command; offset 0 begins one. A <see cref="CommandEntry"/> of the same term with a

@@ -39,9 +39,11 @@ internal sealed class NodeFeatures
         Resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
         var digests = new ReplicaDigests(context, node);
-        var checks = new StateChecks(context, node, proposals, peers, hints, agreement, digests, types.Machine);
+        var build = new MachineBuild(context.Options.Machine.Type);
+        var checks = new StateChecks(context, node, proposals, peers, hints, agreement, digests, types.Machine, build);
         var failures = new CommandFailures(context, node, proposals, checks);
         Doubt = new StateDoubt(context, node, checks, Resync, Transfers, retained.Replays);
+        Replay = new ReplayCheck(context, node, requests, checks, digests, Doubt, build);
         var confirmations = new FailureConfirmations(context, node, peers, failures, Doubt, retained.Replays);
         var witness = new FailureWitness(context, node, peers, confirmations, Doubt);
         var replies = new ClientReplies(context, retained.Connections, node.State.Seed);
@@ -74,12 +76,12 @@ internal sealed class NodeFeatures
             large,
             admission,
             // OnApplied: steps the core, so the features below see the new applied index.
-            new ApplyDriver(context, node, writes, new LogLookahead(retained.KnownCommitted)),
+            new ApplyDriver(context, node, writes, new LogLookahead(retained.KnownCommitted), Replay),
             // AfterMessage: decide failures, tell the core if the state is now suspect, and only then release the
             // machine's output. The features below act on what was released.
             confirmations,
             health,
-            new OutputGate(context, All, confirmations, witness, Doubt, health, reads),
+            new OutputGate(context, All, confirmations, witness, Doubt, health, reads, Replay),
             witness,
             new BackupTraffic(context, node, requests, hints, Doubt),
             Transfers,
@@ -87,6 +89,7 @@ internal sealed class NodeFeatures
             fragments,
             checks,
             digests,
+            Replay,
             Doubt,
             Resync,
             // DelayStop: the outbox appends its last entries before the final snapshot is taken.
@@ -121,6 +124,8 @@ internal sealed class NodeFeatures
     public Resync Resync { get; }
 
     public StateDoubt Doubt { get; }
+
+    public ReplayCheck Replay { get; }
 
     static RaftCore CreateCore(NodeContext context, StartupStep.Ready ready)
     {

@@ -43,6 +43,7 @@ internal static class SettingKeys
     public static readonly SettingKey<RaftStateCheckMode> StateCheck = Choice<RaftStateCheckMode>("state-check");
     public static readonly SettingKey<TimeSpan> StallTimeout = Duration("stall-timeout");
     public static readonly SettingKey<TimeSpan> StateCheckInterval = Duration("state-check-interval");
+    public static readonly SettingKey<bool> AcceptChangedReplay = Switch("accept-changed-replay");
 
     public static readonly SettingKey<TimeSpan> IdempotencyRetention = Age("idempotency.retention");
     public static readonly SettingKey<long> IdempotencyMaxBytes = LongBytes("idempotency.max-bytes", min: 1);

@@ -408,6 +408,11 @@ internal static class Messages
             Note(9, CheckBegun.Instance),
             Note(10, new CheckEnded(new RaftStateCheckStatus(new LogIndex(9), new LogIndex(4), Divergence))),
         ]),
+        ["entries-appended-digest"] = new EntriesAppended(Id(9, 2),
+        [
+            Note(10, new CheckEnded(new RaftStateCheckStatus(new LogIndex(9), new LogIndex(9), null))
+                { Digest = new StateDigest(ulong.MaxValue, 20_000, 7, 8) }) with { Moment = new(6, Micros(1_500)) },
+        ]),
         ["entries-appended"] = new EntriesAppended(Id(5, 2), Entries),
         ["entries-appended-session"] = new EntriesAppended(Id(5, 2), SessionEntries),
     };

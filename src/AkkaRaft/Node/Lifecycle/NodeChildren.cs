@@ -13,6 +13,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
 
     int _generation;
     IActorRef? _digester;
+    IActorRef? _replayDigester;
 
     public IActorRef TermJournal { get; private set; } = ActorRefs.Nobody;
 
@@ -46,6 +47,10 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
     public IActorRef OpenDigester() => _digester ??=
         Start(Props.Create(typeof(Digester), options.Codec, options.Time), "digester");
 
+    /// <summary>A second digester, so that a leader's request cannot cancel the verification of a replay.</summary>
+    public IActorRef OpenReplayDigester() => _replayDigester ??=
+        Start(Props.Create(typeof(Digester), options.Codec, options.Time), "replay-digester");
+
     public void OpenLog()
     {
         if (LogJournal.IsNobody() && !TermJournal.IsNobody()) LogJournal = Start(options.LogJournal, "log-journal");
@@ -77,7 +82,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
             journal.Tell(FinishJournal.Instance, context.Self);
         if (_alive.Contains(Machine)) context.Stop(Machine);
         TermJournal = LogJournal = SnapshotStore = Machine = Scrubber = ActorRefs.Nobody;
-        _digester = null;
+        _digester = _replayDigester = null;
     }
 
     public string Overdue => string.Join(", ", _alive.Select(child => child.Path.Name));

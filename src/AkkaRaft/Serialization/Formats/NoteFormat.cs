@@ -8,7 +8,7 @@ internal static class NoteFormat
         FailureRecord record =>
             new() { Failures = new Proto.FailureRecord { Commands = { record.Commands.Select(Write) } } },
         CheckBegun => new() { CheckBegun = new Proto.NoOp() },
-        CheckEnded ended => new() { CheckEnded = StateCheckFormat.Write(ended.Status) },
+        CheckEnded ended => new() { CheckEnded = StateCheckFormat.Write(ended) },
         Fragment fragment => new() { Fragment = Write(fragment) },
         TimerFired fired =>
             new() { TimerFired = new() { Name = fired.Name, SetAt = fired.SetAt.Value, Due = fired.Due } },
@@ -25,7 +25,7 @@ internal static class NoteFormat
     {
         Proto.Note.KindOneofCase.Failures => new FailureRecord([.. note.Failures.Commands.Select(Read)]),
         Proto.Note.KindOneofCase.CheckBegun => CheckBegun.Instance,
-        Proto.Note.KindOneofCase.CheckEnded => new CheckEnded(StateCheckFormat.Read(note.CheckEnded)),
+        Proto.Note.KindOneofCase.CheckEnded => StateCheckFormat.ReadNote(note.CheckEnded),
         Proto.Note.KindOneofCase.Fragment => Read(note.Fragment),
         Proto.Note.KindOneofCase.TimerFired => new TimerFired(
             note.TimerFired.Name, WireChecks.Index(note.TimerFired.SetAt, "timer's index"), note.TimerFired.Due),

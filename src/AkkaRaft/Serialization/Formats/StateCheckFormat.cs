@@ -13,6 +13,19 @@ internal static class StateCheckFormat
     public static RaftStateCheckStatus Read(Proto.StateCheckStatus status) =>
         new(Index(status.Checked), Index(status.Equal), Read(status.Divergence));
 
+    public static Proto.StateCheckStatus Write(CheckEnded ended)
+    {
+        var written = Write(ended.Status);
+        if (ended.Digest is var (contracts, rows, hash, build))
+            written.Digest = new Proto.StateDigest { Contracts = contracts, Rows = rows, Hash = hash, Build = build };
+        return written;
+    }
+
+    public static CheckEnded ReadNote(Proto.StateCheckStatus note) => new(Read(note))
+    {
+        Digest = note.Digest is { } read ? new StateDigest(read.Contracts, read.Rows, read.Hash, read.Build) : null,
+    };
+
     public static Proto.Divergence? Write(RaftDivergence? found)
     {
         if (found is null) return null;

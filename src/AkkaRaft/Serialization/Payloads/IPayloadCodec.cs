@@ -49,6 +49,12 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnwritableException">As above.</exception>
     ReadOnlyMemory<byte> Canonical(object value) => Encode(value, PayloadFormat.Current.Number).Bytes;
 
+    /// <summary>
+    /// Whether a serializer of the application may write a value of this type. Its <see cref="Canonical"/> bytes can
+    /// then depend on hash order, and change without a change of <see cref="ShapesOf"/>.
+    /// </summary>
+    bool HasCustomSerializer(Type type) => false;
+
     /// <summary>Whether everything reachable from a value of this declared type is immutable.</summary>
     bool IsImmutable(Type type) => false;
 

@@ -76,6 +76,9 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     public ReadOnlyMemory<byte> Canonical(object value) =>
         (Own.Contracts == process.Contracts ? _process : Own.Codec).Canonical(value);
 
+    public bool HasCustomSerializer(Type type) =>
+        Own.Bound.Exists(bound => bound.IsAssignableTo(type) && !PlainTypes.IsPlain(bound));
+
     public Payload Encode(object value, int format) => _process.Encode(value, format);
 
     public Payload EncodeStored(object value, int format, bool borrows) =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using AkkaRaft.StateMachine;
 using AkkaRaft.Tests.Serialization.Json;
 
 namespace AkkaRaft.Tests.Serialization.State;
@@ -57,6 +58,18 @@ public sealed class CanonicalTests() : CodecTest("""
 
     [Fact]
     public void A_type_with_its_own_serializer_has_the_bytes_of_that() => Of(new Bracketed("x")).ShouldBe("[x]");
+
+    /// <summary>Logs store digests, so a release that changed this would stop nodes at their first replay.</summary>
+    [Fact]
+    public void The_digest_of_a_state_never_changes()
+    {
+        Codec.Admit([typeof(Pair)]);
+
+        var state = ComparableState.OfValue(Codec, typeof(Pair), new Pair([1, 2], [3]));
+        var row = state.Rows.Single() with { Table = "pairs", Key = new byte[] { 1, 2 } };
+
+        $"{state.Contracts:x16} {row.Hash(Codec):x16}".ShouldBe("962cd54e14fac6c6 e1b102a9a9adf82a");
+    }
 
     string Of(object value)
     {

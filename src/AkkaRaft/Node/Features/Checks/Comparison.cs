@@ -27,6 +27,9 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
     /// <summary>The outcome of the check; null while it runs.</summary>
     public RaftStateCheck? Result { get; private set; }
 
+    /// <summary>The digest of all rows, if the compared members have the same one.</summary>
+    public DigestReply? Common { get; private set; }
+
     public void GiveUp(NodeId member) => Add(new DigestReply(member, Range) { WhyNone = "did not answer" });
 
     public void Add(DigestReply digest)
@@ -56,6 +59,7 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
                 digest.From, digest.WhyNone ?? NotComparable))],
             compared.Count < 2 ? null : new RaftDivergence(equalAt, check.Index,
                 [.. compared.Select(equal => equal.Select(digest => digest.From).ToList())]));
+        if (compared is [[var common, ..]]) Common = common;
         if (compared is not [[var one, ..], [var other, ..], ..] || (one.Table ?? other.Table) == "") Result = _found;
         else Ask(one, other, 0, Math.Max(one.Rows, other.Rows));
     }

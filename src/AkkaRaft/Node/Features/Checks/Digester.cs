@@ -7,9 +7,14 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Node;
 
 /// <summary>Starts a hashing job, and cancels the last. Answered by <see cref="DigestMade"/>.</summary>
-internal sealed record MakeDigest(DigestReply Empty, ComparableState State) : INoSerializationVerificationNeeded;
+internal sealed record MakeDigest(DigestReply Empty, ComparableState State) : INoSerializationVerificationNeeded
+{
+    /// <summary>Whether it is for <see cref="ReplayCheck"/>, and not for a leader.</summary>
+    public bool IsOfReplay { get; init; }
+}
 
-internal sealed record DigestMade(DigestReply Digest, TimeSpan Took) : INoSerializationVerificationNeeded;
+internal sealed record DigestMade(DigestReply Digest, TimeSpan Took, bool IsOfReplay)
+    : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// Hashes a captured state for <see cref="StateChecks"/>, which compares replicas. It runs concurrently with the state
@@ -81,7 +86,7 @@ internal sealed class Digester(IPayloadCodec codec, TimeProvider time) : Untyped
         }
 
         (_asked, _job) = (null, null);
-        Context.Parent.Tell(new DigestMade(digest, _took));
+        Context.Parent.Tell(new DigestMade(digest, _took, asked.IsOfReplay));
     }
 
     sealed record Continue(MakeDigest With) : INoSerializationVerificationNeeded;

@@ -33,7 +33,7 @@ internal sealed class ReplicaDigests(NodeContext context, ActiveNode node) : INo
     public bool OnMessage(object message, IActorRef sender)
     {
         if (message is DigestRequest request) OnRequest(request.Range, sender);
-        else if (message is DigestMade made) OnMade(made);
+        else if (message is DigestMade { IsOfReplay: false } made) OnMade(made);
         else return false;
         return true;
     }

@@ -9,7 +9,8 @@ namespace AkkaRaft.Node;
 /// digests, and appends the result. Nothing is repaired automatically, because the majority may be the wrong side.
 /// </summary>
 internal sealed class StateChecks(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
-    LeaderHints hints, Agreement agreement, ReplicaDigests digests, MachineStarted machine) : INodeFeature
+    LeaderHints hints, Agreement agreement, ReplicaDigests digests, MachineStarted machine, MachineBuild build)
+    : INodeFeature
 {
     /// <summary>The pause after a check, as a multiple of its duration: checks use at most 2 % of a core.</summary>
     const int IdleFactor = 50;
@@ -26,10 +27,14 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     readonly List<(IActorRef Client, long RequestId)> _nextClients = [];
     readonly List<(IActorRef Client, long RequestId)> _clients = [];
 
+    readonly bool _hasCustomSerializer =
+        machine.StateTypes.Concat(machine.Actions.Types).Any(context.Options.Codec.HasCustomSerializer);
+
     Comparison? _running;
     RaftStateCheck? _ended;
     LogIndex _endedAt;
     bool _awaitsAppend;
+    bool _storesDigest;
     (DigestRange Range, TimeSpan Since, TimeSpan Last) _asked;
     TimeSpan _idleSince = context.Now.Monotonic;
     LogIndex _lastRun;
@@ -58,6 +63,18 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     /// </summary>
     bool IsTrusted => IsOnByDefault || (machine.HasValueState && (context.Settings.StateCheck == RaftStateCheckMode.On
         || context.Settings.OnHandlerError == RaftHandlerError.FailCommand));
+
+    /// <summary>
+    /// Whether the log gets digests for <see cref="ReplayCheck"/>. A false alarm there stops a node, so a snapshot of
+    /// fields counts only if the user has promised that it is equal for equal states, and a custom serializer never.
+    /// </summary>
+    bool StoresDigests => node.State.LastMoment.Format >= Formats.Containment && !_hasCustomSerializer
+        && context.Settings.StateCheck switch
+        {
+            RaftStateCheckMode.Off => false,
+            RaftStateCheckMode.On => IsTrusted,
+            _ => IsOnByDefault,
+        };
 
     public void OnApplied(EntriesApplied applied)
     {
@@ -132,12 +149,13 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     bool MayBegin => _running is null && _ended is null && !_awaitsAppend && proposals.MayPropose;
 
     bool RunsInBackground => context.Settings.StateCheck != RaftStateCheckMode.Off && IsTrusted
-        && node.State.LastMoment.Format >= Formats.Tables
-        && (node.State.Configuration.Members.Length > 1 || Status.Divergence is not null);
+        && node.State.LastMoment.Format >= Formats.Tables && (ComparesReplicas || StoresDigests);
+
+    bool ComparesReplicas => node.State.Configuration.Members.Length > 1 || Status.Divergence is not null;
 
     // A replay or a resync rebuilds the state, which needs a check even if no further command arrives.
     bool IsUnchecked() => !digests.WasChecked && Now - _uncheckedSince >= context.Settings.StateCheckInterval
-        && RunsInBackground && (node.OpenedWith > LogIndex.Zero || Status.CheckedAt > LogIndex.Zero)
+        && ComparesReplicas && RunsInBackground && (node.OpenedWith > LogIndex.Zero || Status.CheckedAt > LogIndex.Zero)
         && node.State.Applied >= node.State.LeaderCommit;
 
     bool IsDue()
@@ -161,6 +179,8 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
             return;
         }
 
+        // Decided now: a version that moves the state to tables may be agreed before the check ends.
+        _storesDigest = StoresDigests;
         Append(CheckBegun.Instance,
             check => (_running, _lastBegun) = (new Comparison(check, members, Status.EqualAt), check.Index));
     }
@@ -204,11 +224,18 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
 
     void End(RaftStateCheck result)
     {
+        var status = StatusAfter(result);
+        // A replay must not be held to the state of a minority. The leader must be among the majority, because its
+        // failure records decide which commands a replay skips.
+        var digest = _storesDigest && status.Divergence is null && _running?.Common is { } common
+            && result.Compared.Contains(context.Id) && node.State.Quorum.Holds(result.Compared.Contains)
+            ? build.DigestOf(common)
+            : null;
         (_running, _ended, _idleSince) = (null, result, Now);
         _uncompared = RunsInBackground && result.Skipped.FirstOrDefault(IsPersistent) is { } skipped
             ? (skipped, _uncompared?.Since ?? Now)
             : null;
-        Append(new CheckEnded(StatusAfter(result)), entry => _endedAt = entry.Index);
+        Append(new CheckEnded(status) { Digest = digest }, entry => _endedAt = entry.Index);
     }
 
     // Not inline: IsInMinority runs after every message, and would allocate this closure each time.

@@ -3,15 +3,17 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>Sends committed entries and ready queries to the state machine, and its progress to the core.</summary>
-internal sealed class ApplyDriver(NodeContext context, ActiveNode node, PendingWrites writes, LogLookahead lookahead)
-    : INodeFeature
+internal sealed class ApplyDriver(NodeContext context, ActiveNode node, PendingWrites writes, LogLookahead lookahead,
+    ReplayCheck replay) : INodeFeature
 {
     public bool OnEffect(Effect effect)
     {
         if (effect is not ApplyCommitted apply) return false;
         var entries = writes.Annotate(apply.Entries);
         lookahead.Annotate(entries, node.State);
-        context.Machine.Apply(entries);
+        var checkedPart = replay.Prepare(entries, lookahead.LastCheck);
+        if (checkedPart > 0) context.Machine.Apply(entries[..checkedPart]);
+        if (checkedPart < entries.Length) context.Machine.Apply(checkedPart == 0 ? entries : entries[checkedPart..]);
         return true;
     }
 

@@ -46,6 +46,8 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
         if (applied.Output is not { } output) return applied.Results;
         if (output.IsInDoubt) checks.RequestCheck();
         if (!output.Thrown.IsEmpty) _awaitsCommands = applied.Results.Count > output.Thrown.Count;
+        // The records must precede the result of a state check, whose digest lacks those commands.
+        if (output.Captured is not null) _awaitsCommands = false;
         if (_answers.Count == 0 && output.Recorded.IsEmpty) return applied.Results;
 
         List<EntryResult> ready = new(applied.Results.Count);

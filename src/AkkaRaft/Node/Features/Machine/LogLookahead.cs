@@ -13,6 +13,9 @@ internal sealed class LogLookahead(EntryId knownCommitted)
     LogIndex _scanned;
     LogIndex _checksOver;
 
+    /// <summary>The last check that a replay of the scanned entries would verify.</summary>
+    public CheckEnded? LastCheck { get; private set; }
+
     public void Annotate(CommittedEntry[] entries, NodeState node)
     {
         var first = entries[0].Entry.Index;
@@ -43,7 +46,9 @@ internal sealed class LogLookahead(EntryId knownCommitted)
                 foreach (var failed in record.Commands.Where(failed => failed.Index >= first))
                     _recorded[failed.Index] = failed.Failure;
                 break;
-            case NoteEntry { Note: CheckEnded }:
+            case NoteEntry { Note: CheckEnded ended }:
+                (_checksOver, LastCheck) = (entry.Index, ended.Superseding(LastCheck));
+                break;
             case NoOpEntry noOp when noOp.Seed != 0:
                 _checksOver = entry.Index;
                 break;

@@ -1,0 +1,57 @@
+using System.IO.Hashing;
+using System.Reflection;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Identifies the application's code. Hashing a large state takes longer than recovering it, so a replay verifies one
+/// only if the code has changed.
+/// </summary>
+internal sealed class MachineBuild(Type machine)
+{
+    /// <summary>A state of up to this many rows is hashed in about a tenth of a second.</summary>
+    public const int SmallState = 10_000;
+
+    ulong? _id;
+
+    ulong Id => _id ??= Identify();
+
+    public StateDigest DigestOf(DigestReply all) =>
+        new(all.Contracts, all.Rows, all.Hashes[0], all.Rows > SmallState ? Id : 0);
+
+    /// <summary>Whether it is the digest of a large state that this very build has computed.</summary>
+    public bool IsExempt(StateDigest digest) => digest.Build != 0 && digest.Build == Id;
+
+    // A handler may call any library, or a service that the host injects. The compiler derives a module's version id
+    // from its contents.
+    ulong Identify()
+    {
+        SortedDictionary<string, Guid> modules = new(StringComparer.Ordinal);
+        Add(machine.Assembly);
+        if (Assembly.GetEntryAssembly() is { } host) Add(host);
+        return XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{machine} {string.Join(' ', modules.Values)}"));
+
+        void Add(Assembly assembly)
+        {
+            if (!modules.TryAdd(assembly.GetName().Name ?? "", assembly.ManifestModule.ModuleVersionId)) return;
+            foreach (var name in assembly.GetReferencedAssemblies())
+            {
+                if (name.Name?.Split('.')[0] is not ("System" or "Microsoft" or "netstandard" or "mscorlib")
+                    && TryLoad(name) is { } referenced) Add(referenced);
+            }
+        }
+    }
+
+    // An optional dependency need not be deployed.
+    static Assembly? TryLoad(AssemblyName name)
+    {
+        try
+        {
+            return Assembly.Load(name);
+        }
+        catch (Exception cause) when (cause is IOException or BadImageFormatException)
+        {
+            return null;
+        }
+    }
+}
