@@ -78,11 +78,24 @@ public sealed class LostUpdateTests
     [InlineData("""var b = _sums[$"in/{c.To}"]; _sums[$"out/{c.From}"]--; _sums[$"in/{c.To}"] = b + 1;""")]
     [InlineData("""var other = Other; var b = _sums[c.To]; other[c.From]--; _sums[c.To] = b + 1;""")]
     [InlineData("var b = _sums[c.To]; _sums[c.To] = b + 1; _sums[c.To] = b + 2;")]
+    [InlineData("""
+        var child = _wallets[c.From];
+        var parent = _wallets[child.Owner];
+        _wallets[c.From] = child with { Balance = 0 };
+        _wallets[child.Owner] = parent with { Balance = parent.Balance + child.Balance };
+        """)]
     public Task No_update_is_lost(string body) => ShouldReportInBoth(Moving(body));
 
     [Fact]
     public Task A_command_may_reject_equal_keys_itself() =>
         ShouldReportInBoth($"Command<Checked>(c => {{ {ReadBoth} {WriteFirst} {WriteSecond} }});");
+
+    [Theory]
+    [InlineData("", "[|_sums[w.Owner] = sum + 1|];")]
+    [InlineData("Command<Wallet>(n => n.Id != n.Owner && _wallets.TryAdd(n.Id, n));", "_sums[w.Owner] = sum + 1;")]
+    public Task Stored_keys_may_have_been_compared_by_another_handler(string storing, string write) =>
+        ShouldReportInBoth(
+            storing + Moving($"var w = _wallets[c.To]; var sum = _sums[w.Owner]; _sums[w.Id]--; {write}"));
 
     [Fact]
     public async Task It_is_a_warning()

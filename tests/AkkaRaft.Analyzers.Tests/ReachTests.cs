@@ -70,4 +70,17 @@ public sealed class ReachTests
         for (var at = source.IndexOf("Command(", StringComparison.Ordinal); source[at..].Contains("?? 0"); at += 7)
             await Snippet.AnalyzeBroken(source.Remove(at, 5));
     }
+
+    [Fact]
+    public async Task Nor_does_a_transactional_machine_that_is_being_typed()
+    {
+        var source = Transactional("""
+            Command((Do c) => { var w = _wallets[c.Text]; _wallets.Update("", x => x); _wallets[w.Id] = w with { }; });
+            Command((Ask c) => { var a = _main.Value; a.Balance++; _sums.Remove(""); _mail.Send(new(a)); }, since: 2);
+            Query<Ask>(q => (_last = _cache.GetOrCreate(q, _ => _total.Value)) + _last ?? 0);
+            """, "IMemoryCache _cache = null!; long? _last;");
+
+        for (var at = source.IndexOf("Command(", StringComparison.Ordinal); source[at..].Contains("?? 0"); at += 7)
+            await Snippet.AnalyzeBroken(source.Remove(at, 5));
+    }
 }

@@ -78,6 +78,8 @@ public sealed class TableTests
     [InlineData("var a = _accounts[c.Text]; [|a.Balance|]++; _feed.Publish(new { Row = a }); return new Changed(a);")]
     [InlineData("var a = _accounts[c.Text]; [|a.Balance|]++; Emit(a);", "void Emit(Account a) => _feed.Publish(a);")]
     [InlineData("var w = [|_wallets[c.Text] with { Balance = 1 }|]; _feed.Publish(w);")]
+    [InlineData("var a = _accounts[c.Text]; [|a.Balance|]--; if (a.IsEmpty()) _accounts.Remove(c.Text); return a;")]
+    [InlineData("""var a = _accounts[c.Text]; [|a.Balance|]--; _accounts.Remove("b"); _feed.Publish(a);""")]
     public async Task A_change_is_lost(string body, string members = "")
     {
         await Snippet.ShouldReport("AKR010", HandlingWithTables(body, members));
@@ -105,6 +107,12 @@ public sealed class TableTests
         "void Save(Account a) => _main.Value = a;")]
     [InlineData("var w = _wallets[c.Text] with { Balance = 1 }; _wallets[w.Id] = w; return w with { Owner = c.Text };")]
     [InlineData("""Old["a"] = _wallets["a"] with { Balance = 0 };""", "Table<object, object> Old => null!;")]
+    [InlineData("if (!_accounts.Remove(c.Text, out var a)) return null; a.Notes.Add(c.Text); return a;")]
+    [InlineData("var a = _main.Value; a.Balance++; new Saver(a).To(_main);",
+        "record Saver(Account Row) { public void To(Cell<Account> cell) => cell.Value = Row; }")]
+    [InlineData("var all = _accounts.Values.ToList(); foreach (var a in all) a.Balance++; all.ForEach(Save);",
+        "void Save(Account a) => _accounts[a.Id] = a;")]
+    [InlineData("var page = _accounts.Page(9); foreach (var row in page.Rows) row.Value.Balance++; Use(page.Rows);")]
     public async Task A_change_is_stored(string body, string members = "")
     {
         await Snippet.ShouldReport("", HandlingWithTables(body, members));

@@ -68,10 +68,15 @@ internal sealed class LostUpdateChecks(SourceCode code, Mutations mutations, Fin
         var (one, other) = (VariablesIn(first.Key), VariablesIn(second.Key));
         if (one.IsSubsetOf(other) || other.IsSubsetOf(one)) return false;
 
-        // A command may validate itself, in its constructor.
-        var validation = site.Handler.Message is INamedTypeSymbol command && code.Declares(command)
-            ? code.OperationsOf(command)
-            : [];
+        // A link to another row of the table, such as a parent, is assumed not to point to its own row.
+        var sources = _rows.ReadsIn(first.Key).Concat(_rows.ReadsIn(second.Key)).ToList();
+        if (sources.Exists(first.HasTableOf)) return false;
+
+        // A command may validate itself, and stored keys may have been compared by the handler that stored them.
+        var validation = (sources.Count > 0 ? site.Handler.Machine : site.Handler.Message) is INamedTypeSymbol validator
+            && code.Declares(validator)
+                ? code.OperationsOf(validator)
+                : [];
         return !code.OperationsOf(site).Concat(validation).Select(OperandsOfComparison).Any(operands =>
         {
             if (operands.Count < 2) return false;

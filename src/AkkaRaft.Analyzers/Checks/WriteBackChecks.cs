@@ -5,6 +5,8 @@ namespace AkkaRaft.Analyzers.Checks;
 /// <summary>Reports a value from a table or cell that a command handler changes and does not write back.</summary>
 internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Findings findings)
 {
+    readonly RowAccesses _rows = new(code, mutations);
+
     /// <summary>Checks a change of an object whose <paramref name="origins"/> lead to the table.</summary>
     public void CheckChange(Site site, string subject, List<IOperation> origins, IOperation table)
     {
@@ -34,7 +36,7 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
         // If a method changes the value and returns it, writing it back is up to the caller.
         if (change is IInvocationOperation { Parent: not IExpressionStatementOperation }
             && change.Type.Is(origins[0].Type) && MayBeStored([change], site, table)) return true;
-        if (CallsWriter(change, table)) return true;
+        if (CallsWriter(change, table) || IsDeleted(change, origins, table)) return true;
 
         var uses = origins.OfType<ILocalReferenceOperation>().Where(origin => !origin.Type.IsTableOrCell())
             .SelectMany(origin => code.UsesOf(origin.Local))
@@ -43,13 +45,34 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
         return MayBeStored(uses, site, table);
     }
 
+    // The last state of a row needs no write if a block around the change always deletes the row.
+    bool IsDeleted(IOperation change, List<IOperation> origins, IOperation table)
+    {
+        var reads = origins.Select(_rows.AsRead).OfType<RowAccess>().ToList();
+        return change.Ancestors().Last().Descendants().OfType<IInvocationOperation>()
+            .Where(call => call.TargetMethod.Name is "Remove" or "Clear" && Writes(call, table))
+            .Where(call => call.Ancestors().FirstOrDefault(next => next.Syntax is StatementSyntax)?.Parent
+                is IBlockOperation block && change.Ancestors().Contains(block))
+            .Any(call => reads.Count == 0 || call.Arguments.IsEmpty
+                || reads.Exists(new RowAccess(call, call.Receiver()!, call.Arguments[0].Value).HasKeyOf));
+    }
+
     // Any use of the whole value that cannot be followed may store it. A part counts only in a write to that table.
     bool MayBeStored(IEnumerable<IOperation> uses, Site site, IOperation table) =>
         Graph.Reachable(uses, use => NextUses(use) ?? []).Any(use =>
-            NextUses(use) is null && PassesOn(use, site, table)
-            || CallsWriter(UserOf(use), table) && UserOf(use).Receiver() == use
-            || UserOf(use) is IMemberReferenceOperation part && part.Type.Is(table.Type.RowType())
+            NextUses(use) is null && PassesOn(use, site)
+            || UserOf(use).Receiver() == use && HandsOutRow(UserOf(use), table)
             || IsInWrite(use, table));
+
+    // For example row.SaveTo(table), rows.ForEach(Save), or pair.Value.
+    bool HandsOutRow(IOperation access, IOperation table) => access is IInvocationOperation call
+        ? CallsWriter(call, table) || call.Arguments.Any(argument =>
+            argument.Value is IDelegateCreationOperation callback && Mentions(callback.Type, table))
+        : Mentions(access.Type, table);
+
+    static bool Mentions(ITypeSymbol? type, IOperation table) => type.Is(table.Type.RowType())
+        || type is IArrayTypeSymbol array && Mentions(array.ElementType, table)
+        || type is INamedTypeSymbol named && named.TypeArguments.Any(argument => Mentions(argument, table));
 
     bool IsInWrite(IOperation use, IOperation table) =>
         Graph.Reachable([use], part => part.Ancestors().Prepend(part).Select(value => value.AssignedLocal())
@@ -72,23 +95,20 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
         _ => null,
     };
 
-    bool PassesOn(IOperation use, Site site, IOperation table) => UserOf(use) switch
+    static bool PassesOn(IOperation use, Site site) => UserOf(use) switch
     {
         IReturnOperation => !site.Handler.Targets.Any(target => target.OriginalDefinition.Is(use.Owner())),
         IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation => false,
-        // The last state of a deleted row needs no write.
-        IArgumentOperation { Parent: IInvocationOperation call } when call.TargetMethod.Emits() =>
-            code.OperationsOf(site).Any(other => other.Member()?.Name is "Remove" or "Clear" && Writes(other, table)),
+        IArgumentOperation { Parent: IInvocationOperation call } when call.TargetMethod.Emits() => false,
         var user => !Logging.IsInLogCall(use) && user.Receiver() != use,
     };
 
     // In a transaction a key gives one object, so a second read can write back what was changed through the first.
     bool IsReadAgainAndWritten(Site site, List<IOperation> origins)
     {
-        var rows = new RowAccesses(code, mutations);
-        var changed = origins.Select(rows.AsRead).OfType<RowAccess>().ToList();
+        var changed = origins.Select(_rows.AsRead).OfType<RowAccess>().ToList();
         return code.OperationsOf(site).Where(operation => Follows(operation, site.Operation))
-            .Select(rows.AsWrite).OfType<RowAccess>().SelectMany(rows.ReadsBehind)
+            .Select(_rows.AsWrite).OfType<RowAccess>().SelectMany(_rows.ReadsBehind)
             .Any(again => changed.Any(read => read.Operation != again.Operation && read.HasKeyOf(again)));
     }
 
