@@ -10,21 +10,15 @@ public sealed record GetBalance;
 public sealed record Withdrawal(bool IsPaid, long Balance);
 
 /// <summary>The state machine under test, as in production.</summary>
-public sealed class Account : RaftStateMachine
+public sealed class Account : TransactionalStateMachine
 {
     public Account()
     {
-        Command<Deposit, long>(deposit => Balance += deposit.Amount);
-        Command<Withdraw, Withdrawal>(withdraw =>
-        {
-            // A refusal is a result, never an exception.
-            if (withdraw.Amount > Balance) return new Withdrawal(false, Balance);
-            Balance -= withdraw.Amount;
-            return new Withdrawal(true, Balance);
-        });
-        Query<GetBalance, long>(_ => Balance);
-        Snapshot(take: () => Balance, restore: balance => Balance = balance);
+        var balance = Cell("balance", 0L);
+        Command<Deposit, long>(deposit => balance.Value += deposit.Amount);
+        Command<Withdraw, Withdrawal>(withdraw => withdraw.Amount > balance.Value
+            ? new Withdrawal(false, balance.Value)
+            : new Withdrawal(true, balance.Value -= withdraw.Amount));
+        Query<GetBalance, long>(_ => balance.Value);
     }
-
-    public long Balance { get; private set; }
 }

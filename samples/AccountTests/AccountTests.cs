@@ -13,7 +13,6 @@ public sealed class AccountTests
             .Nodes(3).StateMachine(() => new Account())
             .Clients(4, random => random.Pick(new Deposit(1), new Withdraw(1), new GetBalance()))
             .Faults(Faults.All)
-            .Fingerprint(machine => ((Account)machine).Balance)
             .Check(history => Linearizability.Of(history, AccountModel.Instance)));
 
     /// <summary>A partition isolates the leader with a deposit that it cannot commit; the majority continues.</summary>

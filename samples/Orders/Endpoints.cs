@@ -1,3 +1,4 @@
+using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting;
 
 namespace AkkaRaft.Samples.Orders;
@@ -9,9 +10,10 @@ internal static class Endpoints
 
     public static void MapOrders(this IEndpointRouteBuilder app)
     {
-        app.MapPost("/stock/{item}", async (string item, int quantity, IRaft<OrderBook> book) =>
+        app.MapPost("/stock/{item}", async (string item, int quantity, HttpRequest request, IRaft<OrderBook> book) =>
             quantity is > 0 and <= Most
-                ? Results.Ok(await book.Propose<int>(new Restock(item, quantity)))
+                ? Results.Ok(await book.Propose(
+                    new Restock(item, quantity).WithIdempotencyKey(request.IdempotencyKey())))
                 : NoQuantity());
 
         // After a 503 or 504 the client retries with the same id, and the order is placed only once.
@@ -20,17 +22,17 @@ internal static class Endpoints
             // Validate before proposing, so that invalid commands stay out of the log.
             if (string.IsNullOrWhiteSpace(wish.Item)) return Bad("Which item?");
             if (wish.Quantity is < 1 or > Most) return NoQuantity();
-            return await book.Propose<Order?>(new PlaceOrder(id, wish.Item, wish.Quantity)) is { } order
+            return await book.Propose(new PlaceOrder(id, wish.Item, wish.Quantity)) is { } order
                 ? Results.Ok(order)
                 : Results.Problem($"There is too little of {wish.Item}.", statusCode: StatusCodes.Status409Conflict);
         });
 
         app.MapPost("/orders/{id:guid}/shipped", async (Guid id, IRaft<OrderBook> book) =>
-            Found(await book.Propose<Order?>(new ShipOrder(id))));
+            Found(await book.Propose(new ShipOrder(id))));
         app.MapGet("/orders/{id:guid}", async (Guid id, IRaft<OrderBook> book) =>
-            Found(await book.Query<Order?>(new FindOrder(id))));
+            Found(await book.Query(new FindOrder(id))));
         app.MapGet("/orders", (Guid? after, IRaft<OrderBook> book) =>
-            book.Query<Order[]>(new OpenOrders(after ?? Guid.Empty)));
+            book.Query(new OpenOrders(after ?? Guid.Empty)));
     }
 
     static IResult Found(Order? order) => order is null ? Results.NotFound() : Results.Ok(order);

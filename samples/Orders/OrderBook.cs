@@ -4,52 +4,46 @@ namespace AkkaRaft.Samples.Orders;
 public sealed record Order(Guid Id, string Item, int Quantity, bool IsShipped);
 
 /// <summary>Adds to the stock, and returns the new quantity.</summary>
-public sealed record Restock(string Item, int Quantity);
+public sealed record Restock(string Item, int Quantity) : IRaftCommand<int>;
 
 /// <summary>The client chooses the id, so that it can retry safely after a timeout.</summary>
-public sealed record PlaceOrder(Guid Id, string Item, int Quantity);
+public sealed record PlaceOrder(Guid Id, string Item, int Quantity) : IRaftCommand<Order?>;
 
 /// <summary>Marks an order as shipped.</summary>
-public sealed record ShipOrder(Guid Id);
+public sealed record ShipOrder(Guid Id) : IRaftCommand<Order?>;
 
 /// <summary>Asks for an order.</summary>
-public sealed record FindOrder(Guid Id);
+public sealed record FindOrder(Guid Id) : IRaftQuery<Order?>;
 
 /// <summary>Asks for the next hundred orders that are not shipped, by id: an answer fits into one message.</summary>
-public sealed record OpenOrders(Guid After);
+public sealed record OpenOrders(Guid After) : IRaftQuery<Order[]>;
 
-/// <summary>
-/// The shop's stock and orders. All replicas are equal because they apply the same commands in the same order. So no
-/// handler may read a clock or use randomness; the endpoints do that.
-/// </summary>
-public sealed class OrderBook : RaftStateMachine
+/// <summary>The shop's stock and orders.</summary>
+public sealed class OrderBook : TransactionalStateMachine
 {
     const int Page = 100;
 
-    SortedDictionary<string, int> _stock = new(StringComparer.Ordinal);
-    SortedDictionary<Guid, Order> _orders = [];
+    readonly Table<string, int> _stock;
+    readonly Table<Guid, Order> _orders;
 
-    /// <summary>Opens an empty book.</summary>
+    /// <summary>Declares the tables and the handlers.</summary>
     public OrderBook()
     {
-        Command<Restock, int>(restock => _stock[restock.Item] = InStock(restock.Item) + restock.Quantity);
+        _stock = Table<string, int>("stock");
+        _orders = Table<Guid, Order>("orders");
+        Command((Restock restock) => _stock[restock.Item] = _stock.GetValueOrDefault(restock.Item) + restock.Quantity);
         Command<PlaceOrder, Order?>(Place);
         Command<ShipOrder, Order?>(Ship);
-        Query<FindOrder, Order?>(find => _orders.GetValueOrDefault(find.Id));
-        Query<OpenOrders, Order[]>(open =>
-            [.. _orders.Values.Where(order => !order.IsShipped && order.Id > open.After).Take(Page)]);
-        Snapshot(() => new Books([.. _stock], [.. _orders.Values]), books =>
-        {
-            _stock = new(books.Stock.ToDictionary(), StringComparer.Ordinal);
-            _orders = new(books.Orders.ToDictionary(order => order.Id));
-        });
+        Query((FindOrder find) => _orders.GetValueOrDefault(find.Id));
+        Query((OpenOrders open) =>
+            _orders.After(open.After).Values.Where(order => !order.IsShipped).Take(Page).ToArray());
     }
 
     // A retry returns the existing order. Null if the stock is insufficient.
     Order? Place(PlaceOrder order)
     {
         if (_orders.TryGetValue(order.Id, out var known)) return known;
-        var left = InStock(order.Item) - order.Quantity;
+        var left = _stock.GetValueOrDefault(order.Item) - order.Quantity;
         if (left < 0) return null;
         _stock[order.Item] = left;
         return _orders[order.Id] = new Order(order.Id, order.Item, order.Quantity, IsShipped: false);
@@ -57,9 +51,4 @@ public sealed class OrderBook : RaftStateMachine
 
     Order? Ship(ShipOrder ship) =>
         _orders.TryGetValue(ship.Id, out var order) ? _orders[ship.Id] = order with { IsShipped = true } : null;
-
-    int InStock(string item) => _stock.GetValueOrDefault(item);
-
-    /// <summary>The content of a snapshot.</summary>
-    public sealed record Books(KeyValuePair<string, int>[] Stock, Order[] Orders);
 }

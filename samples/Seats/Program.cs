@@ -25,12 +25,12 @@ public sealed record Reserve(string Seat, string Buyer) : IRaftCommand<bool>;
 
 public sealed record BuyerOf(string Seat) : IRaftQuery<string?>;
 
-public sealed class Seats : TableStateMachine
+public sealed class Seats : TransactionalStateMachine
 {
     public Seats()
     {
         var buyers = Table<string, string>("buyers");                // replicated and durable
-        Command((Reserve c) => buyers.TryAdd(c.Seat, c.Buyer));      // a transaction, on every node, in log order
+        Command((Reserve c) => buyers.TryAdd(c.Seat, c.Buyer));      // a serializable transaction
         Query((BuyerOf q) => buyers.GetValueOrDefault(q.Seat));      // linearizable
     }
 }

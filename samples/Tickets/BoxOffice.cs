@@ -1,7 +1,7 @@
 namespace AkkaRaft.Samples.Tickets;
 
 /// <summary>The replicated state of the shop. No seat is sold twice.</summary>
-public sealed class BoxOffice : TableStateMachine
+public sealed class BoxOffice : TransactionalStateMachine
 {
     const decimal Price = 25;
 
@@ -50,7 +50,7 @@ public sealed class BoxOffice : TableStateMachine
     Booking? Apply(Book book)
     {
         if (!book.Seats.All(seat => _free.ContainsKey((book.Show, seat)))) return null;
-        var booking = new Booking(Entry.NewGuid(), book.Show, book.Buyer, [.. book.Seats.Distinct()], Entry.Time);
+        var booking = new Booking(Guid.NewGuid(), book.Show, book.Buyer, [.. book.Seats.Distinct()], Clock.GetUtcNow());
         foreach (var seat in booking.Seats) _free.Remove((book.Show, seat));
         _bookings.Add(booking.Id, booking);
         _byBuyer.Add((booking.Buyer, booking.Time, booking.Id), true);

@@ -26,9 +26,10 @@ app.MapPut("/shows/{show}", async (string show, int seats, IRaft<BoxOffice> offi
 app.MapGet("/shows/{show}/free", (string show, IRaft<BoxOffice> office) => office.Query(new FreeSeats(show)));
 
 app.MapPost("/shows/{show}/bookings", async (
-    string show, string buyer, [FromQuery] int[] seat, int? hold, IRaft<BoxOffice> office) =>
+    string show, string buyer, [FromQuery] int[] seat, int? hold, HttpRequest request, IRaft<BoxOffice> office) =>
     seat.Length is < 1 or > 20 ? Results.BadRequest("A booking has 1 to 20 seats.")
-    : await office.Propose(new Book(show, buyer, seat, hold ?? 600)) is { } booking ? Results.Ok(booking)
+    : await office.Propose(new Book(show, buyer, seat, hold ?? 600).WithIdempotencyKey(request.IdempotencyKey()))
+        is { } booking ? Results.Ok(booking)
     : Results.Conflict("A seat is taken or does not exist."));
 app.MapPost("/bookings/{id:guid}/payment", async (Guid id, IRaft<BoxOffice> office) =>
     await office.Propose(new Pay(id)) ? Results.Accepted() : Results.NotFound());

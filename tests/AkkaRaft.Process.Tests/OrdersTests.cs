@@ -40,7 +40,10 @@ public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
                     status => status == HttpStatusCode.OK)).ShouldBe(HttpStatusCode.OK);
 
             var (order, tooMuch) = (Guid.NewGuid(), Guid.NewGuid());
-            (await http.PostAsync($"{url}1/stock/apples?quantity=3", null)).StatusCode.ShouldBe(HttpStatusCode.OK);
+            using var keyed = new HttpClient { DefaultRequestHeaders = { { "Idempotency-Key", "delivery-1" } } };
+            foreach (var node in new[] { 1, 2 })
+                (await (await keyed.PostAsync($"{url}{node}/stock/apples?quantity=3", null))
+                    .Content.ReadAsStringAsync()).ShouldBe("3");
             foreach (var _ in new[] { "first", "again" })
                 (await http.PutAsJsonAsync($"{url}2/orders/{order}", new { item = "apples", quantity = 2 }))
                     .StatusCode.ShouldBe(HttpStatusCode.OK);

@@ -92,6 +92,13 @@ public sealed class TicketsTests(ITestOutputHelper output) : ClusterTest(output)
         (await http.GetStringAsync(Url(3, "shows/hamlet/free"))).ShouldBe("[3,4]");
         (await http.GetStringAsync(Url(3, "bookings?buyer=ann"))).ShouldContain("\"seats\":[1,2]");
 
+        using var keyed = new HttpClient { DefaultRequestHeaders = { { "Idempotency-Key", "first" } } };
+        (await http.PutAsync(Url(1, "shows/lear?seats=1"), null)).EnsureSuccessStatusCode();
+        var repeats = await Task.WhenAll(Enumerable.Range(1, 3).Select(async node => await
+            (await keyed.PostAsync(Url(node, "shows/lear/bookings?buyer=bob&seat=1"), null))
+            .EnsureSuccessStatusCode().Content.ReadAsStringAsync()));
+        repeats.Distinct().ShouldHaveSingleItem();
+
         // A check reaches node 1 behind the commands, so it has applied them.
         var peers = string.Join(',', Enumerable.Range(0, 3).Select(i => $"{i + 1}=127.0.0.1:{port + i}"));
         await Eventually.Holds("equal states", () =>
@@ -103,7 +110,7 @@ public sealed class TicketsTests(ITestOutputHelper output) : ClusterTest(output)
         (await ToolProgram.Run("state", data, "--table", "free-seats")).Output
             .ShouldBe("free-seats  [\"hamlet\",3]  true\nfree-seats  [\"hamlet\",4]  true");
         (await ToolProgram.Run("log", data, "--type", "OpenShow", "--json")).Output
-            .ShouldEndWith("\"value\":{\"Show\":\"hamlet\",\"Seats\":4}}");
+            .ShouldContain("""{"op":"put","table":"free-seats","key":["hamlet",4],""");
         (await ToolProgram.Run("log", data, "--from", "1000")).ExitCode.ShouldBe(1);
 
         string Url(int node, string path) => $"http://127.0.0.1:{port + 2 + node}/{path}";

@@ -1,10 +1,10 @@
 namespace AkkaRaft.Process.Tests;
 
-/// <summary>By docs/upgrades.md alone.</summary>
+/// <summary>samples/Upgrade, by its README.</summary>
 [Collection(ReadmeUser.Packages)]
 public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    static readonly ManualPage Page = new("docs/upgrades.md");
+    static readonly ManualPage Page = new("samples/Upgrade/README.md");
 
     [FactWith(Needs.Shell)]
     public Task A_new_version_takes_over_node_by_node_and_loses_nothing() => WithFolder(async folder =>
@@ -57,13 +57,13 @@ public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
     {
         await user.Shell(Page["project"]);
         var port = FreePorts.InARow(20) / 10 + 1;   // "406${NODE}" is how the file makes a node's port
-        user.Save("stock.conf", Page["samples/Upgrade/stock.conf"].Replace("406", $"{port}"));
-        user.Save("stock/Program.cs", Page["samples/Upgrade/Program.cs"]);
+        user.Save("stock.conf", RepositoryRoot.Read("samples/Upgrade/stock.conf").Replace("406", $"{port}"));
+        user.Save("stock/Program.cs", RepositoryRoot.Read("samples/Upgrade/Program.cs"));
     }
 
     static async Task Build(ReadmeUser user, int version)
     {
-        user.Save("stock/Stock.cs", Page[$"samples/Upgrade/Version{version}/Stock.cs"]);
+        user.Save("stock/Stock.cs", RepositoryRoot.Read($"samples/Upgrade/Version{version}/Stock.cs"));
         await user.Shell(Page[version == 1 ? "version 1" : "version 2"]);
         CompiledAhead.Into(Path.Combine(user.Folder, $"version{version}"));
     }

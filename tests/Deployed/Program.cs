@@ -22,7 +22,8 @@ app.MapGet("/why", async (HealthCheckService health) =>
     (await health.CheckHealthAsync(check => check.Tags.Contains("ready"))).Entries.First().Value.Description ?? "");
 app.MapGet("/leader", async () => $"{(await Status()).Leader}");
 app.MapGet("/heard", async () => (await Status()).Peers.Count(peer => peer.HeardAgo is not null));
-app.MapPut("/{group}/{seat}", (string group, string seat) => Of(group).Propose(new Reserve(seat, "ann")));
+app.MapPut("/{group}/{seat}", async (string group, string seat) =>
+    await Of(group).Propose(new Reserve(seat, "ann")) is { Buyer: "ann" });
 app.MapGet("/{group}/{seat}", async (string group, string seat) => await Of(group).Query(new BuyerOf(seat)) ?? "");
 app.Run();
 

@@ -6,14 +6,14 @@ namespace AkkaRaft;
 public abstract partial class RaftStateMachine
 {
     /// <summary>
-    /// Declares a version, which is needed to change what existing commands do. The group upgrades to it in one entry,
-    /// once all members have it; until then each node behaves as the previous version. Afterwards a node without it
-    /// refuses to start.
+    /// Declares a version, to migrate the state, or to change what a deterministic machine's commands do. The group
+    /// upgrades to it in one entry, once all members have it; until then each node behaves as the previous version.
+    /// Afterwards a node without it refuses to start.
     /// </summary>
     /// <param name="number">2 for the first change, then 3, and so on. Keep a declaration as long as a group may have
     /// an older version.</param>
     /// <param name="upgrade">Turns the state of the version before into that of this one. It runs once on each node, in
-    /// the entry with which the group upgrades, and may use what a command handler may.</param>
+    /// the entry with which the group upgrades, and must be deterministic: no clock, randomness or I/O.</param>
     /// <exception cref="ArgumentException">The version is declared already, or less than 2.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Version(int number, Action? upgrade = null) =>
@@ -55,7 +55,8 @@ public abstract partial class RaftStateMachine
 
     /// <summary>
     /// Retires a command: leaders refuse it from now on, and it is definitely not applied. Its handler must stay for
-    /// stored entries, and can be removed in the release after that.
+    /// stored entries, and can be removed in the release after that. A <see cref="TransactionalStateMachine"/> stores
+    /// no commands, so there you can delete the handler at once.
     /// </summary>
     /// <typeparam name="TCommand">The type of the command.</typeparam>
     /// <exception cref="ArgumentException">The command has no handler.</exception>

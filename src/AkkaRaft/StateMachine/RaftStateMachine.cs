@@ -67,8 +67,8 @@ public abstract partial class RaftStateMachine : UntypedActor
     }
 
     /// <summary>
-    /// Registers the handler of a command with a result. It runs on every node, in log order; the proposer gets the
-    /// result.
+    /// Registers the handler of a command with a result. Commands run one at a time, in log order; the proposer gets
+    /// the result.
     /// </summary>
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
     /// <param name="handler">Changes the state and returns the result; null for no result. An assignment is an
@@ -81,7 +81,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     protected void Command<TCommand>(Func<TCommand, object?> handler) where TCommand : notnull =>
         CommandsFor<TCommand>().Add(typeof(TCommand), null, handler, command => handler((TCommand)command));
 
-    /// <summary>Registers the handler of a command without a result. It runs on every node, in log order.</summary>
+    /// <summary>Registers the handler of a command without a result. Commands run one at a time.</summary>
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
     /// <param name="handler">Changes the state.</param>
     /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object})" path="/exception" />

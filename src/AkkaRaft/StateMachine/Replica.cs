@@ -78,7 +78,7 @@ internal sealed class Replica
         if (header.Form != form.Form)
             throw new IncompatibleStateException($"it has {NameOf(header.Form)}, and for version {_state.Version} the "
                 + $"state machine registers {NameOf(form.Form)}. To change the form, keep the old registration, and "
-                + "add the new one with a new Version (docs/upgrades.md)");
+                + "add the new one with a new Version (docs/deterministic-machines.md)");
         await form.Restore(header, reader, _start.Codec);
         _state.Applied = last.Index;
         Entries.Writes.Forget(last.Index);

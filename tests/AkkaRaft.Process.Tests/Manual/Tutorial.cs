@@ -40,7 +40,7 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
     {
         await using var cluster = Serve($"{Page["cluster"].TrimEnd()} -- {_port} {_port + 3}");
         for (var node = 0; node < 3; node++) await WebService.Answers(_port + 3 + node, "ready", "Healthy");
-        await Repeated(Page["requests"], "true");
+        await Repeated(Page["requests"], "truetrue");
         await Repeated(Page["status"], "Leader");
 
         File.ReadAllText(Path.Combine(Project, "cluster-data", "3.pid")).ShouldEndWith("\n");

@@ -2,7 +2,7 @@ using System.Threading.Channels;
 
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>The service in docs/upgrades.md, used through its console.</summary>
+/// <summary>The service of samples/Upgrade, used through its console.</summary>
 internal sealed class StockNode(ReadmeUser user, string command, int number) : IAsyncDisposable
 {
     readonly SemaphoreSlim _console = new(1);

@@ -6,7 +6,7 @@ public sealed record Confirm(string Seat);
 
 public sealed record Expire(string Seat);
 
-public sealed class Holds : TableStateMachine
+public sealed class Holds : TransactionalStateMachine
 {
     public Holds()
     {
@@ -30,7 +30,7 @@ public sealed record Charged(string Order, bool IsApproved);
 
 public sealed record StateOf(string Order) : IRaftQuery<string?>;
 
-public sealed class Payments : TableStateMachine
+public sealed class Payments : TransactionalStateMachine
 {
     public Payments()
     {

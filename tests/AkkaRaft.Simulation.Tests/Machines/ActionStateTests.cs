@@ -124,7 +124,7 @@ public sealed class ActionStateTests
     {
         using var old = new MachineTester<Actor>();
         old.Apply(new Do("after"));
-        using var next = new MachineTester<Holds>(types: types => types.Register<Ring>());
+        using var next = new MachineTester<MigrationTests.Guests>(types: types => types.Register<Ring>());
 
         Should.Throw<Exception>(() => next.Restore(old.Snapshot())).Message.ShouldContain("no command handler for it");
     }

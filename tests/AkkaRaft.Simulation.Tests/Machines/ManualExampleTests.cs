@@ -2,11 +2,11 @@ namespace AkkaRaft.Simulation.Tests.Machines.Manual;
 
 public sealed record Deliver(string Article, int Pieces) : IRaftCommand<int>;
 
-public sealed record Take(string Article, int Pieces) : IRaftCommand<bool>;
+public sealed record Take(string Article, int Pieces) : IRaftCommand<int>;
 
 public sealed record Count(string Article) : IRaftQuery<int>;
 
-public sealed class Stock : TableStateMachine
+public sealed class Stock : TransactionalStateMachine
 {
     public Stock()
     {
@@ -14,9 +14,8 @@ public sealed class Stock : TableStateMachine
         Command((Deliver c) => pieces[c.Article] = pieces.GetValueOrDefault(c.Article) + c.Pieces);
         Command((Take c) =>
         {
-            if (pieces.GetValueOrDefault(c.Article) < c.Pieces) return false;   // a refusal is a result
-            pieces[c.Article] -= c.Pieces;
-            return true;
+            if (pieces.GetValueOrDefault(c.Article) < c.Pieces) throw new RequestRefusedException("Out of stock.");
+            return pieces[c.Article] -= c.Pieces;
         });
         Query((Count q) => pieces.GetValueOrDefault(q.Article));
     }
@@ -34,7 +33,54 @@ public sealed class StockInFields : RaftStateMachine
     }
 }
 
-/// <summary>Runs the examples of docs/state-machines.md.</summary>
+public sealed record SoldOut : IRaftQuery<string[]>;
+
+public sealed class IndexedStock : TransactionalStateMachine
+{
+    public IndexedStock()
+    {
+        var pieces = Table<string, int>("pieces");
+        var soldOut = Table<string, bool>("sold-out");   // new; the handlers keep it up to date
+        Version(2, upgrade: () =>
+        {
+            soldOut.Clear();   // old and new leaders may have alternated
+            foreach (var row in pieces.Where(row => row.Value == 0)) soldOut[row.Key] = true;
+        });
+        Command((Deliver c) => Add(c.Article, c.Pieces));
+        Command((Take c) => Add(c.Article, -c.Pieces));
+        Query((SoldOut _) => soldOut.Keys.ToArray());
+
+        int Add(string article, int change)
+        {
+            var left = pieces.GetValueOrDefault(article) + change;
+            if (left < 0) throw new RequestRefusedException("Out of stock.");
+            if (left == 0) soldOut[article] = true;
+            else soldOut.Remove(article);
+            return pieces[article] = left;
+        }
+    }
+}
+
+public sealed class OldDeliveries : TableStateMachine
+{
+    public OldDeliveries()
+    {
+        var pieces = Table<string, int>("pieces");
+        Command((Deliver c) => pieces[c.Article] = pieces.GetValueOrDefault(c.Article) + c.Pieces);
+    }
+}
+
+public sealed class Deliveries : TransactionalStateMachine   // was TableStateMachine
+{
+    public Deliveries() : base(since: 2)
+    {
+        Version(2);
+        var pieces = Table<string, int>("pieces");
+        Command((Deliver c) => pieces[c.Article] = pieces.GetValueOrDefault(c.Article) + c.Pieces);
+    }
+}
+
+/// <summary>Runs the examples of docs/state-machines.md, upgrades.md and deterministic-machines.md.</summary>
 public sealed class ManualExampleTests
 {
     [Fact]
@@ -42,9 +88,41 @@ public sealed class ManualExampleTests
     {
         using var stock = new MachineTester<Stock>();
         stock.Apply(new Deliver("pen", 3)).ShouldBe(3);
-        stock.Apply(new Take("pen", 4)).ShouldBeFalse();
+        Should.Throw<RequestRefusedException>(() => stock.Apply(new Take("pen", 4)));
         stock.Restore(stock.Snapshot());   // as at a restart
         stock.Query(new Count("pen")).ShouldBe(3);
+    }
+
+    [Fact]
+    public void A_version_step_fills_a_new_index()
+    {
+        using var old = new MachineTester<Stock>();
+        old.Apply(new Deliver("pen", 3));
+        old.Apply(new Take("pen", 3));
+        using var stock = new MachineTester<IndexedStock>(version: 1);
+        stock.Restore(old.Snapshot());
+        stock.Apply(new Deliver("ink", 1));
+        stock.Query(new SoldOut()).ShouldBeEmpty();
+
+        stock.Upgrade();
+
+        stock.Query(new SoldOut()).ShouldBe(["pen"]);
+    }
+
+    [Fact]
+    public void A_table_machine_switches_with_its_data()
+    {
+        using var old = new MachineTester<OldDeliveries>();
+        old.Apply(new Deliver("pen", 3));
+        using var next = new MachineTester<Deliveries>(version: 1);
+        next.Restore(old.Snapshot());
+        next.Apply(new Deliver("pen", 1)).ShouldBe(4);
+
+        next.Upgrade();
+
+        var once = new Deliver("pen", 1).WithIdempotencyKey("only a transactional machine takes a key");
+        next.Apply(once).ShouldBe(5);
+        next.Apply(once).ShouldBe(5);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed record AllSold : IRaftQuery<SoldSeats>;
 
 public sealed record SoldSeats(string[] Seats, ChangePosition Position);
 
-public sealed class Sales : TableStateMachine
+public sealed class Sales : TransactionalStateMachine
 {
     public Sales()
     {

@@ -9,6 +9,15 @@ public sealed record Add(long Amount) : IRaftCommand<long>;
 
 public sealed record Get : IRaftQuery<long>;
 
+public sealed class Total : TransactionalStateMachine
+{
+    public Total()
+    {
+        var total = Cell("total", 0L);
+        Command((Add add) => total.Value += add.Amount);
+    }
+}
+
 /// <summary>Sums up numbers, which it keeps as lines.</summary>
 public sealed class LargeMap : RaftStateMachine
 {
@@ -86,6 +95,19 @@ public sealed class ManualExamples
         await using var cluster = new LocalCluster(3, more: "akka.raft.client.request-timeout = 200ms");
 
         (await Answer(cluster.Start<LargeMap>(1), 1)).ShouldStartWith("503");
+    }
+
+    [Fact]
+    public async Task A_command_with_a_key_is_applied_once()
+    {
+        await using var cluster = new LocalCluster(1, more: Patient);
+        var group = cluster.Start<Total>(1);
+
+        foreach (var _ in new[] { "first", "again" })
+        {
+            var total = await group.Propose(new Add(3).WithIdempotencyKey("order-17"));
+            total.ShouldBe(3);
+        }
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using AkkaRaft;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Dashboard;
 using AkkaRaft.Hosting;
@@ -27,8 +28,9 @@ app.MapHealthChecks("/ready", new()
 app.MapPrometheusScrapingEndpoint();
 app.MapRaftDashboard("/raft");
 
-app.MapPut("/seats/{seat}", async (string seat, string buyer, IRaft<SeatMachine> seats) =>
-    await seats.Propose(new Reserve(seat, buyer)) ? Results.NoContent() : Results.Conflict("The seat is taken."));
+// A retry with the same Idempotency-Key header gets the first answer. UseRaft turns a refusal into status 422.
+app.MapPut("/seats/{seat}", (string seat, string buyer, HttpRequest request, IRaft<SeatMachine> seats) =>
+    seats.Propose(new Reserve(seat, buyer).WithIdempotencyKey(request.IdempotencyKey())));
 app.MapGet("/seats/{seat}", async (string seat, IRaft<SeatMachine> seats) =>
     await seats.Query(new BuyerOf(seat)) is { } buyer ? Results.Text(buyer) : Results.NotFound());
 app.Run();

@@ -1,3 +1,4 @@
+using AkkaRaft;
 using AkkaRaft.TestKit;
 
 namespace Raft.Service1.Tests;
@@ -10,8 +11,8 @@ public sealed class SeatMachineTests
     {
         using var seats = new MachineTester<SeatMachine>();
 
-        Assert.True(seats.Apply(new Reserve("A1", "ann")));
-        Assert.False(seats.Apply(new Reserve("A1", "bob")));
+        Assert.Equal(new Ticket("ann", seats.Time), seats.Apply(new Reserve("A1", "ann")));
+        Assert.Throws<RequestRefusedException>(() => seats.Apply(new Reserve("A1", "bob")));
         Assert.Equal("ann", seats.Query(new BuyerOf("A1")));
     }
 }

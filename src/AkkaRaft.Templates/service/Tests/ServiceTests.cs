@@ -13,8 +13,10 @@ public sealed class ServiceTests
         await using var service = new WebApplicationFactory<Program>().WithWebHostBuilder(web => web.UseInMemoryRaft());
         var http = service.CreateClient();
 
-        Assert.Equal(HttpStatusCode.NoContent, (await http.PutAsync("/seats/A1?buyer=ann", null)).StatusCode);
-        Assert.Equal(HttpStatusCode.Conflict, (await http.PutAsync("/seats/A1?buyer=bob", null)).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await http.PutAsync("/seats/A1?buyer=ann", null)).StatusCode);
+        var refused = await http.PutAsync("/seats/A1?buyer=bob", null);
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, refused.StatusCode);
+        Assert.Contains("Seat A1 is taken.", await refused.Content.ReadAsStringAsync());
         Assert.Equal("ann", await http.GetStringAsync("/seats/A1"));
     }
 }

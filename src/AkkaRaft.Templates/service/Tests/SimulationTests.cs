@@ -11,7 +11,7 @@ public sealed class SimulationTests
         .Clients(3, random => new Reserve($"A{random.Between(1, 50)}", random.Pick("ann", "bob", "cy")))
         .Check(history =>
         {
-            var sales = history.Operations.Where(operation => operation.Output is true)
+            var sales = history.Operations.Where(operation => operation.Output is Ticket)
                 .Select(operation => (Reserve)operation.Input).Distinct();
             return sales.CountBy(sale => sale.Seat).FirstOrDefault(seat => seat.Value > 1).Key is { } twice
                 ? Verdict.Failed($"Seat {twice} was sold twice.")

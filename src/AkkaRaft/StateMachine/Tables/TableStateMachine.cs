@@ -5,7 +5,9 @@ namespace AkkaRaft;
 /// <summary>
 /// The base of a replicated state machine that keeps its state in tables. Declare them in the constructor with
 /// <see cref="Table{TKey, TValue}"/> and <see cref="Cell{T}"/>, and register handlers with <c>Command</c> and
-/// <c>Query</c>. The library takes the snapshots and compares the replicas.
+/// <c>Query</c>. The library takes the snapshots and compares the replicas. Prefer
+/// <see cref="TransactionalStateMachine"/>: without it, handlers run on every node, and must be deterministic
+/// (docs/deterministic-machines.md).
 /// </summary>
 /// <remarks>
 /// <para>Each command is a transaction. If its handler throws, its writes are rolled back, the caller gets a
