@@ -33,8 +33,8 @@ internal sealed class NodeFeatures
             retained.PeerMemory, ready.Recovered);
         Quiescence = new QuiescenceDriver(context, node, peers);
         Transfers = new TransferRequests(context, node, hints);
-        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers);
-        var handover = new BuildHandover(context, node, agreement, peers, Transfers);
+        var handover = new BuildHandover(context, node, agreement, Transfers, types);
+        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover);
         var fatal = new FatalHandlers();
         Resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
@@ -48,7 +48,7 @@ internal sealed class NodeFeatures
         var witness = new FailureWitness(context, node, peers, confirmations, Doubt);
         var replies = new ClientReplies(context, retained.Connections, node.State.Seed);
         var writes = new PendingWrites(context, replies, retained.Connections, failures);
-        var reads = new PendingReads(context, node, replies, retained.Connections);
+        var reads = new PendingReads(context, node, replies, retained.Connections, handover);
         var large = new LargeRequests(context, replies);
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
         var fragments = new FragmentFeed(context, node, proposals, writes);
@@ -97,6 +97,7 @@ internal sealed class NodeFeatures
             new ExtraSnapshots(context, node, requests, failures),
             // OnRestored: steps the core, after all others have adopted the restored state.
             Snapshots,
+            handover,
             // AfterMessage: takes what all others have proposed.
             new LeaderEvaluation(context, node, waiting, handover, fatal),
             // AfterMessage and Close: last, because it sends the replies that all others have produced.

@@ -61,6 +61,27 @@ internal sealed class WaitingProposals(long maxBytes)
         appended.Proposer?.OnAppended(proposalId, entry);
     }
 
+    /// <summary>
+    /// Takes out a candidate, so that the others can pass it. The node proposes firings and outcomes in lists, and
+    /// tracks only the last of each. So for one of these, all of them are taken out.
+    /// </summary>
+    /// <returns>An action that refuses them; null if the candidate is not the next of its queue.</returns>
+    public Action? Withdraw(Candidate candidate)
+    {
+        var queue = QueueOf(candidate.Proposal.ProposalId);
+        if (!queue.TryPeek(out var next) || next != candidate) return null;
+        List<Waiting> withdrawn = [Dequeue(queue)];
+        for (var left = queue == _own ? queue.Count : 0; left > 0; left--)
+        {
+            if (queue.Peek().Proposal.Note is TimerFired or DeliveryEnded or AttemptMarked)
+                withdrawn.Add(Dequeue(queue));
+            else queue.Enqueue(queue.Dequeue());
+        }
+
+        return () => withdrawn.ForEach(
+            each => each.Proposer?.OnRefused(each.Proposal.ProposalId, RequestRefusal.Transferring));
+    }
+
     public void RefuseAll(RequestRefusal reason)
     {
         List<Waiting> refused = [];

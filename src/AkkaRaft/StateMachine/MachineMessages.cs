@@ -157,6 +157,9 @@ internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Paylo
 {
     /// <summary>Whether the error is the message of a <see cref="RequestRefusedException"/>.</summary>
     public bool IsRefusal { get; init; }
+
+    /// <summary>In a transactional group: set if the error is a row that this build cannot read.</summary>
+    public BuildGap? Gap { get; init; }
 }
 
 /// <summary>

@@ -348,7 +348,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     async Task Restore(RestoreSnapshot restore, IActorRef node)
     {
         var last = restore.Snapshot.Last;
-        var self = Self;
+        var (self, log) = (Self, Context.GetLogger());
         PiecesRead? read = null;
         var reader = new SnapshotReader(restore.Snapshot, async offset =>
         {
@@ -382,6 +382,10 @@ public abstract partial class RaftStateMachine : UntypedActor
 
         _activity.End();
         Replica.EndReads();
+        if (Replica.RestoredGap is { } gap)
+            log.Warning("the snapshot at {0} has data that this build of {1} cannot use. That is expected of an old "
+                + "build during a rolling deployment. Otherwise the requests, timers and deliveries that need it will "
+                + "fail: {2}", last, GetType(), gap);
         restore.Store.Tell(new EndReading(self, last), self);
         node.Tell(new SnapshotRestored(last)
             { Agreed = Replicated.Agreed, Check = Replicated.Checks.Status, Actions = Replicated.View }, self);

@@ -44,6 +44,9 @@ internal sealed class Replica
     /// <summary>The current snapshot form (value, stream or tables); null if there are no snapshots.</summary>
     public IUserState? Form => _machine.StateAt(_state.Version);
 
+    /// <summary>In a transactional group: what this build lacks to use the last restored snapshot.</summary>
+    public string? RestoredGap { get; private set; }
+
     public bool HasTables => Form is { Form: Proto.SnapshotForm.Tables };
 
     /// <summary>Captures user state and sections at one index (B58). The bytes are produced lazily.</summary>
@@ -72,14 +75,14 @@ internal sealed class Replica
         if ((_machine.Versions.WhyTooOld(_state.Agreed)
             ?? MachineKinds.WhyNot(_machine.TransactionsSince, _state.IsTransactional, _state.Version)) is { } why)
             throw new IncompatibleStateException(why);
-        // In a transactional group, a timer or message that this build lacks waits for a leader that has it.
-        if (!_state.IsTransactional) _actions.RequireHandlers();
+        var lacking = WhyActionsLackHandlers();
         var form = Form!;
         if (header.Form != form.Form)
             throw new IncompatibleStateException($"it has {NameOf(header.Form)}, and for version {_state.Version} the "
                 + $"state machine registers {NameOf(form.Form)}. To change the form, keep the old registration, and "
                 + "add the new one with a new Version (docs/deterministic-machines.md)");
         await form.Restore(header, reader, _start.Codec);
+        RestoredGap = _machine.Tables?.RestoredGap?.Why ?? lacking;
         _state.Applied = last.Index;
         Entries.Writes.Forget(last.Index);
         _start.Observer?.Restored(last);
@@ -92,8 +95,24 @@ internal sealed class Replica
         var view = _state.View;
         var contracts = !_machine.Actions.Types.Any() ? own.Contracts
             : ComparableState.ContractsOf(_start.Codec, _machine.Actions.Types, [$"{own.Contracts}"]);
-        return new ComparableState(contracts,
-            own.Count + view.Count, own.Rows.Concat(view.Compared(_start.Codec)));
+        var (codec, isTransactional) = (_start.Codec, _state.IsTransactional);
+        return new ComparableState(contracts, own.Count + view.Count, own.Rows.Concat(view.Compared(stored =>
+            isTransactional ? ComparedRow.OfTransactional(stored, codec)
+                : new CanonicalBytes(codec.Canonical(codec.Decode(stored))))));
+    }
+
+    // In a transactional group, a timer or message that this build lacks waits for a leader that has it.
+    string? WhyActionsLackHandlers()
+    {
+        try
+        {
+            _actions.RequireHandlers();
+            return null;
+        }
+        catch (IncompatibleStateException lacking) when (_state.IsTransactional)
+        {
+            return lacking.Message;
+        }
     }
 
     ComparableState? CompareOwn() => !HasTables && _machine.Checksum is { } of

@@ -24,8 +24,7 @@ public sealed class ReleasedTheatreTests : IDisposable
     public async Task Snapshot_log_and_backup_open_intact(string store)
     {
         if (IsWriting) await Write(store);
-        await using (var tar = new GZipStream(File.OpenRead(Released($"{store}.tar.gz")), CompressionMode.Decompress))
-            await TarFile.ExtractToDirectoryAsync(tar, _folder.FullName, overwriteFiles: false);
+        await Unpack(store);
 
         await Run("theatre", store, async client =>
         {
@@ -40,6 +39,31 @@ public sealed class ReleasedTheatreTests : IDisposable
         await restored.DisposeAsync();
         await system.Terminate();
         await Run("restored", store, client => HoldsSeats(client, InSnapshot));
+    }
+
+    [Theory, InlineData("memory"), InlineData("disk")]
+    public async Task The_data_switches_to_a_transactional_machine(string store)
+    {
+        await Unpack(store);
+
+        await Run("theatre", store, async client =>
+        {
+            await Eventually.Holds("version 2",
+                async () => (await client.GetStatus(new NodeId("1"))).Upgrade?.MachineVersion == 2, s_patience);
+            await client.Propose<object>(Booking(InAll + 1));
+        }, Props.Create(() => new TransactionalTheatre(2)));
+
+        await Run("theatre", store, async client =>
+        {
+            await client.Propose<object>(Booking(InAll + 2));
+            await HoldsSeats(client, InAll + 2);
+        }, Props.Create(() => new TransactionalTheatre(1)));
+    }
+
+    async Task Unpack(string store)
+    {
+        await using var tar = new GZipStream(File.OpenRead(Released($"{store}.tar.gz")), CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(tar, _folder.FullName, overwriteFiles: false);
     }
 
     static BookSeat Booking(int number) => new("A", number, number + 0.5m);
@@ -77,12 +101,12 @@ public sealed class ReleasedTheatreTests : IDisposable
         Directory.Delete(Path.Combine(_folder.FullName, "theatre"), recursive: true);
     }
 
-    async Task Run(string cluster, string store, Func<RaftClient, Task> work)
+    async Task Run(string cluster, string store, Func<RaftClient, Task> work, Props? machine = null)
     {
         var system = ActorSystem.Create("theatre", Configuration(cluster, store));
         try
         {
-            var group = Raft.Get(system).Start(Props.Create(() => new Theatre()), RaftSettings.Create(system),
+            var group = Raft.Get(system).Start(machine ?? Props.Create(() => new Theatre()), RaftSettings.Create(system),
                 new OutboxHandlers().Add(new Theatre.Post()));
             await work(group.Client);
         }

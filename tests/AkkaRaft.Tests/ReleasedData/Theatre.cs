@@ -36,3 +36,25 @@ internal sealed class Theatre : TableStateMachine
             new TaskCompletionSource<object?>().Task.WaitAsync(cancellationToken);
     }
 }
+
+/// <summary>The build that switches the theatre to transactions, or with <c>since</c> 1 the one after it.</summary>
+internal sealed class TransactionalTheatre : TransactionalStateMachine
+{
+    public TransactionalTheatre(int since) : base(since)
+    {
+        var seats = Table<(string Row, int Number), decimal>("seats");
+        var (tickets, bookings) = (Outbox<SendTicket>(), ChangeFeed<BookSeat>("bookings"));
+        Version(2);
+        Command((BookSeat book) =>
+        {
+            seats[(book.Row, book.Number)] = book.Price;
+            After(TimeSpan.FromDays(365), $"release {book.Number}", new ReleaseSeat(book.Number));
+            tickets.Send(new SendTicket(book.Number));
+            bookings.Publish(book);
+            ArgumentOutOfRangeException.ThrowIfNegative(book.Price);
+        });
+        Command((ReleaseSeat release) => seats.Remove(("A", release.Number)));
+        Query((ListSeats _) => string.Join(' ', seats.Select(seat =>
+            string.Create(CultureInfo.InvariantCulture, $"{seat.Key.Row}{seat.Key.Number}={seat.Value}"))));
+    }
+}

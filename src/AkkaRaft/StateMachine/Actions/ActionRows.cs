@@ -34,15 +34,15 @@ internal static class ActionRows
         new Row(bytes.ToByteArray()) is { IsWellFormed: true } row ? row : throw WireChecks.Bad("a row is malformed"));
 
     /// <summary>A row to compare across replicas; decoded, so that the build that wrote it is irrelevant.</summary>
-    public static ComparedRow Compared(string table, object key, IPayloadCodec codec, Func<(IMessage, Payload?)> read)
+    public static ComparedRow Compared(string table, object key, Func<Payload, CanonicalBytes> canonical,
+        Func<(IMessage, Payload?)> read)
     {
         var encoded = new System.Buffers.ArrayBufferWriter<byte>(32);
         KeyEncoding.Write(encoded, key);
         return new ComparedRow(table, encoded.WrittenMemory, () =>
         {
             var (rest, payload) = read();
-            byte[] bytes = [.. rest.ToByteArray(), .. payload is null ? [] : codec.Canonical(codec.Decode(payload))
-                .Span];
+            byte[] bytes = [.. rest.ToByteArray(), .. payload is null ? [] : canonical(payload).Bytes.Span];
             return new CanonicalBytes(bytes);
         });
     }

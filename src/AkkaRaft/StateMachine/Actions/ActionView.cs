@@ -31,17 +31,17 @@ internal sealed record ActionView(
     };
 
     /// <summary>The rows for a state check, which compares the replicas.</summary>
-    public IEnumerable<ComparedRow> Compared(IPayloadCodec codec) => Timers.All.Scan().Take(1)
-        .Select(_ => ActionRows.Compared("(timers)", "all", codec,
+    public IEnumerable<ComparedRow> Compared(Func<Payload, CanonicalBytes> canonical) => Timers.All.Scan().Take(1)
+        .Select(_ => ActionRows.Compared("(timers)", "all", canonical,
             () => (new Google.Protobuf.WellKnownTypes.UInt64Value { Value = Timers.Checksum }, null)))
-        .Concat(Outbox.Rows.Scan().Select(row => ActionRows.Compared("(outbox)", IndexOf(row), codec, () =>
+        .Concat(Outbox.Rows.Scan().Select(row => ActionRows.Compared("(outbox)", IndexOf(row), canonical, () =>
         {
             var message = ActionRows.MessageIn(row);
             (var payload, message.Message) = (message.Message, null);
             return (message, ActionRows.PayloadOf(payload));
         })))
         .Concat(Feeds.SelectMany(feed => feed.Value.Rows.Scan().Select(row =>
-            ActionRows.Compared($"(feed {feed.Key})", IndexOf(row), codec, () =>
+            ActionRows.Compared($"(feed {feed.Key})", IndexOf(row), canonical, () =>
         {
             var change = ActionRows.ChangeIn(row);
             (var payload, change.Change_) = (change.Change_, null);

@@ -29,7 +29,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
             return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {cause.GetType().Name}: "
-                + $"{cause.Message} Nothing was changed.");
+                + $"{cause.Message} Nothing was changed.", cause);
         }
 
         if (TypedResults.WhyAsync(answer) is { } why)
@@ -45,9 +45,15 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
             return Failed(request,
                 $"The query {TypeNames.Of(query.GetType())} was answered with a {answer.GetType()} that cannot be "
                 + $"serialized: {QuotedError.WithoutOutcome(cause.Message)} Nothing was changed. Register the type "
-                + "with PayloadTypes, or answer with a type that can be serialized.");
+                + "with PayloadTypes, or answer with a type that can be serialized.", cause);
         }
     }
 
-    QueryAnswered Failed(RunQuery request, string error) => new(request.ReadId, state.Applied, null, error);
+    QueryAnswered Failed(RunQuery request, string error, Exception? cause = null)
+    {
+        // A lazy sequence reads its rows while it is serialized, and the serializer wraps the exception.
+        while (cause is not (null or IncompatibleStateException)) cause = cause.InnerException;
+        return new(request.ReadId, state.Applied, null, error)
+            { Gap = state.IsTransactional && cause is not null ? BuildGap.Of(cause) : null };
+    }
 }

@@ -13,7 +13,8 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
 
     bool IsStrict => state.Format >= Formats.Containment;
 
-    IPayloadCodec Codec => IsStrict ? codec.Under(state.Agreed) : codec;
+    // No other member needs the types of a transaction in order to store it.
+    IPayloadCodec Codec => IsStrict ? codec.Under(scope.Transaction is null ? state.Agreed : null) : codec;
 
     /// <param name="value">Not null.</param>
     /// <param name="borrows">Whether the result may share the application's array; then copy it at once.</param>

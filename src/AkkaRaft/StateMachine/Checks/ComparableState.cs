@@ -20,6 +20,23 @@ internal readonly record struct ComparableState(ulong Contracts, long Count, IEn
 /// <summary>One row of a comparable state. Its value is decoded lazily: a search skips most rows.</summary>
 internal readonly record struct ComparedRow(string Table, ReadOnlyMemory<byte> Key, Func<object?> Value)
 {
+    /// <summary>
+    /// A value of a transactional group, which may be of another build. If this one cannot read it, its bytes are
+    /// compared: a transaction gave every replica the same. Only the machine's own types decide that, so all replicas
+    /// with equal contracts decide alike.
+    /// </summary>
+    public static CanonicalBytes OfTransactional(Payload stored, IPayloadCodec codec)
+    {
+        try
+        {
+            return new CanonicalBytes(codec.Canonical(codec.Inspect(stored).Value));
+        }
+        catch (PayloadUnreadableException)
+        {
+            return new CanonicalBytes(stored.Bytes);
+        }
+    }
+
     /// <summary>Hashes the decoded value, so that it does not matter which build wrote the bytes.</summary>
     public ulong Hash(IPayloadCodec codec)
     {

@@ -31,6 +31,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public long? Bytes => Disk?.BufferedBytes ?? _tables.Values.Sum(table => table.Rows.Bytes);
 
+    /// <summary>In a transactional group: what this build lacks to use a row of the last restored snapshot.</summary>
+    public BuildGap? RestoredGap { get; private set; }
+
     public StoredValues Values => _values ??= new StoredValues(Codec, scope, state);
 
     IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
@@ -187,6 +190,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public async Task Restore(Proto.SnapshotHeader header, SnapshotReader reader, IPayloadCodec codec)
     {
+        RestoredGap = null;
         // Cleared first, so that the old rows and the new ones are not in memory at once.
         foreach (var table in _tables.Values.ToList()) Drop(table);
         Disk?.Reset(reader.OnDisk());
@@ -213,12 +217,16 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         // The rows of a table that is not declared cannot be decoded.
         List<StoredTable> declared = [.. _tables.Values.Where(table => table.ValueType is not null)];
         TableImage[] images = [.. declared.Select(table => ToCompare(table, codec))];
+        var isTransactional = state.IsTransactional;
         return new ComparableState(
             ComparableState.ContractsOf(codec, Types,
                 declared.Select(table => $"{table.Name} {table.KeyShape} {TypeNames.Of(table.ValueType!)}")),
             images.Sum(image => image.Rows.Count),
             images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
-                () => Decode(TableImage.ValueOf(row, image.Forms), codec)))));
+                () => TableImage.ValueOf(row, image.Forms) is var stored && isTransactional && stored is not null
+                    && ValueForm.Of(stored) != ValueForm.Bytes
+                    ? ComparedRow.OfTransactional(stored, codec)
+                    : Decode(stored, codec)))));
     }
 
     // A cell's initial value is not stored, but handlers and queries see it, so it is compared too.
@@ -276,15 +284,19 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     void RequireReadable(StoredTable table, Row row)
     {
-        // A replica of a transactional group stores rows that a newer build wrote, and never reads them to apply.
-        if (state.IsTransactional) return;
+        if (table.ValueType is not { } type) return;
         try
         {
-            if (table.ValueType is { } type) TryDecode(table.ValueOf(row), type, out _);
+            var stored = table.ValueOf(row);
+            TryDecode(stored, type, out _);
+            if (state.IsTransactional && stored is not null && ValueForm.Of(stored) != ValueForm.Bytes
+                && Codec.InspectStored(stored).Unknown is { } unknown) RestoredGap ??= BuildGap.Of(unknown);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
-            throw Unreadable(table, row, cause);
+            // A replica of a transactional group stores rows that a newer build wrote, and never reads them to apply.
+            if (!state.IsTransactional) throw Unreadable(table, row, cause);
+            RestoredGap ??= BuildGap.Of(Unreadable(table, row, cause));
         }
     }
 

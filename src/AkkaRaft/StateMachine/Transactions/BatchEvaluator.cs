@@ -84,7 +84,7 @@ internal sealed class BatchEvaluator
             }
 
             output.IsBarrier |= bytes >= MaxBatchBytes;
-            if (output.IsBarrier || output.Successor is not null
+            if (output.IsBarrier || output.Deferred is not null
                 || _start.Time.GetElapsedTime(began) >= MaxBatchTime) break;
         }
 
@@ -158,9 +158,9 @@ internal sealed class BatchEvaluator
             { Moment = basis.Moment, Stamp = proposal.Stamp }, candidate, rules);
         if (outcome.Error is { } error) return Fail(transaction, id, outcome.Type, error, kept: null);
         if (outcome.Gap is not { } gap) return (transaction with { Result = outcome.Result }, outcome.Type, null);
-        if (rules.FindSuccessor(gap) is not { } successor)
+        if (!rules.HasSuccessor(gap))
             return Withhold(transaction, id, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
-        output.Successor = (successor, gap);
+        output.Deferred = (candidate, gap);
         return null;
     }
 

@@ -2,7 +2,7 @@ using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Why this build cannot run a command that another build may: it lacks a member, type or handler.</summary>
+/// <summary>Why this build cannot do what another build may: it lacks a member, type or handler.</summary>
 /// <param name="Why">A sentence that says what is missing, and what to do.</param>
 internal sealed record BuildGap(string Why)
 {
@@ -15,6 +15,35 @@ internal sealed record BuildGap(string Why)
     /// <summary>Why a stored value cannot be read, if that is the gap.</summary>
     public Exception? Cause { get; init; }
 
+    /// <summary>The name of the query's type, if that has no handler or cannot be read.</summary>
+    public string? Query { get; init; }
+
+    /// <summary>Whether the gap is in a client's request, and not in stored data.</summary>
+    public bool IsOfRequest { get; init; }
+
+    /// <summary>Exact for members and handlers. Whether a build reads a value can only be guessed.</summary>
+    public bool MayBeClosedBy(Capabilities other, Capabilities mine)
+    {
+        if (Members.Count > 0) return Members.All(member => other.MembersOf(member.Type).Contains(member.Name));
+        if (Command is not null && !other.Commands.Contains(Command)) return false;
+        if (Query is not null && !other.Members.ContainsKey(Query)) return false;
+        return (Command is not null && !mine.Commands.Contains(Command)) || MayReadMore(other, mine);
+    }
+
+    /// <param name="body">A client's command or query.</param>
+    /// <param name="error">Why it cannot be read, or has no handler; null if it has unknown members.</param>
+    /// <param name="unknown">Those members.</param>
+    /// <param name="isQuery">Whether it is a query.</param>
+    public static BuildGap OfRequest(Payload body, string? error, IReadOnlyList<UnknownMember>? unknown, bool isQuery)
+    {
+        var type = TypeNames.CurrentIn(body.Manifest);
+        var gap = error is null
+            ? new BuildGap($"A request has the member \"{unknown![0].Name}\" of {unknown[0].Type}, which this build "
+                + "lacks.") { Members = unknown }
+            : new BuildGap(error) { Command = isQuery ? null : type, Query = isQuery ? type : null };
+        return gap with { IsOfRequest = true };
+    }
+
     public static BuildGap Of(IReadOnlyList<UnknownMember> members) => new(
         $"A stored {members[0].Type} has the member \"{members[0].Name}\", which this build lacks and would drop. "
         + $"Deploy a build that has it. If it was removed on purpose, write [Removed(\"{members[0].Name}\")] before "
@@ -22,9 +51,15 @@ internal sealed record BuildGap(string Why)
         { Members = [.. members] };
 
     public static BuildGap Of(Exception unreadable) =>
-        new($"This build cannot run the command: {QuotedError.WithoutOutcome(unreadable.Message)}")
+        new($"This build cannot use a stored value: {QuotedError.WithoutOutcome(unreadable.Message)}")
             { Cause = unreadable };
 
     public static BuildGap OfHandler(string command) =>
         new($"This build has no handler for the command {command}. Deploy a build that has one.") { Command = command };
+
+    // It has a type, a member or a member's type that this build lacks, or does not require a member (see TypeShape).
+    static bool MayReadMore(Capabilities other, Capabilities mine) => other.Members.Any(type =>
+        !mine.Members.TryGetValue(type.Key, out var known)
+        || type.Value.Any(entry => !entry.EndsWith('!') && !known.Contains(entry))
+        || known.Any(entry => entry.EndsWith('!') && !type.Value.Contains(entry)));
 }

@@ -132,7 +132,7 @@ internal sealed class CommandEvaluator(
     }
 
     BuildGap? DroppedMembers(EvaluationRules rules) => _transaction.Unknown.Count == 0 ? null
-        : BuildGap.Of(_transaction.Unknown) is var gap && rules.DropsUnknownMembers && rules.FindSuccessor(gap) is null
+        : BuildGap.Of(_transaction.Unknown) is var gap && rules.DropsUnknownMembers && !rules.HasSuccessor(gap)
             ? null
             : gap;
 

@@ -31,8 +31,8 @@ internal sealed record EvaluationRules(int MaxEntryBytes, int FragmentBytes)
     /// <summary>For a machine without a log, in which each transaction is one entry.</summary>
     public static readonly EvaluationRules Unfragmented = new(int.MaxValue, TransactionScope.MaxBytes);
 
-    /// <summary>Finds a voter that could run what this build cannot. Called on the machine's thread.</summary>
-    public Func<BuildGap, NodeId?> FindSuccessor { get; init; } = _ => null;
+    /// <summary>Whether another member may run what this build cannot. Called on the machine's thread.</summary>
+    public Func<BuildGap, bool> HasSuccessor { get; init; } = _ => false;
 
     /// <summary>Whether a command may write although it read members that no voter's build has.</summary>
     public bool DropsUnknownMembers { get; init; }
@@ -49,8 +49,8 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
     /// <summary>Whether the next batch needs these entries applied, because they cannot be staged.</summary>
     public bool IsBarrier { get; set; }
 
-    /// <summary>Set if the next candidate needs another build, which this voter has.</summary>
-    public (NodeId Node, BuildGap Gap)? Successor { get; set; }
+    /// <summary>Set if the next candidate needs another member's build.</summary>
+    public (Candidate Candidate, BuildGap Gap)? Deferred { get; set; }
 
     public ImmutableList<FailedEvaluation> Failures { get; set; } = [];
 }

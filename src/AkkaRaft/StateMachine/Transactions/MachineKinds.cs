@@ -17,7 +17,8 @@ internal static class MachineKinds
             : $"version {version} of the group's state machine was deterministic when this data was written, and this "
             + $"build runs it as a {nameof(TransactionalStateMachine)}. To switch, leave the handlers unchanged, write "
             + $"\": base(since: N)\" after the constructor and \"Version(N);\" in it, with N = {version + 1} or the "
-            + "next unused version, and deploy that to all nodes first (docs/deterministic-machines.md)";
+            + "next unused version, and deploy that to all nodes first. If the group has switched already, this data "
+            + "is from before: start this node once with the build that switched (docs/deterministic-machines.md)";
     }
 
     /// <returns>Why a group could never switch to this build's transactions; null if it can.</returns>

@@ -1,5 +1,6 @@
 using Akka.Event;
 using AkkaRaft.Serialization;
+using AkkaRaft.Settings;
 using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
@@ -211,11 +212,11 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         }
     }
 
-    (object Message, Type Outbox) Decode(Proto.Payload stored)
+    (DecodedPayload Message, Type Outbox) Decode(Proto.Payload stored)
     {
-        var message = context.Options.Codec.Decode(ActionRows.PayloadOf(stored));
-        return (message, types.Machine.Actions.OutboxOf(message)
-            ?? throw new InvalidOperationException($"This node declares no outbox for {message.GetType()}."));
+        var message = context.Options.Codec.InspectStored(ActionRows.PayloadOf(stored));
+        return (message, types.Machine.Actions.OutboxOf(message.Value)
+            ?? throw new InvalidOperationException($"This node declares no outbox for {message.Value.GetType()}."));
     }
 
     Delivery? Successor(Delivery gone)
@@ -242,9 +243,11 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         try
         {
             var (message, outbox) = Decode(stored.Message);
+            if (message.Unknown is { } unknown && upgrades.Handover.IsInUse
+                && Withholds(delivery, BuildGap.Of(unknown))) return;
             // Never disposed: it has no timer, and a handler that has timed out may still use its token.
             var cancellation = new CancellationTokenSource();
-            var attempt = new OutboxAttempt(context.Self, outbox, message,
+            var attempt = new OutboxAttempt(context.Self, outbox, message.Value,
                 new OutboxContext(delivery.Id, delivery.LostAttempts + delivery.Attempts), cancellation.Token)
                 { MaxConcurrent = Settings.OutboxMaxConcurrent };
             _running.Add(new Running(delivery, attempt, cancellation, now + Settings.OutboxTimeout));
@@ -252,9 +255,21 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidOperationException)
         {
-            Release(delivery);
-            Fail(delivery, cause);
+            Withholds(delivery, BuildGap.Of(cause));
         }
+    }
+
+    /// <summary>Ends an attempt that this build cannot make: it is left to another build, or fails.</summary>
+    /// <returns>False if the message is to be delivered without the members that no build has.</returns>
+    bool Withholds(Delivery delivery, BuildGap gap)
+    {
+        var isDeferred = upgrades.Handover.TryDefer(gap, () =>
+            _backingOff.Enqueue(delivery, (context.Now.Monotonic + Settings.TickInterval, delivery.Ordinal)));
+        if (!isDeferred && gap.Cause is null && Settings.Get(SettingKeys.DropUnknownMembers)) return false;
+        Release(delivery);
+        if (isDeferred) delivery.Attempts--;
+        else Fail(delivery, gap.Cause ?? new InvalidOperationException(gap.Why));
+        return true;
     }
 
     void Succeed(Delivery delivery, object? result)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
@@ -41,10 +42,12 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             if (KeyedPayload.In(request.Body) is not null) replies.RefuseKey(client, request.RequestId);
             else if (Decode(request.Body, isQuery: false, out var decoded) is { } error)
             {
+                if (Defers(client, request, error, decoded, isQuery: false)) continue;
                 if (upgrades.WhyNotYet(request.Body) is { } notYet)
                     replies.Refuse(client, request.RequestId, notYet, ClientOutcome.NotAgreed);
                 else replies.Refuse(client, request.RequestId, error);
             }
+            else if (decoded.Unknown is not null && Defers(client, request, null, decoded, isQuery: false)) continue;
             else if (types.IsRetired(decoded.Value.GetType()))
                 replies.Refuse(client, request.RequestId, "The application has retired commands of type "
                     + $"{decoded.Value.GetType()}. This one was definitely not applied. Send the command that replaces "
@@ -85,7 +88,10 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
         foreach (var request in batch.Requests)
         {
             if (!HasBody(batch, request, client)) continue;
-            if (Decode(request.Body, isQuery: true, out var decoded) is { } error)
+            var error = Decode(request.Body, isQuery: true, out var decoded);
+            if ((error is not null || decoded.Unknown is not null) && !batch.Options.AnyNode
+                && Defers(client, request, error, decoded, isQuery: true)) continue;
+            if (error is not null)
                 replies.Refuse(client, request.RequestId, error, isQuery: true);
             else if (decoded.Unknown is [var unknown, ..])
                 replies.Refuse(client, request.RequestId,
@@ -98,6 +104,16 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             else if (FitsBuffer(client, request.RequestId, isQuery: true))
                 reads.Add(Pending(request, client, decoded, batch.HighestFormat, batch.Options));
         }
+    }
+
+    // In a transactional group, the client retries at a leader whose build can read the request.
+    bool Defers(IActorRef client, ClientRequest request, string? error, DecodedPayload decoded, bool isQuery)
+    {
+        var body = KeyedPayload.In(request.Body)?.Command ?? request.Body;
+        var gap = BuildGap.OfRequest(body, error, decoded.Unknown, isQuery);
+        var retry = new ClientReply(request.RequestId, ClientOutcome.NotLeader, LogIndex.Zero, null,
+            QuotedError.Short(gap.Why));
+        return upgrades.Handover.TryDefer(gap, () => replies.Batches.AddOrDrop(client, retry));
     }
 
     PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, int format,

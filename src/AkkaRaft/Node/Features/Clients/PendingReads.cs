@@ -10,7 +10,7 @@ namespace AkkaRaft.Node;
 /// memory for the answer (<see cref="ClientConnections"/>). Confirmed reads survive a loss of leadership.
 /// </summary>
 internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientReplies replies,
-    ClientConnections connections) : INodeFeature
+    ClientConnections connections, BuildHandover handover) : INodeFeature
 {
     readonly ReadBatch _batch = new();
     readonly Dictionary<long, PendingRequest> _pending = replies.NewBacklog<long>();
@@ -69,6 +69,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (node.State.IsStateSuspect && !query.Options!.AcceptsAnyState)
             replies.Fail(query, ClientOutcome.NotLeader, $"The state of node {context.Id} may lack acknowledged "
                 + "writes. The query was not answered. Ask another node; akkaraft explain says what is wrong.");
+        else if (answered.Gap is { } gap) OnGap(query, gap, answered.Error!);
         else if (answered.IsRefusal)
             replies.Fail(query, new ClientReply(query.RequestId, ClientOutcome.QueryFailed, answered.Index, null,
                 answered.Error) { IsRefusal = true });
@@ -123,6 +124,14 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     }
 
     public void Close(string why) => replies.RefuseAll(_pending);
+
+    // Another node's build may read the row. A client that may ask any node tries the next one after TooStale.
+    void OnGap(PendingRequest query, BuildGap gap, string error)
+    {
+        if (query.Options!.AnyNode) replies.Fail(query, ClientOutcome.TooStale, error);
+        else if (!handover.TryDefer(gap, () => replies.Fail(query, ClientOutcome.NotLeader, error)))
+            replies.Fail(query, ClientOutcome.QueryFailed, error);
+    }
 
     void OnReady(long id)
     {

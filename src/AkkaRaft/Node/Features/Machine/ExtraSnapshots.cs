@@ -15,8 +15,9 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRe
     /// </summary>
     const long SmallTables = 16 * 1024 * 1024;
 
-    readonly Throttle _snapshots = new(TimeSpan.FromSeconds(30));
+    static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
+    Throttle _snapshots = new(Pause);
     LogIndex _wanted;
     LogIndex _lastRun;
     long? _bytes;
@@ -30,6 +31,8 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRe
         (_bytes, _actions) = (applied.StateBytes, applied.Actions);
         _lastRun = LogIndex.Max(_lastRun, applied.Output?.LastRun ?? LogIndex.Zero);
         if (applied.HasShrunk || applied.Output?.UpgradedAt > LogIndex.Zero) _wanted = _lastRun;
+        // The next build may be deployed at once, and could not replay the step.
+        if (applied.Output?.UpgradedAt > LogIndex.Zero) _snapshots = new Throttle(Pause);
     }
 
     public void OnTick()

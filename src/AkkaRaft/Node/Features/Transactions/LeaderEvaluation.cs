@@ -55,7 +55,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         context.Machine.Evaluate(new EvaluateBatch(basis, unapplied, waiting.Offer(),
             new EvaluationRules(context.Settings.MaxCommandSize, context.Settings.FragmentBytes)
             {
-                FindSuccessor = handover.Finder,
+                HasSuccessor = handover.Finder,
                 DropsUnknownMembers = context.Settings.Get(SettingKeys.DropUnknownMembers),
                 FatalRuns = fatal.Runs,
             }));
@@ -70,13 +70,8 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         _evaluated = node.State.IsStateSuspect ? null : evaluated;
         node.Step(new AppendBatch(evaluated.Basis, _evaluated?.Entries ?? []));
         _evaluated = null;
-        if (evaluated.Successor is var (successor, gap) && node.State.Term == evaluated.Basis.First.Term
-            && node.State.Role == RaftRole.Leader)
-        {
-            waiting.RefuseAll(RequestRefusal.Transferring);
-            handover.Begin(successor, gap);
-        }
-
+        if (evaluated.Deferred is var (candidate, gap) && waiting.Withdraw(candidate) is { } refuse
+            && !handover.TryDefer(gap, refuse)) refuse();
         return true;
     }
 

@@ -45,7 +45,8 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     public void OnHandshake(PeerHeader from, Capabilities? capabilities)
     {
-        _announced[from.From] = (from.Incarnation, capabilities);
+        // Equal builds share one instance, so that they can be told apart by reference.
+        _announced[from.From] = (from.Incarnation, Mine.Equals(capabilities) ? Mine : capabilities);
         ClearCaches();
     }
 

@@ -8,8 +8,10 @@ namespace AkkaRaft.Node;
 /// version that all members support, and proposes only commands that all can apply.
 /// </summary>
 internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
-    ProposalQueue proposals, TransferRequests transfers) : INodeFeature
+    ProposalQueue proposals, TransferRequests transfers, BuildHandover handover) : INodeFeature
 {
+    public BuildHandover Handover => handover;
+
     /// <summary>From this format on, the log records what the members agree on.</summary>
     bool Agrees => node.State.LastMoment.Format >= Formats.Upgrades;
 

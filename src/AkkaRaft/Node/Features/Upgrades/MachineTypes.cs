@@ -15,7 +15,9 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
     public Capabilities Capabilities { get; } = new()
     {
         Commands = Capabilities.None.Commands.Union(machine.CommandTypes.SelectMany(type => Names(type, codec))),
-        Members = codec?.ShapesForPeers(machine.CommandTypes.Concat(machine.StateTypes)) ?? Capabilities.None.Members,
+        // With the queries, a transactional leader can find the member that answers one of a newer build.
+        Members = codec?.ShapesForPeers(machine.CommandTypes.Concat(machine.StateTypes)
+            .Concat(machine.TransactionsSince is null ? [] : machine.QueryTypes)) ?? Capabilities.None.Members,
         Version = machine.Version,
         IsTransactional = machine.TransactionsSince is not null,
     };
