@@ -18,10 +18,13 @@ public static class Hunts
 
     const string OnDisk = "-on-disk";
 
+    /// <summary>Those that switch are deterministic at first, and with upgrades begin in an older release.</summary>
+    static readonly string[] Transactional = ["bank", "reminders", "switch", "switch-actions"];
+
     public static readonly IReadOnlyList<string> Machines =
     [
         "map", "register", "counter", "tables", "actions", "coordination", $"tables{OnDisk}", $"actions{OnDisk}",
-        $"coordination{OnDisk}",
+        $"coordination{OnDisk}", .. Transactional, .. Transactional.Select(machine => machine + OnDisk),
     ];
 
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(
@@ -71,11 +74,12 @@ public static class Hunts
     static Action<Scenario> InMemory(string machine, Faults faults) =>
         Define(machine, faults) + (cluster =>
         {
-            cluster.HasOldFormats = machine is not ("tables" or "actions" or "coordination");
+            cluster.HasOldFormats = machine is "map" or "register" or "counter";
+            if (machine is "switch" or "switch-actions") cluster.OlderFormat = Consensus.Formats.Tables;
             if (faults == Joins || faults == LongJoins) cluster.AutoJoin();
         });
 
-    /// <summary>Only the next releases of the map and the tables behave differently.</summary>
+    /// <summary>The next releases of the register, the counter and the actions are the first ones.</summary>
     static Action<Scenario> Define(string machine, Faults faults) => machine switch
     {
         "map" when (faults.Kinds & FaultKinds.Upgrades) != 0 => cluster => cluster
@@ -95,21 +99,42 @@ public static class Hunts
             .Clients(3, CounterInputs).LocalReads().Check(history => Linearizability.Of(history, Counter)),
         "tables" => cluster => cluster
             .StateMachine(() => new Ledger()).NextStateMachine(() => new FixedLedger()).Faults(faults)
-            .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
-                .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024))
-            .Clients(5, LedgerInput).LocalReads().Check(history => Linearizability.Of(history, new LedgerModel())),
+            .WithLedgerClients(),
+        "switch" when (faults.Kinds & FaultKinds.Upgrades) != 0 => cluster => cluster
+            .StateMachine(() => new Ledger()).NextStateMachine(() => new SwitchedLedger()).Faults(faults)
+            .WithLedgerClients(),
+        "switch" => cluster => cluster.StateMachine(() => new SwitchedLedger()).Faults(faults).WithLedgerClients(),
+        "bank" => cluster => cluster.StateMachine(() => new Bank()).NextStateMachine(() => new Bank()).Faults(faults)
+            .WithSmallEntries().Clients(5, BankInput).LocalReads().Check(history => Bank.Check(history)),
         "actions" => cluster => cluster
             .StateMachine(() => new Reminders()).NextStateMachine(() => new Reminders()).Faults(faults)
-            .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(2)).WithOutboxMaxMessages(30)
-                .WithOutboxMaxConcurrent(3).WithOutboxMaxAttempts(3).WithOutboxTimeout(TimeSpan.FromSeconds(1))
-                .WithOutboxBackoffMin(TimeSpan.FromMilliseconds(20)).WithFeedMaxChanges(8)
-                .WithFeedMaxAge(TimeSpan.FromMinutes(5)).WithMaxCommandSize(512).WithAppendMaxBytes(5000))
-            .Fingerprint(of => ((Reminders)of).Audit()).Outbox((message, _) => new Charged(((Charge)message).Token))
-            .Clients(3, Reminders.Input),
+            .WithReminderClients(),
+        "reminders" => cluster => cluster.StateMachine(() => new TransactionalReminders())
+            .NextStateMachine(() => new TransactionalReminders()).Faults(faults).WithReminderClients(),
+        "switch-actions" when (faults.Kinds & FaultKinds.Upgrades) != 0 => cluster => cluster
+            .StateMachine(() => new Reminders()).NextStateMachine(() => new TransactionalReminders(since: 2))
+            .Faults(faults).WithReminderClients(),
+        "switch-actions" => cluster => cluster
+            .StateMachine(() => new TransactionalReminders(since: 2)).Faults(faults).WithReminderClients(),
         "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine,
             $"There is no such machine. There are: {string.Join(", ", Machines)}."),
     };
+
+    static Scenario WithSmallEntries(this Scenario cluster) => cluster
+        .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
+            .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024));
+
+    static Scenario WithLedgerClients(this Scenario cluster) => cluster.WithSmallEntries()
+        .Clients(5, LedgerInput).LocalReads().Check(history => Linearizability.Of(history, new LedgerModel()));
+
+    static Scenario WithReminderClients(this Scenario cluster) => cluster
+        .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(2)).WithOutboxMaxMessages(30)
+            .WithOutboxMaxConcurrent(3).WithOutboxMaxAttempts(3).WithOutboxTimeout(TimeSpan.FromSeconds(1))
+            .WithOutboxBackoffMin(TimeSpan.FromMilliseconds(20)).WithFeedMaxChanges(8)
+            .WithFeedMaxAge(TimeSpan.FromMinutes(5)).WithMaxCommandSize(512).WithAppendMaxBytes(5000))
+        .Fingerprint(of => ((Reminders)of).Audit()).Outbox((message, _) => new Charged(((Charge)message).Token))
+        .Clients(3, Reminders.Input);
 
     static object MapInput(SimulationRandom random)
     {
@@ -144,6 +169,13 @@ public static class Hunts
             _ => new GetLarge(key),
         };
     }
+
+    static object BankInput(SimulationRandom random) => random.Between(0, 9) switch
+    {
+        0 => new Issue(random.Between(1, 40)),
+        1 => new FindReceipt(random.Between(1, 40)),
+        _ => LedgerInput(random),
+    };
 
     static object RegisterInputs(SimulationRandom random) => random.Chance(0.4)
         ? new Read()

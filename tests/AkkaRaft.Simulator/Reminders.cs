@@ -20,7 +20,7 @@ public sealed record Noted(long Number);
 public sealed record Pending;
 
 /// <summary>Uses timers, the outbox and a feed, and keeps its own account of them in tables.</summary>
-public sealed class Reminders : TableStateMachine
+public class Reminders : TableStateMachine
 {
     readonly Table<string, (long Token, int Turns)> _timers;
     readonly Table<long, string> _open;
@@ -35,11 +35,7 @@ public sealed class Reminders : TableStateMachine
         var charges = Outbox<Charge>(onFailure: (_, _) => Note());
         Command<Remind>(Set);
         Command<Ring>(Apply);
-        Command<Forget>(forget =>
-        {
-            CancelTimer(forget.Name);
-            _timers.Remove(forget.Name);
-        });
+        Command<Forget>(forget => Cancel(forget.Name));
         Command<Charge>(charge =>
         {
             if (_open.ContainsKey(charge.Token)) return;
@@ -53,6 +49,7 @@ public sealed class Reminders : TableStateMachine
         {
             if (!_open.Remove(charged.Token)) _wrong.Value = $"a second result of charge {charged.Token}";
             Note();
+            AfterAction(charged.Token);
         });
         Query<Pending>(_ => _open.Count);
     }
@@ -82,12 +79,30 @@ public sealed class Reminders : TableStateMachine
             .Select(row => (Noted)Actions.Codec!.Decode(ActionRows.PayloadOf(ActionRows.ChangeIn(row).Change_)))
             .FirstOrDefault();
         var account = $"timers {string.Join(' ', timers)}; messages {string.Join(' ', messages)}; {last}";
-        return _wrong.Value == "" && timers.SequenceEqual(_timers.Keys)
-            && messages.Order().SequenceEqual(_open.Values.Order())
+        // A handler that throws consumes its timer or message, and its row remains.
+        var set = _timers.Where(row => !MayThrowAt(row.Value.Token) || timers.Contains(row.Key));
+        var open = _open.Where(row => !MayThrowAt(row.Key) || messages.Contains(row.Value));
+        return _wrong.Value == "" && timers.SequenceEqual(set.Select(row => row.Key))
+            && messages.Order().SequenceEqual(open.Select(row => row.Value).Order())
             && (last is null || last.Number == _published.Value)
             ? account
             : throw new InvalidOperationException($"{_wrong.Value} At index {Replicated.Applied} there are {account}, "
                 + $"for timers {string.Join(' ', _timers.Keys)}; {_open.Count} messages; change {_published.Value}");
+    }
+
+    protected virtual bool MayThrowAt(long token) => false;
+
+    /// <summary>Ends the handler of a timer or of a delivery's result.</summary>
+    protected virtual void AfterAction(long token)
+    {
+    }
+
+    protected virtual DateTimeOffset Now => Entry.Time;
+
+    protected void Cancel(string name)
+    {
+        CancelTimer(name);
+        _timers.Remove(name);
     }
 
     void Set(Remind remind)
@@ -96,7 +111,7 @@ public sealed class Reminders : TableStateMachine
         var ring = new Ring(remind.Name, remind.Kind == 2 ? -remind.Token : remind.Token);
         var delay = TimeSpan.FromMilliseconds(remind.Milliseconds);
         _timers[remind.Name] = (ring.Token, remind.Kind == 2 ? 3 : 1);
-        if (remind.Kind == 1) At(Entry.Time + delay, remind.Name, ring);
+        if (remind.Kind == 1) At(Now + delay, remind.Name, ring);
         else if (remind.Kind == 2) Every(delay + TimeSpan.FromMilliseconds(10), remind.Name, ring);
         else After(delay, remind.Name, ring, holdAfterRestore: remind.Kind != 3);
     }
@@ -109,6 +124,7 @@ public sealed class Reminders : TableStateMachine
         else _timers.Remove(ring.Name);
         if (timer is { Turns: 1, Token: < 0 }) CancelTimer(ring.Name);
         Note();
+        AfterAction(ring.Token);
     }
 
     void Note() => _notes.Publish(new Noted(++_published.Value));

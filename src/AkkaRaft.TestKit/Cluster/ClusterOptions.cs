@@ -45,6 +45,9 @@ public sealed record ClusterOptions
     /// </summary>
     public bool UpgradesLibrary { get; init; }
 
+    /// <summary>The newest format of the older AkkaRaft of <see cref="UpgradesLibrary"/>.</summary>
+    internal int OlderFormat { get; init; } = Formats.Upgrades;
+
     /// <summary>
     /// Whether machines with fields are compared by their snapshots in the simple form, which must then be equal for
     /// equal states. Tables, and a machine that registers a checksum, are always compared. Default false.

@@ -38,7 +38,9 @@ internal static class Convergence
                     + "deterministic.";
             if (differs)
                 return $"The state of node {node.Number} is {own}, that of node {leading} is "
-                    + $"{leaders}: its state machine is not deterministic.";
+                    + $"{leaders}: its state machine " + (node.Machine!.Replicated.IsTransactional
+                        ? "keeps state in fields, or has a version step that is not deterministic."
+                        : "is not deterministic.");
             if (!SessionsOf(node, comparesResults).SequenceEqual(SessionsOf(leader, comparesResults)))
             {
                 isPermanent = node.AppliedUpTo == leader.AppliedUpTo;

@@ -20,6 +20,13 @@ internal sealed class InjectedFailure
         return new IOException("The simulation has injected this failure on one replica.");
     }
 
+    /// <summary>For a leader's evaluation. All replicas apply that failure, so nothing is pending.</summary>
+    public IOException InTransaction()
+    {
+        IsArmed = false;
+        return new IOException("The simulation has injected this failure on the leader.");
+    }
+
     public void Check(Action invariants)
     {
         if (Pending is null) invariants();

@@ -22,7 +22,8 @@ internal sealed class ReleaseTracker
         foreach (var entry in entries)
         {
             if (entry is AgreementEntry { Gained: var gained }) _used = _used.With(gained);
-            else if (entry is CommandEntry command && leader.Machine!.Replicated.Agreed is null)
+            else if (entry is CommandEntry { IsTransaction: false } command
+                && leader.Machine!.Replicated.Agreed is null)
                 _used = _used with { Commands = _used.Commands.Add(command.Command.Manifest) };
         }
     }
@@ -36,10 +37,12 @@ internal sealed class ReleaseTracker
     {
         Commands = Capabilities.None.Commands.Union(machine.Definition.Commands.Types.Select(TypeNames.Of)),
         Version = machine.Definition.Versions.Newest,
+        IsTransactional = machine.Definition.TransactionsSince is not null,
     };
 
     static bool BlamesRelease(Exception? cause) => cause is not null
         && (cause.Message.Contains("tart a release of the application that has", StringComparison.Ordinal)
             || cause.Message.Contains("has no handler", StringComparison.Ordinal)
+            || cause.Message.Contains("A group cannot switch back", StringComparison.Ordinal)
             || cause is PayloadUnreadableException || BlamesRelease(cause.InnerException));
 }

@@ -156,8 +156,14 @@ public sealed record RunCounters
     /// <summary>Commands whose failure a committed entry records.</summary>
     public long FailedCommands { get; set; }
 
-    /// <summary>Committed commands that came in fragments.</summary>
+    /// <summary>Committed commands and transactions that came in fragments.</summary>
     public long LargeCommands { get; set; }
+
+    /// <summary>Committed transactions.</summary>
+    public long Transactions { get; set; }
+
+    /// <summary>Committed transactions for which no handler ran: duplicates and obsolete firings.</summary>
+    public long SkippedTransactions { get; set; }
 
     /// <summary>Comparisons of the replicas by the group itself.</summary>
     public long StateChecks { get; set; }
@@ -184,8 +190,12 @@ public sealed record RunCounters
             counter.SetValue(sum, (long)counter.GetValue(sum)! + (long)counter.GetValue(other)!);
     }
 
-    internal void Count(LogEntry committed)
+    internal void Count(LogEntry committed, Invariants.EvaluatedTransaction? transaction)
     {
+        if (transaction is not null) Transactions++;
+        if (transaction is { IsSkipped: true }) SkippedTransactions++;
+        if (transaction is { HasFailed: true }) FailedCommands++;
+        if (transaction is { Cause: TimerFired }) TimersFired++;
         if (committed is NoteEntry { Note: FailureRecord record }) FailedCommands += record.Commands.Count;
         if (committed is NoteEntry { Note: CheckEnded }) StateChecks++;
         if (committed is NoteEntry { Note: TimerFired }) TimersFired++;
@@ -229,6 +239,7 @@ public sealed record RunCounters
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
         + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
+        + $"{Transactions} transactions {SkippedTransactions} skipped, "
         + $"{Deliveries} deliveries, {ChangesRead} changes read, {Cuts} cuts, {ClockChanges} clock changes, "
         + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} chunks sent {SnapshotGaps} "
         + $"gaps {SnapshotsInstalled} installed {SnapshotStarts} started from {Compactions} compactions, network "

@@ -303,7 +303,8 @@ public sealed class SimulatedCluster : IDisposable
 
     /// <summary>
     /// The next command handler on this node throws after it has made its writes, as a logger with a full disk would
-    /// make it. A machine without tables is exempt, and an only voter unless it replays.
+    /// make it. A machine without tables is exempt, and an only voter unless it replays. A transactional machine
+    /// throws at the next client's command that it runs as the leader, and that command fails.
     /// </summary>
     /// <param name="node">Its number.</param>
     public void FailNextHandler(int node) => World.NodeAt(node).Failure.IsArmed = true;

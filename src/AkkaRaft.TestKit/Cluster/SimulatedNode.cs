@@ -19,6 +19,7 @@ internal sealed class SimulatedNode : INodeObserver
 {
     readonly SimulatedWorld _world;
     readonly SimulationRandom _entropy;
+    readonly TransactionWatcher _transactions;
 
     IPayloadCodec? _codec;
     ProtocolTrace? _trace;
@@ -35,9 +36,10 @@ internal sealed class SimulatedNode : INodeObserver
         Address = new Address("akka.tcp", HostConfig.SystemName, $"n{number}", 2551);
         Clock = clock;
         Disk = disk;
+        _transactions = new TransactionWatcher(world, this);
         View = new NodeView
         {
-            Id = Id, Monotonic = () => clock.Monotonic,
+            Id = Id, Monotonic = () => clock.Monotonic, Rows = _transactions.Rows,
             LatestWall = () => clock.LatestUtc, Actions = () => _checkedView ?? Machine?.Replicated.View,
         };
         _entropy = world.Random.For($"entropy of node {number}");
@@ -148,7 +150,7 @@ internal sealed class SimulatedNode : INodeObserver
         var system = Boot(Host, new NodeSetup
         {
             Observer = NodeObservers.Of(_trace, this),
-            HighestFormat = hasOldLibrary ? Formats.Upgrades : Formats.Newest,
+            HighestFormat = hasOldLibrary ? _world.Options.OlderFormat : Formats.Newest,
         });
         PayloadTypes.Get(system).Register([.. _world.Options.PayloadTypes]);
         _codec = PayloadCodec.Get(system);
@@ -210,7 +212,7 @@ internal sealed class SimulatedNode : INodeObserver
         View = new NodeView
         {
             Id = Id, Incarnation = View.Incarnation, Monotonic = View.Monotonic,
-            LatestWall = View.LatestWall, Actions = View.Actions,
+            LatestWall = View.LatestWall, Actions = View.Actions, Rows = View.Rows,
         };
     }
 
@@ -243,6 +245,11 @@ internal sealed class SimulatedNode : INodeObserver
     public void Stepped(RaftCore core, Input input, IReadOnlyList<Effect> effects)
     {
         if (input is SnapshotStored) _world.Counters.SnapshotsTaken++;
+        if (input is PrepareBatch)
+        {
+            foreach (var invariant in History.Invariants) invariant.OnPrepared(View, History.View);
+        }
+
         if (input is Applied applied) Failure.OnApplied(applied.Index);
         if (core.State.Quiescence.IsQuiescent && !_isQuiescent) _world.Counters.Rests++;
         _isQuiescent = core.State.Quiescence.IsQuiescent;
@@ -320,6 +327,7 @@ internal sealed class SimulatedNode : INodeObserver
         Failure.Check(() =>
         {
             _checkedView = view;
+            if (History.View.Transactions.Find(entry) is { IsSkipped: false }) TakesEffect((CommandEntry)entry);
             foreach (var invariant in History.Invariants) invariant.OnApplied(View, entry, bytes, History.View);
             _checkedView = null;
         });
@@ -341,7 +349,37 @@ internal sealed class SimulatedNode : INodeObserver
     public void HandlerRuns(CommandEntry entry) => Failure.Check(() =>
     {
         foreach (var invariant in History.Invariants) invariant.OnHandlerRuns(View, entry, History.View);
+        TakesEffect(entry);
     });
+
+    void TakesEffect(CommandEntry entry)
+    {
+        foreach (var invariant in History.Invariants) invariant.OnTakesEffect(View, entry, History.View);
+    }
+
+    public void EvaluationBegins()
+    {
+        if (!IsFromReplacedMachine) _transactions.OnBegins();
+    }
+
+    public void Evaluated(EntryId entry, Proposal proposal, Payload transaction)
+    {
+        if (!IsFromReplacedMachine) _transactions.OnEvaluated(entry, proposal, transaction);
+    }
+
+    public void EvaluationEnded()
+    {
+        if (!IsFromReplacedMachine) _transactions.OnEnded();
+    }
+
+    // Only for a client, who learns of it. As in a deterministic group, it never consumes a timer or a delivery.
+    public void HandlerEvaluated(CommandEntry entry)
+    {
+        if (!Failure.IsArmed || entry.Stamp is null || IsFromReplacedMachine) return;
+        _world.Note(Name, $"the handler of entry {entry.Id} throws");
+        _world.Counters.InjectedHandlerFailures++;
+        throw Failure.InTransaction();
+    }
 
     public void HandlerReturns(CommandEntry entry)
     {

@@ -44,6 +44,8 @@ internal sealed class SimulatedWorld : IDisposable
         foreach (var node in Nodes)
             (node.History, node.Disk.Owner) = (History, LogMarker.OwnerOf(Settings.ClusterId, GroupId, node.Id));
         Clients = [.. MakeClients()];
+        History.View.Transactions.IsResult = (output, result) =>
+            TransactionWatcher.IsResult(Serialization.PayloadCodec.Get(ClientHosts[0].System!), output, result);
     }
 
     public ClusterOptions Options { get; }
@@ -220,7 +222,7 @@ internal sealed class SimulatedWorld : IDisposable
         {
             if (state.Log[index] is AgreementEntry { Gained.Version: not 1 } && !AreFaultsOver)
                 Counters.VersionsRaised = 1;
-            Counters.Count(state.Log[index]);
+            Counters.Count(state.Log[index], History.View.Transactions.Find(state.Log[index]));
             if (state.Log[index] is not ConfigurationEntry change) continue;
             Counters.Reconfigurations++;
             // Removed and added again: the log names the id of its new disk.

@@ -11,7 +11,7 @@ internal sealed class AppliedAtMostOnce : ClusterInvariant
 
     public override string Section => "thesis 6.3";
 
-    public override void OnHandlerRuns(NodeView node, CommandEntry entry, ClusterView cluster)
+    public override void OnTakesEffect(NodeView node, CommandEntry entry, ClusterView cluster)
     {
         if (entry.Stamp is not { } stamp || _ran.TryAdd((stamp.Session, stamp.Sequence), (entry.Index, node))) return;
         var first = _ran[(stamp.Session, stamp.Sequence)];

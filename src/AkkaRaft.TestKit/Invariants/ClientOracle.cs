@@ -27,7 +27,8 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         while (_counted < committed.Last)
         {
             _counted = _counted.Next;
-            if (committed[_counted].Entry is CommandEntry entry) Count(entry, cluster);
+            if (committed[_counted].Entry is CommandEntry entry && cluster.Transactions.CommandOf(entry) is { } command)
+                Count(entry with { Command = command }, cluster);
         }
     }
 
@@ -87,7 +88,7 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         }
 
         var entry = committed[index];
-        Holds(entry.Entry is CommandEntry { Command: var command }
+        Holds(cluster.Transactions.CommandOf(entry.Entry) is { } command
             && cluster.Clients.AsCounted(command).Equals(begun.Command), cluster,
             $"{Show(operation)} was acknowledged at index {index}, and what is committed there is entry "
             + $"{entry.Entry.Id}, which is not its command");
@@ -132,7 +133,8 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         {
             Holds(output == before.Output, cluster,
                 $"{Show(operation)} got {output} at index {operation.Index}, and {Show(before.Operation)} got "
-                + $"{before.Output} at the same index");
+                + $"{before.Output} at the same index. With local reads, an answer must depend on the state alone, "
+                + $"and not on a clock or a field");
         }
     }
 

@@ -50,8 +50,26 @@ internal abstract class ClusterInvariant
     {
     }
 
-    /// <summary>A command handler runs. A duplicate within a session runs none.</summary>
+    /// <summary>A command handler runs to apply an entry.</summary>
     public virtual void OnHandlerRuns(NodeView node, CommandEntry entry, ClusterView cluster)
+    {
+    }
+
+    /// <summary>
+    /// A command, a firing or a delivery's outcome takes effect on a replica: its handler runs, or its transaction is
+    /// applied. A duplicate does neither.
+    /// </summary>
+    public virtual void OnTakesEffect(NodeView node, CommandEntry entry, ClusterView cluster)
+    {
+    }
+
+    /// <summary>A leader has read its clocks for a batch of transactions.</summary>
+    public virtual void OnPrepared(NodeView node, ClusterView cluster)
+    {
+    }
+
+    /// <summary>A leader's machine has evaluated a batch of transactions, and rolled it back.</summary>
+    public virtual void OnEvaluated(NodeView node, ReplicaImage before, ReplicaImage after, ClusterView cluster)
     {
     }
 

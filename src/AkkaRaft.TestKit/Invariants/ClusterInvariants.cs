@@ -33,5 +33,8 @@ internal static class ClusterInvariants
             new OutboxDelivers(committed),
             new HeldAfterRecovery(committed),
             new FeedHasNoGap(),
+            new EvaluationChangesNothing(),
+            new NoHandlerAtApply(committed),
+            new ResultsAreKept(committed),
         ];
 }

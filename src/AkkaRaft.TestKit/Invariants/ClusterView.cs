@@ -49,6 +49,8 @@ internal sealed class ClusterView
 
     public ClientBook Clients => _run.Clients;
 
+    public TransactionBook Transactions => _run.Transactions;
+
     /// <summary>The outbox messages that have reached their receiver, in any history.</summary>
     public HashSet<string> Received => _run.Received;
 
@@ -82,6 +84,8 @@ internal sealed class ClusterView
     {
         public ClientBook Clients { get; } = new();
 
+        public TransactionBook Transactions { get; } = new();
+
         public HashSet<string> Received { get; } = [];
 
         public LateArrivals Arrivals { get; } = new();
@@ -111,6 +115,9 @@ internal sealed class NodeView
 
     /// <summary>Its machine's timers, outbox and feeds, perhaps ahead of the node; null without a machine.</summary>
     public Func<ActionView?> Actions { get; init; } = () => null;
+
+    /// <summary>A hash of its machine's tables, given a transaction's written keys; null if unreadable.</summary>
+    public Func<IReadOnlySet<ulong>, ulong?> Rows { get; set; } = _ => null;
 
     /// <summary>Its index in <see cref="PerNode{T}"/> tables; -1 until it is assigned.</summary>
     public int Ordinal { get; set; } = -1;

@@ -3,6 +3,7 @@ namespace AkkaRaft.TestKit.Invariants;
 /// <summary>
 /// When a command's handler throws, a client is told that the command was rolled back only once a log entry that
 /// records the failure is committed. A record names only commands of its own term, and none that was acknowledged.
+/// A transaction records its own failure.
 /// </summary>
 internal sealed class FailuresAreFinal(CommittedLog committed) : ClusterInvariant
 {
@@ -19,7 +20,9 @@ internal sealed class FailuresAreFinal(CommittedLog committed) : ClusterInvarian
         committed.Follow(node);
         while (_seen < committed.Last)
         {
-            if (committed[_seen = _seen.Next].Entry is not NoteEntry { Note: FailureRecord record } entry) continue;
+            if (cluster.Transactions.Find(committed[_seen = _seen.Next].Entry) is { HasFailed: true })
+                _recorded.Add(_seen);
+            if (committed[_seen].Entry is not NoteEntry { Note: FailureRecord record } entry) continue;
             foreach (var index in record.Commands.Select(command => command.Index))
             {
                 Holds(committed[index].Entry is CommandEntry or NoteEntry { Note: TimerFired or DeliveryEnded }

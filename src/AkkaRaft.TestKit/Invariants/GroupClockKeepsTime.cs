@@ -3,7 +3,7 @@ namespace AkkaRaft.TestKit.Invariants;
 /// <summary>
 /// Under one leader the group clock (the time that log entries carry) advances exactly as that leader's machine clock:
 /// it is never frozen and never early. From one term to the next it advances by at most the time for which the earlier
-/// leader remained the leader.
+/// leader remained the leader. A batch of transactions has the time at which its evaluation began.
 /// </summary>
 internal sealed class GroupClockKeepsTime : ClusterInvariant
 {
@@ -24,6 +24,9 @@ internal sealed class GroupClockKeepsTime : ClusterInvariant
             case RoleChange:
                 End(node);
                 break;
+            case BatchAppended { Batch: var (basis, proposals) } when _leading[node].Now is { } leadership:
+                leadership.BatchEnd = basis.IdAt(proposals.Count - 1).Index;
+                break;
             case AppendToLog append when _leading[node].Now is { } leadership:
                 var (previous, before) = (append.Previous, node.State!.MomentOf(append.Previous.Index));
                 foreach (var entry in append.Entries)
@@ -36,6 +39,11 @@ internal sealed class GroupClockKeepsTime : ClusterInvariant
         }
     }
 
+    public override void OnPrepared(NodeView node, ClusterView cluster)
+    {
+        if (_leading[node].Now is { } leadership) leadership.Prepared = leadership.Reading;
+    }
+
     public override void OnStep(NodeView node, ClusterView cluster)
     {
         if (node.State is null) End(node);
@@ -46,11 +54,12 @@ internal sealed class GroupClockKeepsTime : ClusterInvariant
     void Check(Leadership leadership, LogEntry entry, EntryId previous, LogMoment before, ClusterView cluster)
     {
         var clock = entry.Moment.Clock;
-        var latest = _terms.GetValueOrDefault(previous.Term)?.Reading ?? before.Clock;
+        var prepared = entry.Index <= leadership.BatchEnd ? leadership.Prepared : null;
+        var latest = prepared ?? _terms.GetValueOrDefault(previous.Term)?.Reading ?? before.Clock;
         Holds(clock <= latest, cluster,
             $"the group clock is early: entry {entry.Id} of {leadership.Node} has {clock}, and the leader that wrote "
             + $"entry {previous} at {before.Clock} has only led up to {latest}");
-        var least = leadership.Reading ?? before.Clock;
+        var least = prepared ?? leadership.Reading ?? before.Clock;
         Holds(clock >= least, cluster,
             $"the group clock was frozen under {leadership.Node}: entry {entry.Id} has {clock}, and by that leader's "
             + $"own clock it is {least}");
@@ -77,6 +86,12 @@ internal sealed class GroupClockKeepsTime : ClusterInvariant
         public TimeSpan? Offset { get; set; }
 
         public TimeSpan? EndedAt { get; set; }
+
+        /// <summary>The <see cref="Reading"/> when the last evaluation began.</summary>
+        public TimeSpan? Prepared { get; set; }
+
+        /// <summary>The last entry of the last batch of transactions.</summary>
+        public LogIndex BatchEnd { get; set; }
 
         /// <summary>What the group clock of this term shows now, or showed at its end.</summary>
         public TimeSpan? Reading => Offset + (EndedAt ?? node.Monotonic());

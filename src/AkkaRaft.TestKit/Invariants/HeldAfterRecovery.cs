@@ -29,7 +29,7 @@ internal sealed class HeldAfterRecovery(CommittedLog committed) : ClusterInvaria
         if (effect is not AppendToLog append || node.State?.Role != RaftRole.Leader) return;
         foreach (var entry in append.Entries)
         {
-            if (entry is not NoteEntry { Note: TimerFired fired }) continue;
+            if (cluster.Transactions.NoteOf(entry) is not TimerFired fired) continue;
             Follow(node);
             Holds(fired.SetAt >= _timersHeldBefore || !IsEverHeld(node, fired), cluster,
                 $"{node} fires the timer {fired.Name}, which is from before the recovery at index {_timersHeldBefore}");

@@ -25,8 +25,8 @@ internal sealed class Lineage
             .Any(log => operation.Index <= log.Last && (operation.IsQuery || IsAt(log, begun.Command)));
 
         bool IsAt(CommittedLog committed, Payload? command) => operation.Index > LogIndex.Zero
-            && committed[operation.Index].Entry is CommandEntry entry
-            && now.View.Clients.AsCounted(entry.Command).Equals(command);
+            && now.View.Transactions.CommandOf(committed[operation.Index].Entry) is { } logged
+            && now.View.Clients.AsCounted(logged).Equals(command);
     }
 
     /// <summary>The operations in each history, the oldest first.</summary>
@@ -38,7 +38,7 @@ internal sealed class Lineage
         History OperationsOf(CheckedHistory history, int position)
         {
             var shared = position == 0 ? LogIndex.Zero : _ended[..position].Min(before => before.Kept);
-            var commands = CommandsOf(history.Committed, shared, now.View.Clients.AsCounted);
+            var commands = CommandsOf(history.Committed, shared, now.View);
             return new History(all.Operations.Select(each => In(position, each, IsCommitted)).OfType<Operation>());
 
             bool IsCommitted(Operation operation) => now.View.Clients.TryGetBegun(operation.Number, out var begun)
@@ -46,12 +46,13 @@ internal sealed class Lineage
         }
     }
 
-    static HashSet<Payload> CommandsOf(CommittedLog committed, LogIndex behind, Func<Payload, Payload> asCounted)
+    static HashSet<Payload> CommandsOf(CommittedLog committed, LogIndex behind, ClusterView cluster)
     {
         var commands = new HashSet<Payload>();
         for (var index = behind.Next; index <= committed.Last; index = index.Next)
         {
-            if (committed[index].Entry is CommandEntry entry) commands.Add(asCounted(entry.Command));
+            if (cluster.Transactions.CommandOf(committed[index].Entry) is { } command)
+                commands.Add(cluster.Clients.AsCounted(command));
         }
 
         return commands;

@@ -33,17 +33,18 @@ internal sealed class OutboxDelivers(CommittedLog committed) : ClusterInvariant
         if (effect is not AppendToLog append || node.State?.Role != RaftRole.Leader) return;
         foreach (var entry in append.Entries)
         {
-            if (entry is not NoteEntry { Note: DeliveryEnded { Error: null, Message: var ordinal } }) continue;
+            if (cluster.Transactions.NoteOf(entry) is not DeliveryEnded { Error: null, Message: var ordinal }) continue;
             Holds(_ids.TryGetValue(ordinal, out var id) && cluster.Received.Contains(id), cluster,
                 $"{node} ends the message of index {ordinal.Index} in entry {entry.Id}, and its receiver never got it");
         }
     }
 
-    public override void OnHandlerRuns(NodeView node, CommandEntry entry, ClusterView cluster)
+    public override void OnTakesEffect(NodeView node, CommandEntry entry, ClusterView cluster)
     {
         committed.Follow(node);
         if (entry.Index > committed.Last
-            || committed[entry.Index].Entry is not NoteEntry { Note: DeliveryEnded { Error: null } ended }) return;
+            || cluster.Transactions.NoteOf(committed[entry.Index].Entry) is not DeliveryEnded { Error: null } ended)
+            return;
         _results.TryAdd(ended.Message, entry.Index);
         Holds(_results[ended.Message] == entry.Index, cluster, $"the machine of {node} applies a result of the message "
             + $"of index {ended.Message.Index} at {entry.Index}, and one was applied at {_results[ended.Message]}");

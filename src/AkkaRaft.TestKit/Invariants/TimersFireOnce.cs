@@ -20,7 +20,7 @@ internal sealed class TimersFireOnce(CommittedLog committed) : ClusterInvariant
         if (effect is not AppendToLog append || node.State is not { Role: RaftRole.Leader } leader) return;
         foreach (var entry in append.Entries)
         {
-            if (entry is not NoteEntry { Note: TimerFired fired }) continue;
+            if (cluster.Transactions.NoteOf(entry) is not TimerFired fired) continue;
             var isDue = fired.Due <= entry.Moment.Clock.Ticks || (fired.Due >= FirstWallTime
                 ? leader.Configuration.Quorum.Holds(voter => HasReached(voter, fired.Due, cluster))
                 : IsTimeOfDay(node, fired));
@@ -28,11 +28,11 @@ internal sealed class TimersFireOnce(CommittedLog committed) : ClusterInvariant
         }
     }
 
-    public override void OnHandlerRuns(NodeView node, CommandEntry entry, ClusterView cluster)
+    public override void OnTakesEffect(NodeView node, CommandEntry entry, ClusterView cluster)
     {
         committed.Follow(node);
-        if (entry.Index > committed.Last || committed[entry.Index].Entry is not NoteEntry { Note: TimerFired fired })
-            return;
+        if (entry.Index > committed.Last
+            || cluster.Transactions.NoteOf(committed[entry.Index].Entry) is not TimerFired fired) return;
         _ran.TryAdd(fired, entry.Index);
         Holds(_ran[fired] == entry.Index, cluster,
             $"the machine of {node} runs the timer {fired.Name} at index {entry.Index}, and it ran at {_ran[fired]}");

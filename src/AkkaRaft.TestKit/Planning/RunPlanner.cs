@@ -37,7 +37,8 @@ internal static class RunPlanner
                 .. scenario.FaultProfile.Added.Where(fault => random.For($"setting of {fault}").Chance(0.7))
                     .Select(fault => fault.Setting).OfType<PlannedSetting>()],
             AutoJoin = scenario.HasAutoJoin,
-            UpgradesLibrary = hasOldFormats && upgrades,
+            UpgradesLibrary = upgrades
+                && (hasOldFormats || (scenario.OlderFormat is not null && random.For("library").Chance(0.5))),
             Upgrades = upgrades,
             SharedDatabase = new SimulationRandom(seed, "database").Chance(0.3) && !scenario.HasTablesOnDisk,
             // The last fault may end later.

@@ -113,6 +113,9 @@ internal sealed class FailureReport(Scenario scenario, RunResult original, strin
                 ? ""
                 : " Something in it depends on more than the seed: look for clocks, threads, static state and unseeded "
                 + "randomness in the state machine, the commands and the workload."));
+        if (shrunk.Run is not null && original.StateMachine?.IsAssignableTo(typeof(TransactionalStateMachine)) == true)
+            Line("A seed repeats only if handlers read Clock instead of DateTime.UtcNow, and Entry.Random or "
+                + "Entry.NewGuid() instead of Random.Shared or Guid.NewGuid(). Clock follows the virtual time.");
         Line();
     }
 

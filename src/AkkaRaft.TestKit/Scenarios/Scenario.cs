@@ -45,6 +45,9 @@ public sealed class Scenario
     /// </summary>
     internal bool HasOldFormats { get; set; }
 
+    /// <summary>For the library's own tests: half of the upgrades start from an AkkaRaft with this format.</summary>
+    internal int? OlderFormat { get; set; }
+
     internal Func<SimulatedCluster, Cluster.ISimulatedApplication>? Application { get; set; }
 
     internal bool HasAutoJoin { get; private set; }

@@ -76,6 +76,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         Outbox = scenario.Receiver,
         CompareSnapshots = scenario.ComparesSnapshots,
         UpgradesLibrary = plan.UpgradesLibrary,
+        OlderFormat = scenario.OlderFormat ?? Formats.Upgrades,
         RestartStoppedNodes = plan.RestartStoppedNodes,
         SharedDatabase = plan.SharedDatabase,
         WatchThreads = WatchThreads,

@@ -72,6 +72,7 @@ internal static class ScriptText
         Option("Outbox", scenario.Code.Outbox);
         Option("CompareSnapshots", scenario.ComparesSnapshots ? "true" : null);
         Option("UpgradesLibrary", plan.UpgradesLibrary ? "true" : null);
+        Option("OlderFormat", plan.UpgradesLibrary && scenario.OlderFormat is { } format ? CodeText.Of(format) : null);
         Option("RestartStoppedNodes", plan.RestartStoppedNodes ? "true" : null);
         Option("SharedDatabase", plan.SharedDatabase ? "true" : null);
         text.Append("});\n");

@@ -24,6 +24,15 @@ internal interface INodeObserver
     /// <summary>A command handler is about to run. Not called for a deduplicated retry.</summary>
     void HandlerRuns(CommandEntry entry) { }
 
+    /// <summary>A leader's machine begins a batch of transactions. Its state is still the applied one.</summary>
+    void EvaluationBegins() { }
+
+    /// <summary>A proposal has become a transaction, which may never be appended. The tables have its writes.</summary>
+    void Evaluated(EntryId entry, Proposal proposal, Payload transaction) { }
+
+    /// <summary>The batch is rolled back.</summary>
+    void EvaluationEnded() { }
+
     /// <summary>A leader's handler has returned, for an entry that may never be appended. This may throw too.</summary>
     void HandlerEvaluated(CommandEntry entry) { }
 

@@ -130,7 +130,7 @@ internal sealed partial class World
     public World Runs(int node, long index, long session, long sequence)
     {
         foreach (var invariant in _invariants)
-            invariant.OnHandlerRuns(this[node], CommandAt(index, 1) with
+            invariant.OnTakesEffect(this[node], CommandAt(index, 1) with
             { Stamp = new SessionStamp(new LogIndex(session), sequence, 1) }, View);
         return this;
     }

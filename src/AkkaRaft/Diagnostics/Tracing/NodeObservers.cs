@@ -47,6 +47,21 @@ internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
         foreach (var each in all) each.HandlerRuns(entry);
     }
 
+    public void EvaluationBegins()
+    {
+        foreach (var each in all) each.EvaluationBegins();
+    }
+
+    public void Evaluated(EntryId entry, Proposal proposal, Payload transaction)
+    {
+        foreach (var each in all) each.Evaluated(entry, proposal, transaction);
+    }
+
+    public void EvaluationEnded()
+    {
+        foreach (var each in all) each.EvaluationEnded();
+    }
+
     public void HandlerEvaluated(CommandEntry entry)
     {
         foreach (var each in all) each.HandlerEvaluated(entry);

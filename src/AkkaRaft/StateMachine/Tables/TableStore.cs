@@ -24,6 +24,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// <summary>The tables' file and flushes; null while the tables are in memory.</summary>
     public DiskTables? Disk { get; private set; }
 
+    /// <summary>All tables by name, also those that this build does not declare.</summary>
+    public IEnumerable<StoredTable> All => _tables.Values;
+
     public Proto.SnapshotForm Form => Proto.SnapshotForm.Tables;
 
     public IEnumerable<Type> Types => _tables.Values.Select(table => table.ValueType).OfType<Type>()

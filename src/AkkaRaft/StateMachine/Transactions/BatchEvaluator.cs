@@ -41,11 +41,13 @@ internal sealed class BatchEvaluator
             && _state.Applied.Next + batch.Unapplied.Count == batch.Basis.First.Index);
         try
         {
+            _start.Observer?.EvaluationBegins();
             foreach (var entry in batch.Unapplied) Stage(entry);
             var output = Run(batch);
             _tables.Undo.RollBackTo(0);
             _overlay.Clear();
             _commands.Reset();
+            _start.Observer?.EvaluationEnded();
             return output;
         }
         catch (Exception cause) when (cause is not TablesUnreadableException && _tables.Disk?.Fault is { } fault)
@@ -120,6 +122,7 @@ internal sealed class BatchEvaluator
             output.IsBarrier = fragments > 0;
             if (failed is not null) output.Failures = output.Failures.Add(failed);
             _overlay.Add(proposal.Stamp, transaction);
+            _start.Observer?.Evaluated(id, proposal, payload);
             // The undo log holds the replaced rows, which never leave this node.
             return payload.Size + (_commands.ReplacedBytes / 16);
         }

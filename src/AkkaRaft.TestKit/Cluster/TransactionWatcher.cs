@@ -1,0 +1,91 @@
+using System.IO.Hashing;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.TestKit.Invariants;
+using Google.Protobuf;
+
+namespace AkkaRaft.TestKit.Cluster;
+
+/// <summary>Reports a node's evaluations of transactions to the invariants, and hashes its tables for them.</summary>
+internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode node)
+{
+    ReplicaImage? _before;
+
+    public void OnBegins() => _before = Image();
+
+    public void OnEvaluated(EntryId entry, Proposal proposal, Payload payload)
+    {
+        var transaction = EvaluatedTransaction.Of(proposal, payload);
+        node.History.View.Transactions.Add(entry, proposal.Stamp, payload,
+            transaction with { Rows = Rows(transaction.Written) });
+    }
+
+    public void OnEnded()
+    {
+        if (_before is not { } before || Image() is not { } after) return;
+        foreach (var invariant in node.History.Invariants)
+            invariant.OnEvaluated(node.View, before, after, node.History.View);
+    }
+
+    /// <inheritdoc cref="NodeView.Rows" />
+    /// <remarks>
+    /// A version step, and any handler before a switch, runs on each node. Two releases may then store equal values as
+    /// different bytes, so of the other rows only the keys count.
+    /// </remarks>
+    public ulong? Rows(IReadOnlySet<ulong> written) =>
+        Hash(world.HasNextRelease && node.Machine!.Replicated.Version > 1 ? written.Contains : _ => true);
+
+    /// <summary>Whether a client's output is the value of a result, as far as its codec can tell.</summary>
+    public static bool IsResult(IPayloadCodec codec, object? output, Payload? result)
+    {
+        if (output is null || result is null) return output is null && result is null;
+        try
+        {
+            // A client in a node's process may have another release's type.
+            return codec.Decode(result) is var value && (value.GetType() != output.GetType()
+                || codec.Canonical(value).ToArray().AsSpan().SequenceEqual(codec.Canonical(output).Span));
+        }
+        catch (Exception unknown) when (unknown is PayloadUnreadableException or PayloadUnwritableException)
+        {
+            return true;
+        }
+    }
+
+    ReplicaImage? Image()
+    {
+        if (Hash(_ => true) is not { } rows) return null;
+        var sections = SnapshotLayout.Capture(node.Machine!.Replicated)
+            .Aggregate(0UL, (hash, message) => XxHash3.HashToUInt64(message.ToByteArray(), (long)hash));
+        return new ReplicaImage(rows, sections,
+            world.Options.Fingerprint is null ? null : Fingerprints.Of(node, world.Options)?.State);
+    }
+
+    ulong? Hash(Func<ulong, bool> countsValue)
+    {
+        var machine = node.Machine!;
+        // The node itself must be the first to read a corrupt row.
+        if (machine.Replica.Disk is not null && node.Corruption.HasHappened) return null;
+        try
+        {
+            var hash = 0UL;
+            foreach (var table in machine.Definition.Tables!.All)
+            {
+                foreach (var row in table.Rows.Freeze().Scan())
+                {
+                    var key = EvaluatedTransaction.KeyOf(table.Name, row.Key);
+                    hash += countsValue(key) ? XxHash3.HashToUInt64(row.Value.Span, (long)key) : key;
+                }
+
+                if (table.Rows.Count > 0) hash = StableHash.Mix(hash, (ulong)table.Rows.Count);
+            }
+
+            return hash;
+        }
+        catch (Exception closed) when (closed is IOException or InvalidDataException
+            && machine.Replica.Disk is not null)
+        {
+            // The node is about to restart.
+            return null;
+        }
+    }
+}
