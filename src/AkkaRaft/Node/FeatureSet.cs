@@ -88,10 +88,10 @@ internal sealed class FeatureSet
         Array.Find(_all, feature => feature != declined && feature.OnEffect(effect))
         ?? throw new ArgumentOutOfRangeException(nameof(effect), effect, "No feature handles this effect.");
 
-    static IEnumerable<string> HooksOf(INodeFeature feature)
+    static string[] HooksOf(INodeFeature feature) => Hooks.GetOrAdd(feature.GetType(), static type =>
     {
-        var map = feature.GetType().GetInterfaceMap(typeof(INodeFeature));
-        return map.InterfaceMethods.Where((_, i) => map.TargetMethods[i].DeclaringType != typeof(INodeFeature))
-            .Select(hook => hook.Name);
-    }
+        var map = type.GetInterfaceMap(typeof(INodeFeature));
+        return [.. map.InterfaceMethods.Where((_, i) => map.TargetMethods[i].DeclaringType != typeof(INodeFeature))
+            .Select(hook => hook.Name)];
+    });
 }

@@ -160,6 +160,18 @@ public sealed class FormatRules
         leader.State.LastMoment.Clock.ShouldBe(TimeSpan.FromSeconds(logged));
     }
 
+    [Fact]
+    public void A_leader_does_not_log_the_clock_while_it_evaluates_a_batch()
+    {
+        var leader = Switched();
+        leader.Receives(Messages.Accepted(2, 3, 2), new Applied(new LogIndex(2)) { HasDeadlines = true },
+            PrepareBatch.Instance);
+
+        Serves(leader, seconds: 61);
+
+        leader.State.Log.Last.Index.Next.ShouldBe(leader.State.Leadership!.Evaluating!.First.Index);
+    }
+
     /// <summary>After a recovery the log may use an index again.</summary>
     [Fact]
     public void A_session_has_a_name_that_no_index_has()

@@ -1,0 +1,112 @@
+namespace AkkaRaft.Tests.Node;
+
+/// <summary>A single voter whose state machine, played by the test, says that the group is transactional.</summary>
+public sealed class LeaderEvaluationTests : NodeTestKit
+{
+    readonly IActorRef _node;
+
+    public LeaderEvaluationTests(ITestOutputHelper output) : base(output)
+    {
+        _node = StartLeader(Settings(1).WithMaxPendingProposals(20));
+        Commit(ExpectAppend());
+    }
+
+    [Fact]
+    public void A_command_is_appended_as_its_transaction_and_answered_when_that_is_applied()
+    {
+        Client.Send(_node, Proposals((17, "a")));
+        var batch = Machine.ExpectMsg<EvaluateBatch>();
+        LogJournal.HasMessages.ShouldBeFalse();
+        Advance(10);
+
+        Finish(batch);
+
+        var write = ExpectAppend();
+        write.Entries.ShouldBe([new CommandEntry(batch.Basis.First, batch.Basis.Time, Transaction)]);
+        Client.HasMessages.ShouldBeFalse();
+        Commit(write);
+        Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem().Index.ShouldBe(batch.Basis.First.Index);
+    }
+
+    [Fact]
+    public void What_a_batch_leaves_over_is_evaluated_on_top_of_it_before_it_commits()
+    {
+        Client.Send(_node, Proposals((17, "a"), (18, "b")));
+
+        Finish(Machine.ExpectMsg<EvaluateBatch>(), count: 1);
+
+        var next = Machine.ExpectMsg<EvaluateBatch>();
+        next.Unapplied.ShouldBe(ExpectAppend().Entries);
+        next.Candidates.ShouldHaveSingleItem().TakeDecoded().ShouldBe("b");
+    }
+
+    [Fact]
+    public void After_a_barrier_the_next_batch_waits_for_the_commit()
+    {
+        Client.Send(_node, Proposals((17, "a"), (18, "b")));
+
+        Finish(Machine.ExpectMsg<EvaluateBatch>(), count: 1, isBarrier: true);
+
+        Machine.HasMessages.ShouldBeFalse();
+        Commit(ExpectAppend());
+        Machine.ExpectMsg<EvaluateBatch>().Unapplied.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_batch_is_evaluated_again_if_the_log_has_grown_meanwhile()
+    {
+        Client.Send(_node, Proposals((17, "a")));
+        var first = Machine.ExpectMsg<EvaluateBatch>();
+        Client.Send(_node, new MembershipRequest(Cluster, GroupName, 1,
+            RaftMembershipChange.AddLearner(new RaftMember(Node(2), Address(2)))));
+        var change = ExpectAppend();
+
+        Finish(first);
+
+        LogJournal.HasMessages.ShouldBeFalse();
+        Commit(change);
+        var second = Machine.ExpectMsg<EvaluateBatch>();
+        second.Basis.First.Index.ShouldBe(first.Basis.First.Index.Next);
+        second.Candidates.ShouldBe(first.Candidates);
+    }
+
+    [Fact]
+    public void A_query_is_not_held_by_waiting_commands()
+    {
+        Client.Send(_node, Proposals((17, "a")));
+        Machine.ExpectMsg<EvaluateBatch>();
+        Client.Send(_node, Proposals((18, "b")));
+
+        Client.Send(_node, new QueryBatch(Cluster, GroupName, [new ClientRequest(19, TextCodec.Of("q"))]));
+
+        Machine.ExpectMsg<RunQueries>();
+    }
+
+    [Fact]
+    public void Waiting_commands_count_as_pending()
+    {
+        for (var id = 1; id <= 21; id++) Client.Send(_node, Proposals((id, "a")));
+
+        var reply = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
+        (reply.RequestId, reply.Outcome).ShouldBe((21, ClientOutcome.Overloaded));
+    }
+
+    static Payload Transaction { get; } = new(Payload.TransactionId, "text", new byte[1]);
+
+    void Finish(EvaluateBatch batch, int count = int.MaxValue, bool isBarrier = false)
+    {
+        var evaluated = new BatchEvaluated(batch.Basis) { IsBarrier = isBarrier };
+        evaluated.Entries.AddRange(
+            batch.Candidates.Take(count).Select(candidate => candidate.Proposal with { Command = Transaction }));
+        Machine.Send(Child("machine"), evaluated);
+    }
+
+    void Commit(AppendToLog write)
+    {
+        var last = write.Entries[^1].Id;
+        LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, last)));
+        Machine.ExpectMsg<ApplyEntries>();
+        Machine.Send(Child("machine"),
+            new EntriesApplied(last.Index, [new EntryResult(last, null, null)]) { IsTransactional = true });
+    }
+}
