@@ -64,7 +64,7 @@ public sealed record ReadOptions
                 + $"{Nothing}");
     }
 
-    internal QueryOptions ToTerms(TimeSpan timeout) => new(Consistency)
+    internal QueryOptions ToQueryOptions(TimeSpan timeout) => new(Consistency)
     {
         AnyNode = FromOrDefault != ReadFrom.Leader,
         MinIndex = MinIndex,

@@ -30,8 +30,6 @@ internal sealed class AppendQueue(int maxEventBytes)
         _waiting.Enqueue(first == 0 ? request : Part(request, first, request.Entries.Count));
     }
 
-    public void Clear() => _waiting.Clear();
-
     /// <summary>
     /// Batches as many requests as fit into one event. Each must continue the previous one, as the requests of one
     /// leader do (Raft 5.3), so an event truncates the log only at its start. Acknowledging the newest write id and the

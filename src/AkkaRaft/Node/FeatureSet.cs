@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using AkkaRaft.StateMachine;
 
@@ -9,6 +10,8 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class FeatureSet
 {
+    static readonly ConcurrentDictionary<Type, string[]> Hooks = [];
+
     readonly Dictionary<Type, INodeFeature> _routes = [];
 
     INodeFeature[] _all = [], _beforeEffects = [], _afterEffects = [], _onTick = [], _onApplied = [],

@@ -19,9 +19,11 @@ internal sealed class Notices : ExtensionIdProvider<Notices>, IExtension
 
     public override Notices CreateExtension(ExtendedActorSystem system) => new();
 
+    public static ILoggingAdapter Logger(ActorSystem system) => Logging.GetLogger(system, LogSource);
+
     public static void WarnOnce(ActorSystem system, string text)
     {
-        if (Of(system).IsNew(text)) Logging.GetLogger(system, LogSource).Warning("{0}", text);
+        if (Of(system).IsNew(text)) Logger(system).Warning("{0}", text);
     }
 
     public bool IsNew(string text) => _logged.Count >= Capacity ? !_logged.ContainsKey(text) : _logged.TryAdd(text, 0);

@@ -57,8 +57,8 @@ public sealed class LeaderEvaluationTests : NodeTestKit
     {
         Client.Send(_node, Proposals((17, "a")));
         var first = Machine.ExpectMsg<EvaluateBatch>();
-        Client.Send(_node, new MembershipRequest(Cluster, GroupName, 1,
-            RaftMembershipChange.AddLearner(new RaftMember(Node(2), Address(2)))));
+        Client.Send(_node, new MembershipRequest(Cluster, GroupName, 1, [Member(1)], [Member(2)],
+            Expected: first.Basis.First.Index.Previous));
         var change = ExpectAppend();
 
         Finish(first);
@@ -92,6 +92,8 @@ public sealed class LeaderEvaluationTests : NodeTestKit
     }
 
     static Payload Transaction { get; } = new(Payload.TransactionId, "text", new byte[1]);
+
+    static Member Member(int id) => new(Node(id), Address(id));
 
     void Finish(EvaluateBatch batch, int count = int.MaxValue, bool isBarrier = false)
     {

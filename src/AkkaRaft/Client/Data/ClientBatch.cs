@@ -17,7 +17,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
         var bytes = 0;
         foreach (var operation in candidates)
         {
-            if (requests.Count > 0 && operation.Terms != operations[0].Operation.Terms) break;
+            if (requests.Count > 0 && operation.Options != operations[0].Operation.Options) break;
             if (IsFull(requests.Count, bytes + operation.Size, settings) || session?.TryEnter(operation) == false)
                 break;
 
@@ -37,7 +37,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
         object message = commands
             ? new ProposeBatch(settings.ClusterId, settings.GroupId, requests)
                 { Session = session?.Header, HighestFormat = Formats.Newest }
-            : Queries(settings, requests, operations[0].Operation.Terms);
+            : Queries(settings, requests, operations[0].Operation.Options);
         return new ClientBatch(message, operations);
     }
 
@@ -46,6 +46,6 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
         requests > 0 && (requests == settings.MaxBatchRequests || bytes > settings.MaxBatchBytes);
 
     public static QueryBatch Queries(RaftClientSettings settings, IReadOnlyList<ClientRequest> requests,
-        QueryOptions terms) =>
-        new(settings.ClusterId, settings.GroupId, requests) { Options = terms, HighestFormat = Formats.Newest };
+        QueryOptions options) =>
+        new(settings.ClusterId, settings.GroupId, requests) { Options = options, HighestFormat = Formats.Newest };
 }

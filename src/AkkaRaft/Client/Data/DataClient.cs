@@ -61,7 +61,7 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         var limit = channel.LimitOf(timeout);
         return channel.Submit(new CommandOrQuery(false, payload, limit)
         {
-            Terms = isDefault ? QueryOptions.AtLeader : options.ToTerms(limit.Timeout),
+            Options = isDefault ? QueryOptions.AtLeader : options.ToQueryOptions(limit.Timeout),
             From = options.FromOrDefault,
             Span = OperationMetrics.Trace(Settings, isCommand: false, query),
         }, cancellation);

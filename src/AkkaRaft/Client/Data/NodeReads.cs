@@ -57,31 +57,31 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     public void Send(TimeSpan now, int format)
     {
         if (_ready.Count == 0) return;
-        var routed = new List<(NodeAddress To, QueryOptions Terms, NodeRead Read)>();
+        var routed = new List<(NodeAddress To, QueryOptions Options, NodeRead Read)>();
         foreach (var read in _ready.Values)
         {
-            if (NextAddress(read) is { } to) routed.Add((to, TermsOf(read.Operation, now), read));
+            if (NextAddress(read) is { } to) routed.Add((to, OptionsOf(read.Operation, now), read));
             else DueAt(read, now + settings.LeaderPollInterval);
         }
 
         _ready.Clear();
-        foreach (var group in routed.GroupBy(each => (each.To, each.Terms), each => each.Read))
+        foreach (var group in routed.GroupBy(each => (each.To, each.Options), each => each.Read))
         {
-            var (to, terms) = group.Key;
+            var (to, options) = group.Key;
             var (requests, bytes) = (new List<ClientRequest>(), 0);
             foreach (var read in group)
             {
                 if (ClientBatch.IsFull(requests.Count, bytes + read.Operation.Size, settings))
                 {
-                    router.Send(to, ClientBatch.Queries(settings, requests, terms));
+                    router.Send(to, ClientBatch.Queries(settings, requests, options));
                     (requests, bytes) = ([], 0);
                 }
 
-                requests.Add(new ClientRequest(MarkSent(read, to, terms, now), read.Operation.Body.For(format)));
+                requests.Add(new ClientRequest(MarkSent(read, to, options, now), read.Operation.Body.For(format)));
                 bytes += read.Operation.Size;
             }
 
-            router.Send(to, ClientBatch.Queries(settings, requests, terms));
+            router.Send(to, ClientBatch.Queries(settings, requests, options));
         }
     }
 
@@ -125,17 +125,17 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     }
 
     // The node must answer before the client gives up.
-    static QueryOptions TermsOf(CommandOrQuery operation, TimeSpan now)
+    static QueryOptions OptionsOf(CommandOrQuery operation, TimeSpan now)
     {
-        if (operation.Deadline == TimeSpan.MaxValue) return operation.Terms;
+        if (operation.Deadline == TimeSpan.MaxValue) return operation.Options;
         var left = operation.Deadline - now;
         // A small excess is tolerated, so that queries keep equal options and can share a batch.
-        return operation.Terms.MaxWait <= left - (ReadOptions.TimeForTheAnswer(left) / 2)
-            ? operation.Terms
-            : operation.Terms with { MaxWait = ReadOptions.WaitWithin(left) };
+        return operation.Options.MaxWait <= left - (ReadOptions.TimeForTheAnswer(left) / 2)
+            ? operation.Options
+            : operation.Options with { MaxWait = ReadOptions.WaitWithin(left) };
     }
 
-    long MarkSent(NodeRead read, NodeAddress to, QueryOptions terms, TimeSpan now)
+    long MarkSent(NodeRead read, NodeAddress to, QueryOptions options, TimeSpan now)
     {
         var id = table.NextRequestId();
         read.Requests.Add(id);
@@ -149,7 +149,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
         read.At = to;
         _inFlight.Add(id, read);
         var silence = settings.SilenceBeforeProbe * (1 << Math.Min(read.Tries - 1, MaxDoublings));
-        DueAt(read, now + terms.MaxWait + silence);
+        DueAt(read, now + options.MaxWait + silence);
         return id;
     }
 

@@ -105,7 +105,7 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public bool HasKey => (Body.Large ?? Body.Newest).SerializerId == KeyedPayload.Id;
 
-    public QueryOptions Terms { get; init; } = QueryOptions.AtLeader;
+    public QueryOptions Options { get; init; } = QueryOptions.AtLeader;
 
     public ReadFrom From { get; init; } = ReadFrom.Leader;
 

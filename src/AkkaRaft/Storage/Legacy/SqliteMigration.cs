@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using AkkaRaft.Serialization;
+using AkkaRaft.Settings;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Storage;
@@ -23,7 +24,7 @@ internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings,
     /// <summary>A disk that takes longer is considered hung.</summary>
     static readonly TimeSpan BatchTimeout = TimeSpan.FromMinutes(1);
 
-    readonly ILoggingAdapter _log = LogStorage.Logger(system);
+    readonly ILoggingAdapter _log = Notices.Logger(system);
 
     string File => SqliteStorage.FileIn(folder.Path);
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using AkkaRaft.Dispatch;
+using AkkaRaft.Settings;
 
 namespace AkkaRaft.Storage;
 
@@ -14,8 +15,6 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
 {
     /// <summary>The WAL's folder in the data folder. No group id can collide with it.</summary>
     const string LogFolder = "+log";
-
-    const string LogSource = "AkkaRaft.Raft";
 
     public string Folder => files.Path;
 
@@ -35,9 +34,6 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
 
     public static string PluginIdOf(string logFolder) =>
         $"akka.persistence.journal.raft-log~{SqliteStorage.FolderHash(logFolder)}";
-
-    /// <summary>Logs under the source that users know, the extension's. That type is in a higher layer.</summary>
-    public static ILoggingAdapter Logger(ActorSystem system) => Logging.GetLogger(system, Type.GetType(LogSource));
 
     public static string FolderIn(string dataFolder) => Path.Combine(Path.GetFullPath(dataFolder), LogFolder);
 
@@ -66,8 +62,8 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
             if (marker.Fault is { } fault && !isOffline)
             {
                 marker.Store(files);
-                Logger(system).Warning("{0}; it was written again from the file {1}. Have the disk checked.", fault,
-                    VoteFile.FileName);
+                Notices.Logger(system).Warning("{0}; it was written again from the file {1}. Have the disk checked.",
+                    fault, VoteFile.FileName);
             }
 
             store.Join(group, data.LockLog);

@@ -11,16 +11,16 @@ internal sealed class ReadBatch
 
     public int Count { get; private set; }
 
-    public void Add(long id, QueryOptions terms)
+    public void Add(long id, QueryOptions options)
     {
         Count++;
-        if (terms.Consistency == ReadConsistency.Local)
+        if (options.Consistency == ReadConsistency.Local)
         {
-            _local.Add(new LocalRead(id, terms.MinIndex, terms.MaxStaleness, terms.MaxWait));
+            _local.Add(new LocalRead(id, options.MinIndex, options.MaxStaleness, options.MaxWait));
             return;
         }
 
-        var kind = (terms.Consistency == ReadConsistency.Lease ? ByLease : 0) | (terms.AnyNode ? Anywhere : 0);
+        var kind = (options.Consistency == ReadConsistency.Lease ? ByLease : 0) | (options.AnyNode ? Anywhere : 0);
         (_confirmed[kind] ??= []).Add(id);
     }
 
