@@ -72,8 +72,8 @@ internal sealed class Replica
     {
         var header = await SnapshotLayout.ReadHeader(reader);
         await SnapshotLayout.Restore(reader, _state);
-        if ((_machine.Versions.WhyTooOld(_state.Agreed)
-            ?? MachineKinds.WhyNot(_machine.TransactionsSince, _state.IsTransactional, _state.Version)) is { } why)
+        if ((MachineKinds.WhyNot(_machine.TransactionsSince, _state.IsTransactional, _state.Version)
+            ?? _machine.Versions.WhyTooOld(_state.Agreed)) is { } why)
             throw new IncompatibleStateException(why);
         var lacking = WhyActionsLackHandlers();
         var form = Form!;

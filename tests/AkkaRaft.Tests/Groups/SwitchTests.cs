@@ -41,7 +41,9 @@ public sealed class SwitchTests
             });
         }
 
-        group.AddLoad(() => Should.ThrowAsync<CommandFailedException>(client.Propose(new Pay(-1))));
+        // Before the switch, a failure has an unknown outcome if its leader is replaced before it is recorded.
+        group.AddLoad(async () => (await Record.ExceptionAsync(() => client.Propose(new Pay(-1))))
+            .ShouldNotBeNull().GetBaseException().ShouldBeOfType<CommandFailedException>());
         foreach (var node in Nodes) await (await Deploy(group, node, () => new Switching())).WhenReady;
         foreach (var node in Nodes) await HasSwitched(group, node);
         await group.ReplicasAreEqual();
@@ -96,21 +98,31 @@ public sealed class SwitchTests
         (await group.Client.Propose(new Pay(1))).ShouldBe(2);
     }
 
-    [Theory, InlineData("log"), InlineData("snapshot"), InlineData("backup"), InlineData("recovery")]
+    [Theory, InlineData("snapshot"), InlineData("backup"), InlineData("recovery")]
     public async Task A_transactional_group_stays_one(string data)
     {
         await using var group = new DeployedGroup(data == "recovery" ? 3 : 1);
         await Deploy(group, 1, () => new Switched());
         // Two of three members cannot agree on anything, and accept commands all the same.
         if (data == "recovery") await Deploy(group, 2, () => new Switched());
-        if (data == "log") await group.Client.Query(new GetCounts());
-        else await group.Client.Propose(new Pay(1));
+        await group.Client.Propose(new Pay(1));
         if (data == "backup") await BackUpAndRestore(group);
         if (data == "recovery") await Recover(group);
 
         (await Refusal(await Deploy(group, 1, () => new Deterministic()))).ShouldContain("cannot switch back");
 
-        (await (await Deploy(group, 1, () => new Switched())).Propose(new Pay(1))).ShouldBe(data == "log" ? 1 : 2);
+        (await (await Deploy(group, 1, () => new Switched())).Propose(new Pay(1))).ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task A_deterministic_build_refuses_a_transactional_log_without_a_snapshot()
+    {
+        await using var group = new DeployedGroup(1);
+        await group.Deploy(1, () => new Empty());
+        await group.Client.Query(new GetCounts());
+
+        (await Refusal(await Deploy(group, 1, () => new Deterministic())))
+            .ShouldContain("refuses to start: the group's log holds transactions");
     }
 
     [Fact]
@@ -124,7 +136,7 @@ public sealed class SwitchTests
 
         await HasSwitched(group, 1);
         (await group.Client.Propose<long>(new Increase(1))).ShouldBe(6);
-        (await Refusal(await group.Deploy(1, () => new Tally()))).ShouldContain("version 2");
+        (await Refusal(await group.Deploy(1, () => new Tally()))).ShouldContain("cannot switch back");
         (await (await group.Deploy(1, () => new TallyInTables())).Propose<long>(new Increase(1))).ShouldBe(7);
     }
 
@@ -222,6 +234,11 @@ public sealed class SwitchTests
             Command((Reminded _) => { counts.Value = counts.Value with { Reminded = counts.Value.Reminded + 1 }; });
             Query((GetCounts _) => counts.Value);
         }
+    }
+
+    sealed class Empty : TransactionalStateMachine
+    {
+        public Empty() => Query((GetCounts _) => new Counts(0, 0, 0));
     }
 
     sealed class TallyInTables : TransactionalStateMachine

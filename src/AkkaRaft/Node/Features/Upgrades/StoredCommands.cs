@@ -12,9 +12,12 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
     /// <summary>The first entry that cannot be applied, and what to do.</summary>
     public string? WhyNot(EntryList entries, Capabilities? agreed)
     {
-        // Check the version first: an older release may not know the commands either.
+        // Check the kind and the version first: an older release may not know the commands either.
         var kinds = Kinds(entries);
         var agreements = kinds.OfType<AgreementEntry>().Select(entry => entry.Gained).ToList();
+        if (agreements.Exists(gained => gained.IsTransactional)
+            && MachineKinds.WhyNot(machine.TransactionsSince, isTransactional: true, machine.Version) is { } noWayBack)
+            return noWayBack;
         if (agreements.Find(gained => gained.Version > machine.Version) is { } newer)
         {
             return $"the group runs version {newer.Version} of its state machine, and this node has {machine.Version}. "
