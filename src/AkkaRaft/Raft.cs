@@ -158,7 +158,7 @@ public sealed class Raft : IExtension
         }
     }
 
-    StateMachine.HandlerMarker? OpenMarker(RaftSettings settings)
+    StateMachine.HandlerMarker? OpenMarker(RaftSettings settings, Type machine)
     {
         if (string.IsNullOrWhiteSpace(settings.DataDir) || StorageSetup.Of(_system).DataFolder is not null)
             return null;
@@ -168,12 +168,14 @@ public sealed class Raft : IExtension
         {
             var folder = GroupFolder.PathOf(settings.DataDir, settings.GroupId);
             DurableFolder.Create(folder);
-            return new StateMachine.HandlerMarker(Path.Combine(folder, name));
+            return new StateMachine.HandlerMarker(Path.Combine(folder, name),
+                StateMachine.HandlerMarker.BuildOf(machine));
         }
         catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException)
         {
             _log.Warning("node {0}: cannot map the file that names the running handler: {1} The node works without "
-                + "it, but cannot name a handler that has crashed its process.", settings.NodeId, unusable.Message);
+                + "it, but cannot name or avoid a handler that has crashed its process.", settings.NodeId,
+                unusable.Message);
             return null;
         }
     }
@@ -191,7 +193,7 @@ public sealed class Raft : IExtension
     RaftGroup Start(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox, NodeStores stores)
     {
         TraceFile? trace = null;
-        var marker = OpenMarker(settings);
+        var marker = OpenMarker(settings, stateMachine.Type);
         try
         {
             trace = OpenTrace(settings);

@@ -22,7 +22,8 @@ internal sealed class NodeFeatures
         var requests = new OwnRequests(node);
         var agreement = new Agreement(context.Id, types) { Agreed = ready.Agreed };
         var peerAdmission = new PeerAdmission(ready.Identity, context.Options.DataPath) { History = ready.History };
-        var peers = Peers = CreatePeerLinks(context, ready.Identity, peerAdmission, types.Capabilities);
+        var fatal = retained.FatalHandlers;
+        var peers = Peers = CreatePeerLinks(context, ready.Identity, peerAdmission, types.Capabilities, fatal);
         var history = new HistoryTracker(context, node, peers, peerAdmission, ready);
         var hints = LeaderHints = new LeaderHints(context, node, peers, agreement, retained.LeaderSubscribers);
         var members = new MembershipRequests(context, node, peers, hints);
@@ -30,12 +31,11 @@ internal sealed class NodeFeatures
             new AutoBootstrap(context, node, peerAdmission, history, ready),
             new JoinRequests(context, node, peers, peerAdmission, members));
         PeerTraffic = new PeerTraffic(context, node, peers, peerAdmission, history, agreement, autoJoin,
-            retained.PeerMemory, ready.Recovered);
+            retained.PeerMemory, ready.Recovered, fatal);
         Quiescence = new QuiescenceDriver(context, node, peers);
         Transfers = new TransferRequests(context, node, hints);
         var handover = new BuildHandover(context, node, agreement, Transfers, types);
         var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover);
-        var fatal = new FatalHandlers();
         Resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
         var digests = new ReplicaDigests(context, node);
@@ -53,7 +53,7 @@ internal sealed class NodeFeatures
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
         var fragments = new FragmentFeed(context, node, proposals, writes);
         var health = new MachineHealth(context, node, Doubt, checks, confirmations, Snapshots, reads, Transfers,
-            retained.Replays);
+            retained.Replays, fatal, peers);
 
         // Every hook runs in this order. The comments name the orders that matter.
         All.Register(
@@ -150,13 +150,14 @@ internal sealed class NodeFeatures
     }
 
     static PeerLinks CreatePeerLinks(NodeContext context, NodeIdentity identity, PeerAdmission admission,
-        Capabilities capabilities) =>
+        Capabilities capabilities, FatalHandlers fatal) =>
         new(identity, admission, context.Address, context.Incarnation, context.Settings, context.Options.NodeAt,
             context.Log, context.Publish)
         {
             Bundler = context.Bundler,
             Hints = context.Hints,
             Capabilities = capabilities,
+            Deaths = () => fatal.Own,
             HighestFormat = context.Options.HighestFormat,
             IsFirstNotice = Notices.Of(context.System).IsNew,
             Reconnect = context.Options.Reconnect,

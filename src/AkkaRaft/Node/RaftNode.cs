@@ -75,7 +75,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
             _log.Log(marker.IsRepeated ? LogLevel.ErrorLevel : LogLevel.WarningLevel, null, "node {0}: {1}",
                 _settings.NodeId, crash);
         // The replay will probably crash this process too, so give the asynchronous logger time to write.
-        if (_options.Marker is { IsRepeated: true })
+        if (_options.Marker is { ExpectsCrash: true })
             SetTimer(ReopenTimer, ReopenJournals.Instance, TimeSpan.FromSeconds(1), repeat: false);
         else OpenChildren();
     }
@@ -269,6 +269,9 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
             if (cause is TablesUnreadableException)
                 return Restart(new NodeFault(JournalKind.Snapshots, FaultType.Transient, "its tables cannot be read",
                     cause.InnerException));
+            // The peers learn of it with the reason for the stop.
+            if (_context.Machine.Activity is { IsAborted: true } aborted)
+                _retained.FatalHandlers.CountCurrentRun(aborted);
             if (child.Equals(_children.Machine))
                 return _active?.Snapshots.TryRenewMachine(cause) == true
                     ? Stay()

@@ -18,6 +18,8 @@ internal sealed class RetainedState(NodeContext context)
     /// <summary>Outbox attempts canceled by a loss of leadership, not a crash; reported to the next leader.</summary>
     public SortedSet<ActionOrdinal> SurvivedAttempts { get; } = [];
 
+    public FatalHandlers FatalHandlers { get; } = new(context.Id, context.Options.Marker, context.Options.Time);
+
     public ReplayHistory Replays { get; } = new();
 
     /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>

@@ -20,6 +20,8 @@ internal static class NodeWithClients
     {
         if (args is [Mistakes.MistakenNode.Verb, var node, var peers, var folder])
             return await Mistakes.MistakenNode.Run(node, peers, folder);
+        if (args is [Transactional.PaymentsNode.Verb, .. var payments])
+            return await Transactional.PaymentsNode.Run(payments[0], payments[1], payments[2], payments[3]);
         if (args is [.. var rest, Persisting.JournalNode.Flag])
             return CommandLineProgram.Exit(await Persisting.JournalNode.Run(rest));
         var server = ServerCommand.Create(HashmapApp.App, options => ServerHost.Run(HashmapApp.App, options, Drive));

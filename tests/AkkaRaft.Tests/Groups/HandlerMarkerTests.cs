@@ -37,7 +37,7 @@ public sealed class HandlerMarkerTests
         var path = Path.GetTempFileName();
         File.WriteAllBytes(path, [.. Enumerable.Repeat((byte)0xFF, length)]);
 
-        using var marker = new AkkaRaft.StateMachine.HandlerMarker(path);
+        using var marker = new AkkaRaft.StateMachine.HandlerMarker(path, build: 1);
 
         marker.LastCrash.ShouldBeNull();
     }

@@ -76,6 +76,10 @@ internal static class MessageAssertions
                 foreach (var (one, other) in a.Messages.Zip(b.Messages))
                     one.Message.ShouldBeTheSameAs(other.Message);
                 break;
+            case (Handshake a, Handshake b):
+                a.Deaths.ShouldBe(b.Deaths);
+                (a with { Deaths = b.Deaths }).ShouldBe(b);
+                break;
             case (CoalescedHeartbeat a, CoalescedHeartbeat b):
                 a.Quiescent.ShouldBe(b.Quiescent);
                 (a with { Quiescent = b.Quiescent }).ShouldBe(b);

@@ -236,6 +236,8 @@ internal static class Messages
             IsReply: false),
         ["greeting-abilities"] = new Handshake(Header, IsReply: false)
             { Capabilities = TwoCommands, Release = "0.2.0" },
+        ["greeting-deaths"] = new Handshake(Header, IsReply: false)
+            { Deaths = [new HandlerDeath(0x12345678abcdef, "the handler of command Pay")] },
         ["greeting-confirmed"] = new Handshake(Header, IsReply: true)
         {
             Confirmed = new Confirmed(new Term(7))

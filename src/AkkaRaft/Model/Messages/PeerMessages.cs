@@ -67,6 +67,17 @@ internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMes
 
     /// <summary>Why the sender has failed, in its last message. For status reports only.</summary>
     public string? WhyStopped { get; init; }
+
+    /// <summary>The latest runs of handlers in which the sender has died or hung as a leader.</summary>
+    public IReadOnlyList<HandlerDeath> Deaths { get; init; } = [];
+}
+
+/// <summary>A run of a transactional handler in which a leader has died or hung.</summary>
+/// <param name="Run">Identifies the request, firing or delivery, equally on every node.</param>
+/// <param name="Handler">Names the command's type, and the timer if any. For logs and status reports only.</param>
+internal readonly record struct HandlerDeath(long Run, string Handler)
+{
+    public const int MaxPerNode = 16;
 }
 
 /// <summary>What a node has acknowledged, and therefore must have stored.</summary>

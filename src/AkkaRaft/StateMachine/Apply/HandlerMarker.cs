@@ -1,31 +1,42 @@
 using System.Collections.Concurrent;
+using System.IO.Hashing;
 using System.IO.MemoryMappedFiles;
 
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// A memory-mapped file that records which handler is running. A stack overflow ends the process without a chance to
-/// log anything, but the operating system keeps the page, so the next start can name the entry. The file is never
-/// synced, and is used only for diagnostics.
+/// log anything, but the operating system keeps the pages, so the next start can name the handler, and count the
+/// <see cref="Deaths"/>. The file is never synced: no data depends on it.
 /// </summary>
 /// <remarks>
 /// Layout: the running work (8 bytes: its number, and its kind in the lowest byte); the work in which the previous
-/// process ended (8 bytes); the last handler's type name in UTF-8, zero-terminated.
+/// process ended (8); the last handler's type name (1008); its timer's name (256); the build (8); the running work, if
+/// it is among the deaths already (8); the deaths, each a run (8) and its description (376). Texts are UTF-8, and
+/// zero-terminated.
 /// </remarks>
 internal sealed class HandlerMarker : IDisposable
 {
-    const int Size = 1024;
     const int PreviousAt = 8;
     const int NameAt = 16;
+    const int TimerAt = 1024;
+    const int BuildAt = 1280;
+    const int CountedAt = 1288;
+    const int DeathsAt = 1296;
+    const int DeathSize = 384;
+    const int Size = DeathsAt + (HandlerDeath.MaxPerNode * DeathSize);
 
     readonly ConcurrentDictionary<Type, byte[]> _names = [];
     readonly string _path;
     readonly MemoryMappedViewAccessor _view;
     Type? _named;
+    string? _timer;
 
+    /// <param name="path">The file.</param>
+    /// <param name="build">Identifies the application's code. The deaths of another build are forgotten.</param>
     /// <exception cref="IOException">The file cannot be written or mapped.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
-    public HandlerMarker(string path)
+    public HandlerMarker(string path, long build)
     {
         _path = path;
         using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite,
@@ -33,13 +44,23 @@ internal sealed class HandlerMarker : IDisposable
         var page = new byte[Size];
         file.ReadAtLeast(page, Size, throwOnEndOfStream: false);
         var running = BitConverter.ToInt64(page);
+        var (work, number) = ((MachineWork)(running & 0xFF), running >> 8);
+        var handler = MachineActivity.Describe(work, number, TextIn(page.AsSpan(NameAt..TimerAt)),
+            TextIn(page.AsSpan(TimerAt..BuildAt)));
         IsRepeated = running != 0 && running == BitConverter.ToInt64(page, PreviousAt);
-        LastCrash = Explain((MachineWork)(running & 0xFF), running >> 8,
-            Encoding.UTF8.GetString(page.AsSpan(NameAt)).Split('\0')[0]);
+        ExpectsCrash = IsRepeated && work != MachineWork.Transaction;
+        LastCrash = Explain(work, number, handler);
 
-        // Writing the page allocates its block. A store into a sparse page on a full disk would kill the process.
+        List<HandlerDeath> deaths = [.. DeathsIn(page)];
+        if (work == MachineWork.Transaction && number != 0 && running != BitConverter.ToInt64(page, CountedAt))
+            deaths.Add(new HandlerDeath(number, handler));
+        Deaths = build == BitConverter.ToInt64(page, BuildAt) ? [.. deaths.TakeLast(HandlerDeath.MaxPerNode)] : [];
+
+        // Writing the pages allocates their blocks. A store into a sparse page on a full disk would kill the process.
         Array.Clear(page);
         BitConverter.TryWriteBytes(page.AsSpan(PreviousAt), running);
+        BitConverter.TryWriteBytes(page.AsSpan(BuildAt), build);
+        BytesOf(Deaths).CopyTo(page, DeathsAt);
         file.Position = 0;
         file.Write(page);
         using var mapped = MemoryMappedFile.CreateFromFile(file, null, 0, MemoryMappedFileAccess.ReadWrite,
@@ -53,30 +74,56 @@ internal sealed class HandlerMarker : IDisposable
     /// <summary>Whether the last two processes ended in the same work, which suggests a crash loop.</summary>
     public bool IsRepeated { get; }
 
-    public void Write(MachineWork work, long number, Type? type)
+    /// <summary>Whether this process will probably run that work too. It does not repeat a transaction.</summary>
+    public bool ExpectsCrash { get; }
+
+    /// <summary>The latest runs in which earlier processes of this build died, since the last clean stop.</summary>
+    public IReadOnlyList<HandlerDeath> Deaths { get; }
+
+    /// <summary>Whether the node stops because of the running work, which the next start must then find.</summary>
+    public bool IsKept { get; set; }
+
+    /// <summary>A value that changes when the state machine or the program that hosts it is edited.</summary>
+    public static long BuildOf(Type machine) => (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(
+        $"{machine.Module.ModuleVersionId}"
+        + $"{System.Reflection.Assembly.GetEntryAssembly()?.ManifestModule.ModuleVersionId}"));
+
+    public void Write(MachineWork work, long number, Type? type, string? timer = null)
     {
         if (type is not null && type != _named)
         {
-            var name = _names.GetOrAdd(_named = type,
-                static of => [.. Encoding.UTF8.GetBytes(of.ToString()).Take(Size - NameAt - 1), 0]);
+            var name = _names.GetOrAdd(_named = type, static of => BytesOf(of.ToString(), TimerAt - NameAt));
             _view.WriteArray(NameAt, name, 0, name.Length);
+        }
+
+        if (type is not null && timer != _timer)
+        {
+            var name = BytesOf((_timer = timer) ?? "", BuildAt - TimerAt);
+            _view.WriteArray(TimerAt, name, 0, name.Length);
         }
 
         _view.Write(0, (number << 8) | (byte)work);
     }
 
-    /// <summary>Deletes the file. Call it after the state machine has stopped.</summary>
+    /// <summary>Replaces the deaths. The last is the running one, and does not count again if it is killed.</summary>
+    public void Store(IReadOnlyList<HandlerDeath> deaths)
+    {
+        _view.Write(CountedAt, (deaths[^1].Run << 8) | (byte)MachineWork.Transaction);
+        _view.WriteArray(DeathsAt, BytesOf(deaths), 0, Size - DeathsAt);
+    }
+
+    /// <summary>Deletes the file, unless it is kept. Call it after the state machine has stopped.</summary>
     public void Dispose()
     {
         // The folder may belong to another process by the time of a second call.
         if (_view.SafeMemoryMappedViewHandle.IsClosed) return;
         try
         {
-            Write(MachineWork.None, 0, null);
+            if (!IsKept) Write(MachineWork.None, 0, null);
             // Unmapped first: the accessor would sync the page.
             _view.SafeMemoryMappedViewHandle.Dispose();
             _view.Dispose();
-            File.Delete(_path);
+            if (!IsKept) File.Delete(_path);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {
@@ -84,13 +131,37 @@ internal sealed class HandlerMarker : IDisposable
         }
     }
 
-    string? Explain(MachineWork work, long number, string type) =>
-        work == MachineWork.None || !Enum.IsDefined(work) ? null
+    static string TextIn(ReadOnlySpan<byte> field) => Encoding.UTF8.GetString(field).Split('\0')[0];
+
+    static byte[] BytesOf(string text, int size) => [.. Encoding.UTF8.GetBytes(text).Take(size - 1), 0];
+
+    static IEnumerable<HandlerDeath> DeathsIn(byte[] page) => page.Skip(DeathsAt).Chunk(DeathSize)
+        .Select(slot => new HandlerDeath(BitConverter.ToInt64(slot), TextIn(slot.AsSpan(sizeof(long)))))
+        .Where(death => death.Run != 0);
+
+    static byte[] BytesOf(IReadOnlyList<HandlerDeath> deaths)
+    {
+        var bytes = new byte[Size - DeathsAt];
+        for (var i = 0; i < deaths.Count; i++)
+        {
+            BitConverter.TryWriteBytes(bytes.AsSpan(i * DeathSize), deaths[i].Run);
+            BytesOf(deaths[i].Handler, DeathSize - sizeof(long)).CopyTo(bytes, (i * DeathSize) + sizeof(long));
+        }
+
+        return bytes;
+    }
+
+    string? Explain(MachineWork work, long number, string handler) =>
+        work is MachineWork.None or MachineWork.Batch || !Enum.IsDefined(work) ? null
         : $"{(IsRepeated ? "its last two processes" : "its previous process")} ended in "
-        + $"{MachineActivity.Describe(work, number, type)}. Unless it was killed from outside, that code overflows the "
-        + "stack, exhausts the memory, hangs or exits the process. No data is lost. "
-        + (work is MachineWork.Command or MachineWork.Entry
-            ? "Every node runs this entry again at each start: deploy a build that completes it, or refuses the "
-            + $"command by its result. akkaraft log DIR --from {number} --to {number} prints the entry."
-            : "Deploy a build that fixes it.");
+        + $"{handler}. Unless it was killed from outside, that code overflows the "
+        + "stack, exhausts the memory, hangs or exits the process. No data is lost. " + work switch
+        {
+            MachineWork.Command or MachineWork.Entry => "Every node runs this entry again at each start: deploy a "
+                + "build that completes it, or refuses the command by its result. akkaraft log DIR --from "
+                + $"{number} --to {number} prints the entry.",
+            MachineWork.Transaction => "That run changed nothing. Once two leaders have ended in it, its command "
+                + "fails or its timer is held, and the group continues.",
+            _ => "Deploy a build that fixes it.",
+        };
 }

@@ -15,6 +15,9 @@ internal enum MachineWork : byte
 
     /// <summary>A handler on the leader. Its number is a <see cref="HandlerRunId"/>.</summary>
     Transaction = 7,
+
+    /// <summary>The library's own work between the handlers of a leader's batch.</summary>
+    Batch = 8,
 }
 
 /// <summary>
@@ -27,6 +30,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     volatile int _steps;
     volatile int _taken;
     Type? _type;
+    string? _timer;
 
     /// <summary>Changes whenever the machine makes progress.</summary>
     public int Steps => _steps;
@@ -39,11 +43,15 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     /// <summary>The entry's index, or the query's read id.</summary>
     public long Number { get; private set; }
 
-    public static string Describe(MachineWork work, long number, string? type) => work switch
+    /// <summary>Whether the current work has made the node stop.</summary>
+    public bool IsAborted { get; private set; }
+
+    public static string Describe(MachineWork work, long number, string? type, string? timer) => work switch
     {
         MachineWork.Entry => $"the deserialization, version step or state check at index {number}",
         MachineWork.Command => $"the handler of command {type} at index {number}",
-        MachineWork.Transaction => $"the handler of command {type}",
+        MachineWork.Transaction when string.IsNullOrEmpty(timer) => $"the handler of command {type}",
+        MachineWork.Transaction => $"the handler of command {type} for the timer \"{timer}\"",
         MachineWork.Query => $"the handler of query {type}",
         MachineWork.Snapshot => $"the function that takes the snapshot at index {number}",
         MachineWork.Restore => $"the function that restores the snapshot at index {number}",
@@ -53,14 +61,22 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 
     public void OnTaken() => _taken++;
 
-    public void Begin(MachineWork work, long number, Type? type = null)
+    public void Begin(MachineWork work, long number, Type? type = null, string? timer = null)
     {
-        (Work, Number, _type) = (work, number, type);
-        marker?.Write(work, number, type);
+        if (IsAborted) return;
+        (Work, Number, _type, _timer) = (work, number, type, timer);
+        marker?.Write(work, number, type, timer);
         _steps++;
     }
 
     public void End() => Begin(MachineWork.None, 0);
 
-    public override string ToString() => Describe(Work, Number, _type?.ToString());
+    /// <summary>The node stops because of the current work. That stays on record, as after a crash.</summary>
+    public void Abort()
+    {
+        IsAborted = true;
+        marker?.IsKept = true;
+    }
+
+    public override string ToString() => Describe(Work, Number, _type?.ToString(), _timer);
 }

@@ -119,7 +119,7 @@ internal sealed class BatchEvaluator
             for (var i = 0; i < fragments; i++) output.Entries.Add(FragmentOf(large, i, rules.FragmentBytes));
             output.Entries.Add(new Proposal(proposal.ProposalId, large.IsEmpty ? payload : PayloadReference.To(payload))
                 { Stamp = proposal.Stamp });
-            output.IsBarrier = fragments > 0;
+            output.IsBarrier |= fragments > 0;
             if (failed is not null) output.Failures = output.Failures.Add(failed);
             _overlay.Add(proposal.Stamp, transaction);
             _start.Observer?.Evaluated(id, proposal, payload);
@@ -153,9 +153,13 @@ internal sealed class BatchEvaluator
             { Cause = proposal.Note is DeliveryEnded ended ? ended with { Result = null } : proposal.Note };
         if (command is null) return (transaction, "", null);
         if (rules.FatalRuns.Count > 0 && rules.FatalRuns.Contains(HandlerRunId.Of(proposal)))
+        {
+            // This must be committed before the next handler runs, which may end the process too.
+            output.IsBarrier = true;
             return Withhold(transaction, id, TypeNames.CurrentIn(command.Manifest), new InvalidOperationException(
                 "Two leaders have died or hung in this run of the handler, so it was not run again. Check the handler "
                 + "for a stack overflow, an endless loop, a blocking call, or running out of memory."));
+        }
 
         var outcome = _commands.Run(new CommandEntry(id, basis.Time, command)
             { Moment = basis.Moment, Stamp = proposal.Stamp }, candidate, rules);
@@ -194,7 +198,8 @@ internal sealed class BatchEvaluator
         switch (transaction.Cause)
         {
             case TimerFired fired when _overlay.Find(fired) is { } timer:
-                timer.State = Proto.ActionState.Held;
+                // The new index makes its firing after a resume a new run, without the deaths of this one.
+                (timer.State, timer.SetAt) = (Proto.ActionState.Held, id.Index.Value);
                 transaction.Writes.Add(new StateWrite(Proto.WriteKind.SetTimer,
                     ActionRows.Of(Encoding.UTF8.GetBytes(fired.Name), timer)));
                 return Fail(transaction with { Cause = null }, id, type, why,

@@ -55,6 +55,8 @@ internal sealed class CommandEvaluator(
         }
 
         RequireSoundNode(entry, outcome);
+        // The handler is not to blame for what happens from here on.
+        start.Activity.Begin(MachineWork.Batch, 0);
         Writes.AddRange(actions.Staged);
         actions.Discard();
         outcome = Judge(outcome, rules);
@@ -82,7 +84,8 @@ internal sealed class CommandEvaluator(
         outcome = outcome with { Gap = handler is null ? BuildGap.OfHandler(outcome.Type) : DroppedMembers(rules) };
         if (handler is null || outcome.Gap is not null) return;
 
-        start.Activity.Begin(MachineWork.Transaction, HandlerRunId.Of(candidate.Proposal), command.GetType());
+        start.Activity.Begin(MachineWork.Transaction, HandlerRunId.Of(candidate.Proposal), command.GetType(),
+            (candidate.Proposal.Note as TimerFired)?.Name);
         scope.Begin(entry, state);
         var result = handler(command);
         start.Observer?.HandlerEvaluated(entry);
@@ -141,10 +144,11 @@ internal sealed class CommandEvaluator(
     void RequireSoundNode(CommandEntry entry, HandlerOutcome outcome)
     {
         if (_tables.Disk?.Fault is { } unreadable) throw new Storage.TablesUnreadableException(unreadable);
-        if (ProcessFaults.IsOutOfMemory(outcome.Error))
-            throw new StateMachineFailedException(entry.Id, outcome.Type, $"The handler of command {outcome.Type} ran "
-                + "out of memory, and the node stops. Nothing of that run was appended, and no data is lost. Start the "
-                + "node again, and make the handler use less memory.", outcome.Error);
+        if (!ProcessFaults.IsOutOfMemory(outcome.Error)) return;
+        start.Activity.Abort();
+        throw new StateMachineFailedException(entry.Id, outcome.Type, $"The handler of command {outcome.Type} ran "
+            + "out of memory, and the node stops. Nothing of that run was appended, and no data is lost. Start the "
+            + "node again, and make the handler use less memory.", outcome.Error);
     }
 
     string NameOf(Type type) => (_lastType.Type == type ? _lastType : _lastType = (type, TypeNames.Of(type))).Name;

@@ -10,11 +10,12 @@ namespace AkkaRaft.Node;
 /// <remarks>
 /// A slow handler must not cause repeated elections. A command is slow on every replica: so a leader waits twice as
 /// long as its followers take to report their own stall, and transfers only to one that has not. A query is slow on
-/// each leader in turn: so after a stall that caused a transfer, a node tolerates one of twice that length.
+/// each leader in turn: so after a stall that caused a transfer, a node tolerates one of twice that length. A
+/// transactional handler is slow on each leader too: its stall counts as a death in <see cref="FatalHandlers"/>.
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateDoubt doubt, StateChecks checks,
     FailureConfirmations confirmations, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
-    ReplayHistory replays) : INodeFeature
+    ReplayHistory replays, FatalHandlers fatal, PeerLinks peers) : INodeFeature
 {
     static readonly TimeSpan MaxTransferAfter = TimeSpan.FromMinutes(5);
     static readonly TimeSpan BackoffResetAfter = TimeSpan.FromHours(1);
@@ -51,6 +52,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
         }
 
         (_checkedAt, _steps) = (now, steps);
+        if (_stalledFor >= context.Settings.StallTimeout && node.State.Role != RaftRole.Leader) CountDeath();
         Report(Condition);
     }
 
@@ -86,7 +88,16 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
                 $"The query failed: {running} has blocked the leader, node {context.Id}, for "
                 + $"{Phrase.Time(_stalledFor)}. Nothing was changed. Make the query do less, or raise "
                 + $"{context.Settings.PathOf(SettingKeys.StallTimeout)}."));
+        // Before the transfer, so that the successor knows of it when it gets the command.
+        if (_hasTransferred) CountDeath();
         transfers.BeginTransfer(TransferLeadership.ByItself, null);
+    }
+
+    void CountDeath()
+    {
+        // After any progress since the last tick, the current run is not the one that has stalled.
+        if (context.Machine.Activity.Steps == _steps && fatal.CountCurrentRun(context.Machine.Activity))
+            peers.SendHandshakes(context.Now.Monotonic, context.Self);
     }
 
     void Report(RaftMachineCondition condition)
@@ -103,7 +114,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
                 + "meanwhile. If that code never returns, fix it and restart the process.",
             // The replay has yet to show whether the cause is gone.
             _ when IsReplaying => before.Trouble,
-            _ => confirmations.Problem ?? snapshots.Problem ?? checks.Problem,
+            _ => confirmations.Problem ?? snapshots.Problem ?? checks.Problem ?? fatal.Problem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

@@ -37,6 +37,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
     public Capabilities? Capabilities { get; init; }
 
+    public Func<IReadOnlyList<HandlerDeath>> Deaths { get; init; } = () => [];
+
     public int HighestFormat { get; init; } = Formats.Newest;
 
     public AddressHints Hints { get; init; } = new();
@@ -332,7 +334,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     }
 
     Handshake HandshakeOf(PeerHeader header, bool isReply) =>
-        new(header, isReply) { Capabilities = Capabilities, Release = RaftReleaseStatus.Current };
+        new(header, isReply) { Capabilities = Capabilities, Release = RaftReleaseStatus.Current, Deaths = Deaths() };
 
     void SendHandshake(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {

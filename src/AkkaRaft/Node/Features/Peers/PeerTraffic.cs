@@ -7,8 +7,8 @@ namespace AkkaRaft.Node;
 /// Connects the core to its peers. The core sees only messages whose header <see cref="PeerAdmission"/> accepts.
 /// </summary>
 internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
-    HistoryTracker history, Agreement agreement, AutoJoin autoJoin, PeerMemory memory, RecoveredState recovered)
-    : INodeFeature
+    HistoryTracker history, Agreement agreement, AutoJoin autoJoin, PeerMemory memory, RecoveredState recovered,
+    FatalHandlers fatal) : INodeFeature
 {
     /// <summary>After this many election timeouts without a leader, a node is not in a live majority.</summary>
     const int ElectionsBeforeGivingUp = 4;
@@ -66,6 +66,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
     {
         if (!Accepts(handshake.Header, handshake.IsReply)) return null;
         if (WhatIsMissing(handshake) is { } missing) return missing;
+        fatal.OnReport(handshake.Header.From, handshake.Deaths);
         node.Step(new PeerActive(handshake.Header.From));
         agreement.OnHandshake(handshake.Header, handshake.Capabilities);
         peers.OnHandshake(handshake, memory.BeforeStartOf(handshake.Header), context.Self);

@@ -1,0 +1,132 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace AkkaRaft.Tests.Groups;
+
+public sealed class FatalRunTests
+{
+    const string ShortStalls = "akka.raft.stall-timeout = 1s";
+
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    readonly TaskCompletionSource _release = new();
+    int _runs;
+
+    [Fact]
+    public async Task A_command_that_blocks_two_leaders_fails_and_the_third_serves()
+    {
+        await using var cluster = new LocalCluster(3, more: ShortStalls);
+        var client = await StartBlocking(cluster);
+        try
+        {
+            var failed = await Should.ThrowAsync<CommandFailedException>(() => client.Propose(new Work("a"), Patience));
+
+            failed.Message.ShouldContain("Two leaders have died or hung");
+            _runs.ShouldBe(2);
+            (await client.Propose(new Schedule([]), Patience)).ShouldBeTrue();
+            var statuses = await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus()));
+            statuses.Single(status => status.Role == RaftRole.Leader).Machine.Trouble!
+                .ShouldContain($"died or hung in one run of the handler of command {typeof(Work)}");
+        }
+        finally
+        {
+            _release.SetResult();
+        }
+    }
+
+    [Fact]
+    public async Task A_periodic_timer_that_blocks_two_leaders_is_held_and_can_be_resumed()
+    {
+        await using var cluster = new LocalCluster(3, more: ShortStalls);
+        var client = await StartBlocking(cluster);
+        try
+        {
+            await client.Propose(new Schedule(["sweep"]), Patience);
+
+            var leader = await Eventually.Holds("the timer to be held",
+                async () => (await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus())))
+                    .FirstOrDefault(status => status.Actions.HeldTimers == 1), status => status is not null);
+            leader!.Machine.Trouble!.ShouldContain($"{typeof(Work)} for the timer \"sweep\"");
+            _runs.ShouldBe(2);
+        }
+        finally
+        {
+            _release.SetResult();
+        }
+
+        (await client.ResumeTimers(RaftSelection.Held, Patience)).ShouldBe(1);
+        await Eventually.Holds("two firings", () => client.Query(new Done(), timeout: Patience), done => done >= 2);
+    }
+
+    [Fact]
+    [SuppressMessage("Usage", "CA2201", Justification = "The test cannot exhaust the memory of its own process.")]
+    public async Task A_single_voter_holds_each_timer_that_has_run_out_of_memory_twice()
+    {
+        await using var cluster = new LocalCluster(1);
+        List<string> failed = [];
+        var group = Start(cluster, 1, _ => { });
+        await group.Propose(new Schedule(["a", "b", "once"]), Patience);
+
+        for (var start = 0; start <= 5; start++)
+        {
+            await cluster.Stop(1);
+            group = Start(cluster, 1, name =>
+            {
+                if (name == "once" && failed.Contains(name)) return;
+                failed.Add(name);
+                throw new OutOfMemoryException();
+            });
+            if (start < 5) await group.WhenStopped.WaitAsync(Patience);
+        }
+
+        var before = await group.Query(new Done(), timeout: Patience);
+        await Eventually.Holds("a firing", () => group.Query(new Done(), timeout: Patience), done => done > before);
+        await Eventually.Holds("held timers", () => group.GetStatus(), status => status.Actions.HeldTimers == 2);
+        failed.ShouldBe(["a", "a", "b", "b", "once"], ignoreOrder: true);
+    }
+
+    async Task<RaftClient> StartBlocking(LocalCluster cluster)
+    {
+        foreach (var node in Enumerable.Range(1, 3))
+        {
+            Start(cluster, node, _ =>
+            {
+                Interlocked.Increment(ref _runs);
+                _release.Task.Wait();
+            });
+        }
+
+        foreach (var node in Enumerable.Range(1, 3)) await cluster.UsesNewestFormat(node);
+        return cluster.Groups[1].Client;
+    }
+
+    static RaftGroup Start(LocalCluster cluster, int node, Action<string> work)
+    {
+        var system = cluster.NewSystem(node);
+        return cluster.Groups[node] = Raft.Get(system).Start(Props.Create<Worker>(work), RaftSettings.Create(system));
+    }
+
+    public sealed record Work(string Name) : IRaftCommand<int>;
+
+    public sealed record Schedule(string[] Timers) : IRaftCommand<bool>;
+
+    public sealed record Done : IRaftQuery<int>;
+
+    public sealed class Worker : TransactionalStateMachine
+    {
+        public Worker(Action<string> work)
+        {
+            var done = Cell("done", 0);
+            Command((Work command) =>
+            {
+                work(command.Name);
+                return ++done.Value;
+            });
+            Command((Schedule schedule) =>
+            {
+                foreach (var name in schedule.Timers) Every(TimeSpan.FromMilliseconds(200), name, new Work(name));
+                return true;
+            });
+            Query((Done _) => done.Value);
+        }
+    }
+}

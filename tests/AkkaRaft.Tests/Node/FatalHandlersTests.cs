@@ -1,0 +1,155 @@
+using AkkaRaft.Node;
+using AkkaRaft.StateMachine;
+using Microsoft.Extensions.Time.Testing;
+
+namespace AkkaRaft.Tests.Node;
+
+public sealed class FatalHandlersTests : IDisposable
+{
+    static readonly NodeId Peer = new("2");
+    static readonly HandlerDeath Seven = new(7, "the handler of command Pay");
+
+    readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkaraft-marker-");
+    readonly FakeTimeProvider _time = new();
+    HandlerMarker _marker = null!;
+    MachineActivity _activity = null!;
+    FatalHandlers _fatal = null!;
+
+    public FatalHandlersTests() => Start();
+
+    [Fact]
+    public void One_death_is_not_fatal_however_often_it_is_reported()
+    {
+        DieIn(9);
+        Kill();
+        _fatal.OnReport(Peer, [Seven]);
+        _fatal.OnReport(Peer, [Seven]);
+
+        _fatal.Runs.ShouldBeEmpty();
+        _fatal.Problem.ShouldBeNull();
+    }
+
+    [Fact]
+    public void Deaths_on_two_nodes_are_fatal_until_one_forgets()
+    {
+        DieIn(7);
+        _fatal.OnReport(Peer, [Seven]);
+
+        _fatal.Runs.ShouldBe([7]);
+        _fatal.Problem!.ShouldContain("command System.String for the timer \"sweep\" (node 1, node 2)");
+        _fatal.OnReport(Peer, []);
+        _fatal.Runs.ShouldBeEmpty();
+        _fatal.Problem.ShouldBeNull();
+    }
+
+    [Fact]
+    public void An_older_run_that_is_reported_later_does_not_hide_another()
+    {
+        DieIn(9);
+        DieIn(9);
+        _fatal.OnReport(Peer, [Seven, Seven]);
+
+        _fatal.Problem!.ShouldContain("command Pay (node 2, node 2)");
+        _fatal.Problem!.ShouldContain("the timer \"sweep\" (node 1, node 1)");
+    }
+
+    [Fact]
+    public void The_report_of_a_fatal_run_ends_after_an_hour()
+    {
+        _fatal.OnReport(Peer, [Seven, Seven]);
+        _time.Advance(TimeSpan.FromHours(1));
+        _fatal.OnReport(Peer, [Seven, Seven]);
+
+        _fatal.Problem.ShouldBeNull();
+        _fatal.Runs.ShouldBe([7]);
+    }
+
+    [Fact]
+    public void A_node_counts_its_deaths_in_alternating_runs()
+    {
+        foreach (var run in new[] { 7, 9, 11, 7, 9 }) DieIn(run);
+
+        _fatal.Runs.ShouldBe([7, 9], ignoreOrder: true);
+    }
+
+    [Fact]
+    public void A_node_keeps_only_its_latest_deaths()
+    {
+        for (var run = 1; run <= HandlerDeath.MaxPerNode + 1; run++) DieIn(run);
+
+        _fatal.Own.Select(death => (int)death.Run).ShouldBe(Enumerable.Range(2, HandlerDeath.MaxPerNode));
+    }
+
+    [Fact]
+    public void A_stall_and_the_kill_that_ends_it_are_one_death()
+    {
+        _activity.Begin(MachineWork.Transaction, 7, typeof(string));
+        _fatal.CountCurrentRun(_activity).ShouldBeTrue();
+        _fatal.CountCurrentRun(_activity).ShouldBeFalse();
+        Kill();
+
+        _fatal.Own.ShouldHaveSingleItem();
+        DieIn(7);
+        _fatal.Runs.ShouldBe([7]);
+    }
+
+    [Fact]
+    public void Commands_without_an_identity_are_not_counted()
+    {
+        DieIn(0);
+        DieIn(0);
+
+        _fatal.Own.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_kill_between_handlers_names_nothing()
+    {
+        _activity.Begin(MachineWork.Transaction, 7, typeof(string));
+        _activity.Begin(MachineWork.Batch, 0);
+        Kill();
+
+        _fatal.Own.ShouldBeEmpty();
+        _marker.LastCrash.ShouldBeNull();
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_clean_stop_or_another_build_forgets(bool isEdited)
+    {
+        DieIn(7);
+        DieIn(7);
+        _marker.LastCrash!.ShouldContain("its command fails or its timer is held");
+        _marker.ExpectsCrash.ShouldBeFalse();
+
+        if (isEdited) _activity.Abort();
+        _marker.Dispose();
+        Start(build: isEdited ? 2 : 1);
+
+        _fatal.Own.ShouldBeEmpty();
+    }
+
+    public void Dispose()
+    {
+        _marker.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    void DieIn(long run)
+    {
+        _activity.Begin(MachineWork.Transaction, run, typeof(string), "sweep");
+        Kill();
+    }
+
+    void Kill()
+    {
+        _marker.IsKept = true;
+        _marker.Dispose();
+        Start();
+    }
+
+    void Start(long build = 1)
+    {
+        _marker = new HandlerMarker(Path.Combine(_folder.FullName, "running"), build);
+        (_activity, _fatal) = (new MachineActivity(_marker), new FatalHandlers(new NodeId("1"), _marker, _time));
+    }
+}
