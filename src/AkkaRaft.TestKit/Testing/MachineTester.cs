@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using AkkaRaft.Client;
 using AkkaRaft.Node;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
@@ -9,7 +10,7 @@ namespace AkkaRaft.TestKit;
 
 /// <summary>
 /// Runs one state machine in a unit test: synchronously, without a cluster, in any test framework. Commands, results
-/// and snapshots are serialized as in production, and time moves only on request.
+/// and snapshots are serialized as in production, with its size limits, and time moves only on request.
 /// </summary>
 /// <remarks>Use it from one thread at a time. Every run has the same times and random numbers.</remarks>
 /// <typeparam name="T">The state machine.</typeparam>
@@ -40,6 +41,15 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         Upgrade(version);
     }
 
+    /// <summary>
+    /// The settings whose limits apply, by default production's: <see cref="RaftSettings.MaxCommandSize"/>,
+    /// <see cref="RaftSettings.MaxPayloadSize"/>, <see cref="RaftSettings.AppendMaxBytes"/> for results,
+    /// <see cref="RaftSettings.IdempotencyRetention"/> and <see cref="RaftSettings.IdempotencyMaxBytes"/>. No other
+    /// setting has an effect.
+    /// </summary>
+    public RaftSettings Limits { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
+        RaftSettings.Default;
+
     /// <summary>The machine. A restore replaces it.</summary>
     public T Machine => (T)_hosted.Machine;
 
@@ -51,7 +61,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
     /// <summary>Applies a command.</summary>
     /// <typeparam name="TResult">The type of its result.</typeparam>
-    /// <param name="command">The command.</param>
+    /// <param name="command">The command. It may have an idempotency key.</param>
+    /// <exception cref="RequestRefusedException">Its handler refused it.</exception>
     /// <exception cref="CommandFailedException">Its handler threw, and the tables were rolled back.</exception>
     /// <exception cref="StateMachineFailedException">It would have stopped the node.</exception>
     /// <exception cref="RaftException">A client would have got this error.</exception>
@@ -62,20 +73,28 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     public object? Apply(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        if (Machine.Definition.Commands.Find(command, Machine.Replicated.Version) is null)
-            throw new CommandRejectedException($"{typeof(T)} has no handler for the command {command.GetType()} in "
+        var plain = (command as IdempotentCommand)?.Command ?? command;
+        if (Machine.Definition.Commands.Find(plain, Machine.Replicated.Version) is null)
+            throw new CommandRejectedException($"{typeof(T)} has no handler for the command {plain.GetType()} in "
                 + $"version {Machine.Replicated.Version}. Nothing was changed. Register one in its constructor.");
-        var result = Propose(new Proposal(1, _codec.Encode(command, Formats.Newest))).Results[0];
-        return result.Error is { } error
-            ? throw new ResultUnavailableException(error, result.Entry.Index)
-            : Decoded(result.Value);
+        var payload = Encode(isCommand: true, command);
+        if (command is IdempotentCommand && !Machine.Replicated.IsTransactional)
+            throw Machine.Definition.TransactionsSince is { } since
+                ? new CommandNotAgreedException($"{typeof(T)} takes idempotency keys from version {since} on. Nothing "
+                    + "was changed. Call Upgrade first.")
+                : new CommandRejectedException(KeyFailures.Unsupported) { KeyError = IdempotencyKeyError.Unsupported };
+        var result = Propose(new Proposal(1, payload)).Results[0];
+        if (result.Failure is { } failure) throw ReplyErrors.HandlerThrew(failure, result.Entry.Index);
+        return Decode(result.Value, result.Error, result.AppliedAt ?? result.Entry.Index, isQuery: false);
     }
 
     /// <summary>Runs a query.</summary>
     /// <typeparam name="TResult">The type of its answer.</typeparam>
     /// <param name="query">The query.</param>
-    /// <exception cref="QueryFailedException">It has no handler, its handler threw, or its answer cannot be
-    /// serialized.</exception>
+    /// <exception cref="RequestRefusedException">Its handler refused it.</exception>
+    /// <exception cref="QueryFailedException">It is too large or has no handler, its handler threw, or its answer
+    /// cannot be serialized.</exception>
+    /// <exception cref="ResultUnavailableException">Its answer is too large.</exception>
     public TResult Query<TResult>(IRaftQuery<TResult> query) => (TResult)Query((object)query)!;
 
     /// <inheritdoc cref="Query{TResult}" />
@@ -83,10 +102,11 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     public object? Query(object query)
     {
         ArgumentNullException.ThrowIfNull(query);
-        _codec.Admit([query.GetType()]);
-        var copy = _codec.Decode(_codec.Encode(query, Formats.Newest));
+        var copy = _codec.Decode(Encode(isCommand: false, query));
         var answer = _hosted.Run(replica => replica.Queries.Answer(new RunQuery(0, copy)));
-        return answer.Error is { } error ? throw new QueryFailedException(error) : Decoded(answer.Value);
+        if (answer.Error is not { } error) return Decode(answer.Value, error: null, answer.Index, isQuery: true);
+        throw answer.IsRefusal ? new RequestRefusedException(RaftOutcome.NotApplied, error, answer.Index)
+            : new QueryFailedException(error);
     }
 
     /// <summary>Moves both clocks forward, and fires each timer at its time. Zero fires those that are due.</summary>
@@ -119,7 +139,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     /// <param name="handler">Returns a command or null. If it throws, the message has used up its attempts.</param>
     /// <returns>How many messages it was given.</returns>
     /// <exception cref="CommandFailedException">The handler of a result has thrown.</exception>
-    /// <exception cref="InvalidOperationException">A result is not a command.</exception>
+    /// <exception cref="InvalidOperationException">A result is not a command, or is too large.</exception>
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1031", Justification = "It is a failed delivery.")]
     public int Deliver<TMessage>(Func<TMessage, object?> handler)
     {
@@ -142,9 +162,10 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
             if (result is not null && Machine.Definition.Commands.Find(result) is null)
                 throw OutboxDelivery.NoCommand(result);
-            var ended = new DeliveryEnded(ordinal, result is null ? null : _codec.Encode(result, Formats.Newest),
-                error);
-            Propose(new Proposal { Note = ended });
+            var command = result is null ? null : _codec.Encode(result, Formats.Newest);
+            if (command?.Bytes.Length > Limits.MaxCommandSize)
+                throw OutboxDelivery.TooLarge(command, Limits.MaxCommandSize);
+            Propose(new Proposal { Note = new DeliveryEnded(ordinal, command, error) });
         }
 
         return given;
@@ -230,7 +251,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     {
         if (!Machine.Replicated.IsTransactional) return Append(proposal);
         var batch = _hosted.Run(replica => replica.Evaluator.Evaluate(new EvaluateBatch(
-            new BatchBasis(NextId, Time, Moment), [], [new Candidate(proposal)], EvaluationRules.Unfragmented)));
+            new BatchBasis(NextId, Time, Moment), [], [new Candidate(proposal)],
+            EvaluationRules.Unfragmented with { Keys = IdempotencyLimits.Of(Limits) })));
         var output = Append(batch.Entries.Single());
         return batch.Failures is [var (failed, _, cause, _)]
             ? throw CommandFailedException.Of(CommandFailure.Of(FailureEffect.RolledBack, cause), failed.Index, cause)
@@ -272,7 +294,19 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         && View.Outbox.Rows.Scan().TakeWhile(row => ActionOrdinal.Of(row.Key) != ordinal)
             .Any(row => ActionRows.MessageIn(row) is { HasKey: true } earlier && earlier.Key == key);
 
-    object? Decoded(Payload? value) => value is null ? null : _codec.Decode(value);
+    // As the client of a node with these limits does.
+    Payload Encode(bool isCommand, object body)
+    {
+        var client = RaftClientSettings.Default.WithMaxCommandSize(Limits.MaxCommandSize)
+            .WithMaxPayloadSize(Limits.MaxPayloadSize);
+        var encoded = new RequestEncoder(_codec, client).Encode(isCommand, body, Formats.Newest);
+        return encoded.Large ?? encoded.Newest;
+    }
+
+    object? Decode(Payload? value, string? error, LogIndex index, bool isQuery) =>
+        (error ?? ResultLimit.WhyNotSent(ref value, Formats.Newest, Limits, _codec)) is { } why
+            ? throw new ResultUnavailableException(why, index) { IsQuery = isQuery }
+            : value is null ? null : _codec.Decode(value);
 
     sealed class TesterClock(Func<DateTimeOffset> now) : TimeProvider
     {

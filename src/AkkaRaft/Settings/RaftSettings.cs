@@ -26,6 +26,9 @@ public sealed class RaftSettings
 
     RaftSettings(SettingValues values, IReadOnlyList<string> misread) => (_values, _misread) = (values, misread);
 
+    /// <summary>The defaults of all settings. A node also needs at least its cluster, its id and the members.</summary>
+    public static RaftSettings Default => field ??= Create(ReferenceConfig.GetConfig(Section));
+
     /// <summary>hocon/raft.conf, the fallback of an application's configuration.</summary>
     internal static Config ReferenceConfig => Reference.Value;
 

@@ -40,10 +40,10 @@ internal static class ReplyErrors
     static bool KnowsNoKeys(CommandOrQuery operation, ClientReply reply) => operation.HasKey
         && reply.Error?.Contains($"serializer of id {KeyedPayload.Id}", StringComparison.Ordinal) == true;
 
-    public static RaftException HandlerThrew(CommandFailure failure, LogIndex index, Exception? cause = null)
+    public static RaftException HandlerThrew(CommandFailure failure, LogIndex index)
     {
         if (KeyFailures.ErrorOf(failure) is { } ofKey) return ofKey;
-        var failed = CommandFailedException.Of(failure, index, cause);
+        var failed = CommandFailedException.Of(failure, index);
         var what = failed is RequestRefusedException
             ? $"The command's handler refused it: {failed.Message.TrimEnd('.')}."
             : failed.Message;

@@ -129,9 +129,10 @@ internal sealed class EntryApplier(
                 known);
 
         _output.LastRun = entry.Index;
+        var (first, error, failure) = (transaction.Repeats?.Index, transaction.Repeats?.Error, transaction.Failure);
         if (entry.Stamp is { } stamp && verdict == EntryVerdict.New)
-            Record(stamp, new SessionResult(entry.Index, transaction.Result, null) { Failure = transaction.Failure });
-        return new EntryResult(entry.Id, transaction.Result, null) { Failure = transaction.Failure };
+            Record(stamp, new SessionResult(first ?? entry.Index, transaction.Result, error) { Failure = failure });
+        return new EntryResult(entry.Id, transaction.Result, error) { Failure = failure, AppliedAt = first };
     }
 
     // An oversized result would evict all others from its session, and then be evicted itself.

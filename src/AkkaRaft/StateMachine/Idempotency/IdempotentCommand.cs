@@ -50,7 +50,8 @@ public static class IdempotentCommands
 {
     /// <summary>
     /// Makes a command safe to propose again, from any process, such as after <see cref="OutcomeUnknownException"/>.
-    /// It is applied once, and each repeat gets the first result. It needs a <c>TransactionalStateMachine</c>.
+    /// It is applied once, and each repeat gets the first result. It needs a
+    /// <see cref="TransactionalStateMachine"/>.
     /// </summary>
     /// <remarks>
     /// <para>The group remembers the key for <c>akka.raft.idempotency.retention</c>, by default 24 hours. A command

@@ -22,6 +22,7 @@ internal sealed class BatchEvaluator
     readonly ReplicatedState _state;
     readonly StartMachine _start;
     readonly CommandEvaluator _commands;
+    readonly KeyedEvaluator _keyed;
     readonly BatchOverlay _overlay;
     readonly TransactionReader _reader;
     readonly TransactionWriter _writer = new();
@@ -31,6 +32,7 @@ internal sealed class BatchEvaluator
     {
         (_tables, _state, _start, _commands) = (machine.Tables!, state, start, commands);
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
+        _keyed = new KeyedEvaluator(_tables, start.Codec, commands);
         _tables.FindMutableValues();
     }
 
@@ -161,10 +163,16 @@ internal sealed class BatchEvaluator
                 + "for a stack overflow, an endless loop, a blocking call, or running out of memory."));
         }
 
-        var outcome = _commands.Run(new CommandEntry(id, basis.Time, command)
-            { Moment = basis.Moment, Stamp = proposal.Stamp }, candidate, rules);
+        var keyed = KeyedPayload.In(command);
+        var entry = new CommandEntry(id, basis.Time, keyed?.Command ?? command)
+            { Moment = basis.Moment, Stamp = proposal.Stamp };
+        var outcome = keyed is { Key: var key } ? _keyed.Run(entry, key, candidate, rules)
+            : _commands.Run(entry, candidate, rules);
+        if (keyed is not null) output.KeyBytes = _keyed.LiveBytes;
         if (outcome.Error is { } error) return Fail(transaction, id, outcome.Type, error, kept: null);
-        if (outcome.Gap is not { } gap) return (transaction with { Result = outcome.Result }, outcome.Type, null);
+        transaction = transaction
+            with { Result = outcome.Result, Failure = outcome.KeyFailure, Repeats = outcome.Repeats };
+        if (outcome.Gap is not { } gap) return (transaction, outcome.Type, null);
         if (!rules.HasSuccessor(gap))
             return Withhold(transaction, id, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
         output.Deferred = (candidate, gap);

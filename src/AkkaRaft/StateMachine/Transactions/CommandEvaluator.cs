@@ -12,6 +12,12 @@ internal readonly record struct HandlerOutcome(string Type)
     public Exception? Error { get; init; }
 
     public BuildGap? Gap { get; init; }
+
+    /// <summary>Set if no handler ran, because the command's idempotency key is reused or has no room.</summary>
+    public CommandFailure? KeyFailure { get; init; }
+
+    /// <inheritdoc cref="Transaction.Repeats" />
+    public RepeatedCommand? Repeats { get; init; }
 }
 
 /// <summary>Runs one handler on the leader, and collects its writes, or rolls them back if it fails.</summary>

@@ -37,6 +37,8 @@ internal sealed record EvaluationRules(int MaxEntryBytes, int FragmentBytes)
     /// <summary>Whether a command may write although it read members that no voter's build has.</summary>
     public bool DropsUnknownMembers { get; init; }
 
+    public IdempotencyLimits Keys { get; init; } = IdempotencyLimits.Default;
+
     /// <summary>The <see cref="HandlerRunId"/>s in which too many processes have died or hung.</summary>
     public ImmutableHashSet<long> FatalRuns { get; init; } = [];
 }
@@ -53,6 +55,9 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
     public (Candidate Candidate, BuildGap Gap)? Deferred { get; set; }
 
     public ImmutableList<FailedEvaluation> Failures { get; set; } = [];
+
+    /// <summary>The bytes of the idempotency keys that have not expired; 0 unless a command has shown them.</summary>
+    public long KeyBytes { get; set; }
 }
 
 /// <summary>A transaction that records a failure.</summary>

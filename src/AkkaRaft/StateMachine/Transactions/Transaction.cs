@@ -14,6 +14,9 @@ internal readonly record struct Transaction(List<StateWrite> Writes)
     /// <summary>No handler ran: the session refuses the command or has its result, or the cause is obsolete.</summary>
     public bool IsSkipped { get; init; }
 
+    /// <summary>Set if no handler ran because of an idempotency key. The result is then the earlier one.</summary>
+    public RepeatedCommand? Repeats { get; init; }
+
     public void ApplyTo(ReplicatedState state, TimeSpan clock)
     {
         if (Cause is TimerFired fired) state.Timers.Fire(fired, clock);

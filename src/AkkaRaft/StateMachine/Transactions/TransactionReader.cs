@@ -22,6 +22,7 @@ internal sealed class TransactionReader(TableStore? tables)
         _targets.Clear();
         _writes.Clear();
         (MachineNote? cause, Payload? result, CommandFailure? failure, var isSkipped) = (null, null, null, false);
+        RepeatedCommand? repeats = null;
         var fields = new MessageFields(payload.Bytes);
         while (fields.MoveNext())
         {
@@ -46,10 +47,17 @@ internal sealed class TransactionReader(TableStore? tables)
                 case TransactionTags.IsSkipped:
                     isSkipped = fields.Int64() != 0;
                     break;
+                case TransactionTags.Repeats:
+                    repeats = new RepeatedCommand(new LogIndex(fields.Int64()), IsResultDropped: false);
+                    break;
+                case TransactionTags.IsResultDropped when repeats is not null:
+                    repeats = repeats with { IsResultDropped = fields.Int64() != 0 };
+                    break;
             }
         }
 
-        return new Transaction(_writes) { Cause = cause, Result = result, Failure = failure, IsSkipped = isSkipped };
+        return new Transaction(_writes)
+            { Cause = cause, Result = result, Failure = failure, IsSkipped = isSkipped, Repeats = repeats };
     }
 
     Target ReadTarget(ReadOnlySpan<byte> bytes)

@@ -15,6 +15,8 @@ internal static class TransactionTags
     public const uint Result = (Proto.Transaction.ResultFieldNumber << 3) | Delimited;
     public const uint Failure = (Proto.Transaction.FailureFieldNumber << 3) | Delimited;
     public const uint IsSkipped = (Proto.Transaction.IsSkippedFieldNumber << 3) | Varint;
+    public const uint Repeats = (Proto.Transaction.RepeatsFieldNumber << 3) | Varint;
+    public const uint IsResultDropped = (Proto.Transaction.IsResultDroppedFieldNumber << 3) | Varint;
     public const uint WriteKind = (Proto.Write.KindFieldNumber << 3) | Varint;
     public const uint WriteTarget = (Proto.Write.TargetFieldNumber << 3) | Varint;
     public const uint WriteKey = (Proto.Write.KeyFieldNumber << 3) | Delimited;

@@ -24,9 +24,15 @@ internal sealed class TransactionWriter
         var cause = transaction.Cause is { } note ? NoteFormat.Write(note) : null;
         var failure = transaction.Failure is { } failed ? NoteFormat.Write(failed) : null;
         var writes = CollectionsMarshal.AsSpan(transaction.Writes);
-        var buffer = ArrayPool<byte>.Shared.Rent(NumberTargets(writes) + (4 * FieldOverhead)
+        var buffer = ArrayPool<byte>.Shared.Rent(NumberTargets(writes) + (6 * FieldOverhead)
             + (cause?.CalculateSize() ?? 0) + (failure?.CalculateSize() ?? 0) + (transaction.Result?.Size ?? 0));
         var writer = new BackwardWriter(buffer);
+        if (transaction.Repeats is { } first)
+        {
+            writer.Int64(TransactionTags.IsResultDropped, first.IsResultDropped ? 1 : 0);
+            writer.Int64(TransactionTags.Repeats, first.Index.Value);
+        }
+
         writer.Int64(TransactionTags.IsSkipped, transaction.IsSkipped ? 1 : 0);
         Write(ref writer, TransactionTags.Failure, failure);
         if (transaction.Result is { } result)

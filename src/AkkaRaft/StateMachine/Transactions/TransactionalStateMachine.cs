@@ -1,3 +1,5 @@
+using AkkaRaft.StateMachine;
+
 namespace AkkaRaft;
 
 /// <summary>
@@ -31,6 +33,7 @@ public abstract class TransactionalStateMachine : TableStateMachine
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(since, tablesSince);
         Definition.TransactionsSince = since;
+        KeyTables.Declare(Definition.Tables!);
     }
 
     /// <summary>

@@ -309,6 +309,9 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         }
     }
 
+    public static InvalidOperationException TooLarge(Payload result, int limit) =>
+        new($"The handler's result has {result.Bytes.Length} bytes, and max-command-size allows {limit}.");
+
     // It passes the checks of a client's command: in the log, one that a member cannot apply would stop that member.
     (Payload? Command, string? WhyNot) Encode(object result)
     {
@@ -316,9 +319,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
             throw NoCommand(result);
         var codec = context.Options.Codec;
         var written = codec.Encode(result, Formats.Actions);
-        if (written.Bytes.Length > Settings.MaxCommandSize)
-            throw new InvalidOperationException($"The handler's result has {written.Bytes.Length} bytes, and "
-                + $"max-command-size allows {Settings.MaxCommandSize}.");
+        if (written.Bytes.Length > Settings.MaxCommandSize) throw TooLarge(written, Settings.MaxCommandSize);
         var offered = upgrades.ForAllMembers(written, codec.Inspect(written));
         return offered.Command?.Bytes.Length > Settings.MaxCommandSize
             ? (null, "In the form that all members read, it exceeds max-command-size.")

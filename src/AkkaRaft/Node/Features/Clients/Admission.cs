@@ -39,8 +39,8 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             if (!HasBody(batch, request, client)) continue;
             // LargeRequests bounds the bytes of large commands.
             var bytes = request.Body.Bytes.Length > _settings.MaxCommandSize ? 0 : request.Body.Size;
-            if (KeyedPayload.In(request.Body) is not null) replies.RefuseKey(client, request.RequestId);
-            else if (Decode(request.Body, isQuery: false, out var decoded) is { } error)
+            var command = KeyedPayload.In(request.Body)?.Command ?? request.Body;
+            if (Decode(command, isQuery: false, out var decoded) is { } error)
             {
                 if (Defers(client, request, error, decoded, isQuery: false)) continue;
                 if (upgrades.WhyNotYet(request.Body) is { } notYet)

@@ -61,29 +61,8 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
 
     public void Succeed(PendingRequest request, LogIndex index, Payload? value)
     {
-        var format = request.HighestFormat;
-        var limit = Math.Max(_settings.AppendMaxBytes, format < Formats.Tables ? 0 : _settings.MaxPayloadSize);
-        if (value is not null && (format < Formats.SelfRepair || value.Size > limit))
-        {
-            try
-            {
-                value = EncodedResult.Of(context.Options.Codec, value, format, limit);
-            }
-            catch (Exception cause) when (cause is PayloadUnreadableException or PayloadUnwritableException)
-            {
-                Fail(request, ClientOutcome.ResultUnavailable,
-                    "The request was carried out, but its result cannot be written in a shorter form, or for a client "
-                    + $"of an older release: {QuotedError.WithoutOutcome(cause.Message)}", index);
-                return;
-            }
-        }
-
-        if (value is not null && value.Size > limit)
-            Fail(request, ClientOutcome.ResultUnavailable,
-                $"The result has {value.Size} bytes; "
-                + $"{(limit > _settings.AppendMaxBytes ? SettingKeys.MaxPayloadSize : SettingKeys.AppendMaxBytes)} "
-                + $"allows {limit}. The request was carried out; only its result is not sent. Make the result smaller, "
-                + "or raise akka.raft.max-payload-size, up to 16MiB.", index);
+        if (ResultLimit.WhyNotSent(ref value, request.HighestFormat, _settings, context.Options.Codec) is { } why)
+            Fail(request, ClientOutcome.ResultUnavailable, why, index);
         else if (value is { } large && large.Size > _settings.AppendMaxBytes && (value = Lent.Lend(large)) is null)
         {
             if (!request.IsQuery) WithholdResult(request, index);
@@ -147,13 +126,6 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
     public void RefuseOverload(IActorRef client, long requestId, string limit, bool isQuery = false) => Refuse(client,
         requestId, $"Node {context.Id} has as many requests waiting as {limit} allows. Nothing was done. Try "
         + "again later, or with fewer requests at a time.", ClientOutcome.Overloaded, RetryAfter, isQuery);
-
-    public void RefuseKey(IActorRef client, long requestId)
-    {
-        context.Metrics.Refused(ClientOutcome.Rejected);
-        Batches.AddOrDrop(client, new ClientReply(requestId, ClientOutcome.Rejected, LogIndex.Zero, null,
-            KeyFailures.Unsupported) { IsKeyUnsupported = true });
-    }
 
     public void RefuseTooLarge(IActorRef client, long requestId, int bytes, bool isQuery)
     {

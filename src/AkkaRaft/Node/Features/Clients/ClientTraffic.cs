@@ -67,6 +67,8 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
         if (writes.Batch.Length > 0 && node.State.Role == RaftRole.Leader)
         {
             upgrades.Agree();
+            // Only an evaluation reads a key. In the log of a deterministic group, no node could apply such a command.
+            if (!proposals.Evaluates) writes.RefuseKeys(upgrades.WhyNoKeysYet);
             writes.Reencode(upgrades.ForAllMembers);
         }
 

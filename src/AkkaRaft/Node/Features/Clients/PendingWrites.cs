@@ -56,6 +56,23 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         }
     }
 
+    /// <summary>Refuses the batch's commands that have an idempotency key, in a group that cannot store one.</summary>
+    /// <param name="whyNotYet">What the switch to transactions waits for; null if none is under way.</param>
+    public void RefuseKeys(Func<string?> whyNotYet)
+    {
+        for (var i = _batch.Count - 1; i >= 0; i--)
+        {
+            if (_batch[i].Command?.SerializerId != KeyedPayload.Id) continue;
+            _unappended.Remove(_batch[i].ProposalId, out var request);
+            _batch.RemoveAt(i);
+            var notYet = whyNotYet();
+            var outcome = notYet is null ? ClientOutcome.Rejected : ClientOutcome.NotAgreed;
+            context.Metrics.Refused(outcome);
+            replies.Fail(request!, new ClientReply(request!.RequestId, outcome, LogIndex.Zero, null,
+                notYet ?? KeyFailures.Unsupported) { IsKeyUnsupported = notYet is null });
+        }
+    }
+
     public void ClearBatch()
     {
         _batch.Clear();
@@ -105,7 +122,10 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
             if (SessionReplies.Refusal(result) is { } refusal)
                 replies.Fail(request, refusal.Outcome, refusal.Error, result.Entry.Index);
             else if (result.Failure is { } failure)
+            {
+                if (KeyFailures.IsFull(failure)) context.Metrics.Refused(ClientOutcome.Overloaded);
                 replies.Fail(request, SessionReplies.Failed(request.RequestId, index, failure));
+            }
             else if (result.Error is { } error) replies.Fail(request, ClientOutcome.ResultUnavailable, error, index);
             else if (result.Opened is { } opened)
                 replies.Batches.AddOrDrop(request.Client,

@@ -25,6 +25,8 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
     const int MaxStagedBytes = 1024 * 1024;
 
     readonly Throttle _reports = new(TimeSpan.FromSeconds(10));
+    readonly IdempotencyLimits _keyLimits = IdempotencyLimits.Of(context.Settings);
+    readonly KeySpaceWarning _keySpace = new(context);
     long _unreported;
     bool _isTransactional;
     bool _isEvaluating;
@@ -57,6 +59,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
             {
                 HasSuccessor = handover.Finder,
                 DropsUnknownMembers = context.Settings.Get(SettingKeys.DropUnknownMembers),
+                Keys = _keyLimits,
                 FatalRuns = fatal.Runs,
             }));
     }
@@ -87,6 +90,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         }
 
         foreach (var failed in evaluated.Failures) Report(failed);
+        _keySpace.Check(evaluated.KeyBytes);
         return true;
     }
 
@@ -111,6 +115,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
 
     void Report(FailedEvaluation failed)
     {
+        if (failed.Cause is RequestRefusedException) return;
         context.Metrics.Failed(1);
         _unreported++;
         if (failed.Kept is null && !_reports.TryPass(context.Now.Monotonic)) return;

@@ -138,6 +138,13 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
             : NotYet($"this version of {name}", "has another one", older);
     }
 
+    /// <summary>Why a deterministic group refuses idempotency keys for now; null if no member would switch.</summary>
+    public string? WhyNoKeysYet(Configuration members) =>
+        !Mine.IsTransactional && Lacking(members, known => known.IsTransactional).Count == members.Members.Length ? null
+        : "The group does not take idempotency keys yet: it has not switched to transactions. This command was "
+        + "definitely not applied. Retry when all nodes run the TransactionalStateMachine; the leader's status says "
+        + "what the switch waits for.";
+
     /// <summary>The error for a command with a member whose value this node would drop.</summary>
     public string WhyNot(UnknownMember member, Configuration members)
     {

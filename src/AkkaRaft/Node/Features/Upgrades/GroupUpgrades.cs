@@ -90,6 +90,9 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     public string? WhyNotYet(Payload command) =>
         Agrees ? agreement.WhyNotYet(command, node.State.Configuration) : null;
 
+    /// <inheritdoc cref="Agreement.WhyNoKeysYet" />
+    public string? WhyNoKeysYet() => agreement.WhyNoKeysYet(node.State.Configuration);
+
     public RaftStatus AddTo(RaftStatus status)
     {
         var state = node.State;

@@ -1,0 +1,120 @@
+using AkkaRaft.Serialization;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>A leader's limits for idempotency keys. No other node needs them: evictions are ordinary writes.</summary>
+internal sealed record IdempotencyLimits(TimeSpan Retention, long MaxBytes)
+{
+    public static readonly IdempotencyLimits Default = Of(RaftSettings.Default);
+
+    public static IdempotencyLimits Of(RaftSettings settings) =>
+        new(settings.IdempotencyRetention, settings.IdempotencyMaxBytes);
+}
+
+/// <summary>Evaluates a command that has an idempotency key: answers a repeat, or runs it and stores the key.</summary>
+/// <remarks>
+/// The key is written in the command's own transaction, so a log has both or neither. Every later evaluation sees it,
+/// in the same batch, staged or applied, on any leader. A key is removed only after it has expired: at the byte limit
+/// new keys are refused, because forgetting an old one would silently let its repeat run again.
+/// </remarks>
+internal sealed class KeyedEvaluator(TableStore store, IPayloadCodec codec, CommandEvaluator commands)
+{
+    /// <summary>A larger result is not stored, so that a few commands cannot use up the space of all keys.</summary>
+    const int MaxResultBytes = 256 * 1024;
+
+    /// <summary>The most keys that one command evicts, which keeps its transaction small.</summary>
+    const int MaxEvictions = 64;
+
+    /// <summary>The same for a command that needs the space; enough to free that of the largest result.</summary>
+    const int MaxEvictionsForSpace = 4096;
+
+    /// <summary>A search that found no expired key is not repeated for this long. On disk it is a query.</summary>
+    static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
+
+    readonly KeyTables _tables = new(store);
+    readonly CommandFingerprints _fingerprints = new(codec);
+    TimeSpan _searchAt;
+
+    /// <summary>The bytes of the keys after the last run; 0 while expired ones remain to be evicted.</summary>
+    public long LiveBytes { get; private set; }
+
+    /// <summary>As <see cref="CommandEvaluator.Run(CommandEntry, Candidate, EvaluationRules)"/>.</summary>
+    /// <remarks>Evictions are among its writes even if the command fails.</remarks>
+    public HandlerOutcome Run(CommandEntry entry, UInt128 key, Candidate candidate, EvaluationRules rules)
+    {
+        var outcome = new HandlerOutcome(TypeNames.CurrentIn(entry.Command.Manifest));
+        object command;
+        Proto.CommandFingerprint fingerprint;
+        try
+        {
+            fingerprint = _fingerprints.Of(command = candidate.TakeDecoded() ?? codec.Decode(entry.Command));
+        }
+        catch (Exception cause) when (cause is PayloadUnreadableException or PayloadUnwritableException)
+        {
+            return outcome with { Error = cause };
+        }
+
+        var (now, limits) = (entry.Moment.Clock, rules.Keys);
+        if (_tables.Find(key) is { } known && known.Expires > now.Ticks) return Repeat(outcome, known, fingerprint);
+
+        _tables.Writes.Clear();
+        var mark = store.Undo.Count;
+        var hasOnlyLiveKeys = Evict(now, limits);
+        outcome = _tables.Bytes >= limits.MaxBytes
+            ? outcome with { KeyFailure = KeyFailures.Full(limits.MaxBytes) }
+            : commands.Run(entry, new Candidate(candidate.Proposal, command), rules);
+        if (outcome.Gap is not null)
+        {
+            // The command may be left to another leader, and then no entry would hold the evictions.
+            store.Undo.RollBackTo(mark);
+            return outcome;
+        }
+
+        if (outcome is { Error: null, KeyFailure: null })
+            _tables.Put(key, ToStore(entry, fingerprint, outcome.Result, limits.Retention));
+        commands.Writes.AddRange(_tables.Writes);
+        LiveBytes = hasOnlyLiveKeys ? _tables.Bytes : 0;
+        return outcome;
+    }
+
+    static HandlerOutcome Repeat(HandlerOutcome outcome, Proto.StoredKey known, Proto.CommandFingerprint fingerprint) =>
+        !CommandFingerprints.Match(known.Command, fingerprint) ? outcome with { KeyFailure = KeyFailures.Reused }
+        : outcome with
+        {
+            Repeats = new RepeatedCommand(new LogIndex(known.Index), known.IsResultDropped),
+            Result = known.Result is { } result ? EntryFormat.Read(result, "result") : null,
+        };
+
+    static Proto.StoredKey ToStore(CommandEntry entry, Proto.CommandFingerprint command, Payload? result,
+        TimeSpan retention) => new()
+        {
+            Expires = entry.Moment.Clock.Ticks + Math.Min(retention.Ticks, long.MaxValue - entry.Moment.Clock.Ticks),
+            Index = entry.Index.Value,
+            Command = command,
+            Result = result?.Size <= MaxResultBytes ? EntryFormat.Write(result) : null,
+            IsResultDropped = result?.Size > MaxResultBytes,
+        };
+
+    /// <returns>False if it is known that expired keys remain.</returns>
+    bool Evict(TimeSpan now, IdempotencyLimits limits)
+    {
+        if (now < _searchAt && _tables.Bytes < limits.MaxBytes) return true;
+        var isDone = _tables.Evict(now, evicted =>
+            evicted < (_tables.Bytes < limits.MaxBytes ? MaxEvictions : MaxEvictionsForSpace));
+        // Not after evictions: they may be rolled back, and the next run must then repeat them.
+        if (_tables.Writes.Count == 0) _searchAt = now + SearchInterval;
+        return isDone;
+    }
+}
+
+/// <summary>The earlier command that a transaction answers for.</summary>
+/// <param name="Index">Where it was applied.</param>
+/// <param name="IsResultDropped">Whether its result was too large to be stored with its key.</param>
+internal sealed record RepeatedCommand(LogIndex Index, bool IsResultDropped)
+{
+    /// <summary>Why the caller gets no result; null if it does.</summary>
+    public string? Error => !IsResultDropped ? null
+        : $"The command with this idempotency key was applied at index {Index}, but its result was too large to be "
+        + "stored with the key. Do not retry the command. Read what you need with a query.";
+}
