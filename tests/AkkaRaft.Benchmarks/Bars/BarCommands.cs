@@ -8,7 +8,8 @@ internal static class BarCommands
     public static Command Bar() =>
         new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(), Groups(),
-            Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(), Process() };
+            Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
+            Transactions(), Process() };
 
     static Command Recovery()
     {
@@ -44,6 +45,17 @@ internal static class BarCommands
 
     static Command Tables() => New(OwnBar.Tables, "A machine with tables beside one with fields; a million rows.", [],
         (run, _) => TablesBar.Measure(run));
+
+    static Command Transactions()
+    {
+        var parts = new Option<TransactionsPart[]>("--part")
+            { AllowMultipleArgumentsPerToken = true, Description = "The parts to run; all by default." };
+        var commands = new Option<int>("--commands")
+            { DefaultValueFactory = _ => TransactionsBar.Commands, Description = "Commands in the recovered log." };
+        return New(OwnBar.Transactions, "The same handlers on a transactional and on a deterministic machine.",
+            [parts, commands],
+            (run, parsed) => TransactionsBar.Measure(run, parsed.GetValue(parts) ?? [], parsed.GetValue(commands)));
+    }
 
     static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
         [], (run, _) => ActionsBar.Measure(run));

@@ -11,8 +11,8 @@ internal static class BarProgram
 
     public static Task<int> Run(string kind, IReadOnlyList<string> arguments) => kind switch
     {
-        LongLog.Kind => LongLog.Run(arguments[0], arguments[1], arguments[2]),
-        RecoveringNode.Kind => RecoveringNode.Run(arguments[0], arguments[1]),
+        LongLog.Kind => LongLog.Run(arguments[0], arguments[1], arguments[2], arguments.ElementAtOrDefault(3)),
+        RecoveringNode.Kind => RecoveringNode.Run(arguments[0], arguments[1], arguments.ElementAtOrDefault(2)),
         LargeTable.Kind => LargeTable.Run(arguments[0]),
         Persisting.PersistingNode.Kind =>
             Persisting.PersistingNode.Run(arguments[0], arguments[1], arguments[2], arguments[3]),

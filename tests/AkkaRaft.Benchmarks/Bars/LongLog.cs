@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using Akka.Actor;
+using Akka.Configuration;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
 using AkkaRaft.Storage;
@@ -27,19 +28,34 @@ internal static class LongLog
     /// <summary>Nobody connects, but it must always be the same.</summary>
     public const string Address = "127.0.0.1:19051";
 
-    public static async Task<int> Run(string data, string entries, string perEvent)
+    public static ActorSystem NewSystem() => ActorSystem.Create(RaftHocon.SystemName,
+        ConfigurationFactory.ParseString("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off")
+            .WithFallback(RaftHocon.OurNode(Address)));
+
+    /// <summary>Ends a node. One with tables must not stop cleanly: it would replace its log by a snapshot.</summary>
+    public static async Task End(RaftGroup group, bool hasTables)
     {
-        using var system = ActorSystem.Create(RaftHocon.SystemName, RaftHocon.OurNode(Address));
+        if ((await group.GetStatus()).Snapshot.Last is { } last)
+            throw new InvalidOperationException($"The node has a snapshot at {last}, and would not replay its log.");
+        if (hasTables) Environment.Exit(0);
+        await group.Stop();
+    }
+
+    /// <summary><paramref name="ledger"/> names a machine of the <see cref="Ledger"/>; null for plain values.</summary>
+    public static async Task<int> Run(string data, string entries, string perEvent, string? ledger)
+    {
+        using var system = NewSystem();
         var begun = Stopwatch.GetTimestamp();
-        var group = AkkaRaft.Raft.Get(system).Start(Props.Create(() => new ValueMachine()), Settings(system, data));
+        var group = AkkaRaft.Raft.Get(system).Start(RaftNodeProgram.MachineOf(ledger), Settings(system, data));
         await group.WhenReady;
         foreach (var some in Enumerable.Range(0, Number(entries)).Chunk(Number(perEvent)))
-            await Task.WhenAll(some.Select(number => group.Propose<object?>(Command(number))));
-        await group.Stop();
+            await Task.WhenAll(some.Select(number => group.Propose<object?>(
+                ledger is null ? Command(number) : (object)Ledger.DepositTo(number % LoadRequest.Keys))));
         var seconds = Stopwatch.GetElapsedTime(begun).TotalSeconds;
         var bytes = Directory.EnumerateFiles(LogStorage.FolderIn(data)).Sum(file => new FileInfo(file).Length);
-        await system.Terminate();
         await Console.Out.WriteLineAsync(JsonSerializer.Serialize(new WrittenLog(seconds, bytes)));
+        await End(group, hasTables: ledger is not null);
+        await system.Terminate();
         return 0;
     }
 

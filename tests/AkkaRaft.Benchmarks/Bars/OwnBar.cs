@@ -23,6 +23,9 @@ internal sealed record OwnBar(
 
     public static OwnBar Tables { get; } = new("tables", "Tables", 7, 3, TablesBar.Measure);
 
+    public static OwnBar Transactions { get; } =
+        new("transactions", "Transactions", 5, 1.25, run => TransactionsBar.Measure(run, [], TransactionsBar.Commands));
+
     /// <summary>Not in <see cref="All"/>: it needs another build.</summary>
     public static OwnBar Builds { get; } = new("builds", "Two builds", 5, 3, run => BuildsBar.Measure(run, null, ""));
 
@@ -58,8 +61,8 @@ internal sealed record OwnBar(
     public static OwnBar Template { get; } =
         new("template", "The service template", 5, 3, run => TemplateBar.Measure(run));
 
-    public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Actions, Allocations,
-        Coordination, Leases, Persistence, Idle, Groups, Delay, LargeValues, Template, LargeJournal];
+    public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Transactions, Actions,
+        Allocations, Coordination, Leases, Persistence, Idle, Groups, Delay, LargeValues, Template, LargeJournal];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

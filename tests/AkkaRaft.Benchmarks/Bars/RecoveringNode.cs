@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
-using Akka.Actor;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Workers;
 
@@ -18,22 +17,23 @@ internal static class RecoveringNode
     static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
 
     /// <summary><paramref name="begun"/> is on the machine's monotonic clock.</summary>
-    public static async Task<int> Run(string data, string begun)
+    public static async Task<int> Run(string data, string begun, string? ledger)
     {
         var start = long.Parse(begun, CultureInfo.InvariantCulture);
-        using var system = ActorSystem.Create(RaftHocon.SystemName, RaftHocon.OurNode(LongLog.Address));
+        using var system = LongLog.NewSystem();
         var there = Stopwatch.GetElapsedTime(start);
         var group = AkkaRaft.Raft.Get(system)
-            .Start(Props.Create(() => new ValueMachine()), LongLog.Settings(system, data));
+            .Start(RaftNodeProgram.MachineOf(ledger), LongLog.Settings(system, data));
         await group.WhenReady;
         var read = Stopwatch.GetElapsedTime(start);
-        await group.Query<StoredBytes>(new GetValue(0), ReadConsistency.Linearizable, s_patience);
+        await group.Query<object>(ledger is null ? new GetValue(0) : (object)Ledger.BalanceOf(0),
+            ReadConsistency.Linearizable, s_patience);
         var serves = Stopwatch.GetElapsedTime(start);
         var cost = ProcessCost.Now();
         await Console.Out.WriteLineAsync(JsonSerializer.Serialize(
             new StartedNode(there.TotalSeconds, read.TotalSeconds, serves.TotalSeconds, cost.CpuSeconds,
             cost.AllocatedBytes, cost.GcPauseSeconds)));
-        await group.Stop();
+        await LongLog.End(group, hasTables: ledger is not null);
         return 0;
     }
 }

@@ -25,8 +25,8 @@ internal static class RecoveryBar
         var empty = new List<double>();
         for (var round = 1; round <= run.Rounds; round++)
         {
-            empty.Add((await One(run, Path.Combine(run.Folder, $"empty-{Number(round)}"))).ServesSeconds);
-            starts.Add(await One(run, data));
+            empty.Add((await Start(run, Path.Combine(run.Folder, $"empty-{Number(round)}"))).ServesSeconds);
+            starts.Add(await Start(run, data));
             var (system, read, served) = (starts[^1].SystemSeconds, starts[^1].ReadSeconds, starts[^1].ServesSeconds);
             run.Say($"round {round} of {run.Rounds}: serves {served:0.00} s after the start of its process: ActorSystem at {system:0.00} s, journal read at {read:0.00} s; {starts[^1].CpuSeconds:0.0} s of CPU, {starts[^1].AllocatedBytes / 1e9:0.0} GB allocated, {starts[^1].PauseSeconds:0.00} s of GC pauses");
         }
@@ -42,10 +42,11 @@ internal static class RecoveryBar
         ];
     }
 
-    static async Task<StartedNode> One(BarRun run, string data)
+    public static async Task<StartedNode> Start(BarRun run, string data, params string[] ledger)
     {
         var begun = Stopwatch.GetTimestamp();
-        return await BarProgram.Answer<StartedNode>(run.Folder, s_patience, RecoveringNode.Kind, data, Number(begun));
+        return await BarProgram.Answer<StartedNode>(run.Folder, s_patience, RecoveringNode.Kind,
+            [data, Number(begun), .. ledger]);
     }
 
     static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);

@@ -33,9 +33,12 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
             .WithSystemName(RaftHocon.SystemName)
             .WithContactPoints(endpoints.Split(',').Select(RaftMember.Parse)));
         var machine = system.Settings.Config.GetString("bench.machine");
-        return Task.FromResult<IStoreClient>(machine == CoordinationClient.Machine
-            ? new CoordinationClient(client, system)
-            : new RaftStoreClient(client, system) { ExpectsFailures = machine == TableMachine.Throwing });
+        return Task.FromResult<IStoreClient>(machine switch
+        {
+            CoordinationClient.Machine => new CoordinationClient(client, system),
+            DeterministicLedger.Name or TransactionalLedger.Name => new LedgerClient(client, system),
+            _ => new RaftStoreClient(client, system) { ExpectsFailures = machine == TableMachine.Throwing },
+        });
     }
 }
 
@@ -79,7 +82,7 @@ internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
 
 internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : IStoreClient
 {
-    static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     public RaftClient Raft => client;
 
@@ -87,10 +90,10 @@ internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : 
     public bool ExpectsFailures { get; init; }
 
     public virtual Task Write(int key, ReadOnlyMemory<byte> value) =>
-        ExpectsFailures ? WriteOrFail(key, value) : client.Propose(new PutValue(key, value), s_patience);
+        ExpectsFailures ? WriteOrFail(key, value) : client.Propose(new PutValue(key, value), Patience);
 
     public virtual Task Read(int key) =>
-        client.Query<StoredBytes>(new GetValue(key), ReadConsistency.Linearizable, s_patience);
+        client.Query<StoredBytes>(new GetValue(key), ReadConsistency.Linearizable, Patience);
 
     public async ValueTask DisposeAsync()
     {
@@ -102,7 +105,7 @@ internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : 
     {
         try
         {
-            await client.Propose(new PutValue(key, value), s_patience);
+            await client.Propose(new PutValue(key, value), Patience);
         }
         catch (CommandFailedException) when (key % 10 == 0)
         {

@@ -14,17 +14,8 @@ internal static class RaftNodeProgram
         var config = ConfigurationFactory.ParseString(settings)
             .WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address));
         using var system = ActorSystem.Create(RaftHocon.SystemName, config);
-        var machine = config.GetString("bench.machine") switch
-        {
-            BulkMachine.Name => Props.Create(() => new BulkMachine()),
-            TableMachine.Name => Props.Create(() => new TableMachine(false)),
-            TableMachine.Throwing => Props.Create(() => new TableMachine(true)),
-            ActingMachine.Name => Props.Create(() => new ActingMachine()),
-            CoordinationClient.Machine => Props.Create(() => new Coordination.CoordinationMachine()),
-            _ => Props.Create(() => new ValueMachine()),
-        };
         var own = RaftSettings.Create(system);
-        var group = AkkaRaft.Raft.Get(system).Start(machine, own
+        var group = AkkaRaft.Raft.Get(system).Start(MachineOf(config.GetString("bench.machine")), own
             .WithClusterId(RaftHocon.Cluster)
             .WithNodeId(NodeId.Parse(id))
             .WithMembers(own.Join ? [] : members)
@@ -35,6 +26,18 @@ internal static class RaftNodeProgram
         await WorkerProgram.Serve(new RaftStoreClient(client));
         return 0;
     }
+
+    public static Props MachineOf(string? name) => name switch
+    {
+        BulkMachine.Name => Props.Create(() => new BulkMachine()),
+        TableMachine.Name => Props.Create(() => new TableMachine(false)),
+        TableMachine.Throwing => Props.Create(() => new TableMachine(true)),
+        ActingMachine.Name => Props.Create(() => new ActingMachine()),
+        CoordinationClient.Machine => Props.Create(() => new Coordination.CoordinationMachine()),
+        DeterministicLedger.Name => Props.Create(() => new DeterministicLedger()),
+        TransactionalLedger.Name => Props.Create(() => new TransactionalLedger()),
+        _ => Props.Create(() => new ValueMachine()),
+    };
 }
 
 /// <summary>
