@@ -38,8 +38,8 @@ internal sealed class InspectCommands
             HelpName = "NAME",
         };
         var command = new Command("log",
-            "Prints log entries. Read-only; does not need the application's types. Exit code 1 if no entry matches or "
-            + "the log is corrupt.") { _path, from, to, type, _group, _json, _raw };
+            "Prints log entries, and the writes of transactions. Read-only; does not need the application's types. "
+            + "Exit code 1 if no entry matches or the log is corrupt.") { _path, from, to, type, _group, _json, _raw };
         command.SetAction((result, _) => Run(result, (data, output) =>
         {
             var (first, last) = (result.GetValue(from), result.GetValue(to) ?? long.MaxValue);
@@ -109,24 +109,28 @@ internal sealed class InspectCommands
         }
     }
 
-    static bool IsOf(RaftStoredEntry entry, string? type) => type is null || entry.Kind == type || entry.Type == type
-        || entry.Type?.Split('.', '+')[^1] == type;
+    internal static bool IsOf(RaftStoredEntry entry, string? type) => type is null || entry.Kind == type
+        || entry.Type == type || entry.Type?.Split('.', '+')[^1] == type;
 
     static string TimeOf(RaftStoredEntry entry) =>
         entry.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
 
-    static string TextOf(RaftStoredEntry entry) =>
-        $"{entry.Id.Index}  term {entry.Id.Term}  {TimeOf(entry)}  {entry.Type ?? entry.Kind}  {entry.Json}"
-        + (entry.Failure is { } failure ? $"  failed: {Quoted(failure)}" : "");
+    internal static string TextOf(RaftStoredEntry entry)
+    {
+        var (content, writes) = entry.IsTransaction ? TransactionLines.Of(entry.Json) : ($"  {entry.Json}", "");
+        return $"{entry.Id.Index}  term {entry.Id.Term}  {TimeOf(entry)}  {entry.Type ?? entry.Kind}{content}"
+            + (entry.Failure is { } failure ? $"  failed: {Quoted(failure)}" : "") + writes;
+    }
 
     static string TextOf(RaftStoredRow row) => row.Table is null ? row.Value
         : row.Key == "null" ? $"{row.Table}  {row.Value}"
         : $"{row.Table}  {row.Key}  {row.Value}";
 
-    static string JsonOf(RaftStoredEntry entry) =>
+    internal static string JsonOf(RaftStoredEntry entry) =>
         $"{{\"index\":{entry.Id.Index},\"term\":{entry.Id.Term},\"time\":\"{TimeOf(entry)}\","
         + $"\"kind\":\"{entry.Kind}\",\"type\":{Quoted(entry.Type)},\"session\":{Quoted(entry.Session)},"
-        + $"\"failure\":{Quoted(entry.Failure)},\"value\":{entry.Json}}}";
+        + $"\"failure\":{Quoted(entry.Failure)},{(entry.IsTransaction ? "\"transaction\":true," : "")}"
+        + $"\"value\":{entry.Json}}}";
 
     static string JsonOf(RaftStoredRow row) =>
         $"{{\"table\":{Quoted(row.Table)},\"key\":{row.Key},\"type\":{Quoted(row.Type)},\"value\":{row.Value}}}";

@@ -122,6 +122,7 @@ public static class StatusJson
             {
                 ["format"] = upgrade.Format,
                 ["machine_version"] = upgrade.MachineVersion,
+                ["transactional"] = upgrade.IsTransactional,
                 ["held_up"] = Array(upgrade.HeldUp, waiting => (JsonNode)waiting!),
             },
             ["dropped"] = Array(status.Dropped,

@@ -84,7 +84,8 @@ public static class StatusText
         if (known.Count == 0) return "";
         var text = $"\nreleases: {string.Join("; ", known.Select(node => $"node {node.Node} {Of(node.Release!)}"))}\n";
         if (leader?.Upgrade is not { } upgrade) return text;
-        text += $"the group runs format {upgrade.Format} and version {upgrade.MachineVersion} of its state machine\n";
+        text += $"the group runs format {upgrade.Format} and version {upgrade.MachineVersion} of its state machine"
+            + (upgrade.IsTransactional ? ", which is transactional\n" : "\n");
         return text + string.Concat(upgrade.HeldUp.Select(waiting => $"upgrade: {waiting}\n"));
     }
 

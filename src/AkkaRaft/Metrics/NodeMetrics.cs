@@ -108,7 +108,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
     {
         if (state.Role != RaftRole.Leader) return;
         var commands = 0;
-        for (var i = 0; i < append.Entries.Count; i++) commands += append.Entries[i] is CommandEntry ? 1 : 0;
+        for (var i = 0; i < append.Entries.Count; i++) commands += IsCommand(append.Entries[i]) ? 1 : 0;
         _uncommitted.Enqueue((append.Entries[^1].Index, state.Now.Monotonic, commands));
     }
 
@@ -154,6 +154,12 @@ internal sealed class NodeMetrics(RaftSettings settings)
     }
 
     public static string NameOf(Enum value) => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());
+
+    // The transaction of a timer or a delivery begins with its cause, or has no type if it was obsolete. A large one
+    // counts as a command, because its cause is in a fragment.
+    static bool IsCommand(LogEntry entry) => entry is CommandEntry { Command: var payload }
+        && (payload.SerializerId != Payload.TransactionId
+            || payload is { Manifest.Length: > 0, Bytes.Span: not [(byte)StateMachine.TransactionTags.Cause, ..] });
 
     sealed record Seen(long ApplyLag, long SnapshotSize, bool IsRepairing, (NodeId Node, long Lag)[] Peers)
     {

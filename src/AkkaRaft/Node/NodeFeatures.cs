@@ -20,7 +20,8 @@ internal sealed class NodeFeatures
         var waiting = new WaitingProposals(context.Settings.MaxPendingProposalBytes);
         var proposals = new ProposalQueue(node, waiting);
         var requests = new OwnRequests(node);
-        var agreement = new Agreement(context.Id, types) { Agreed = ready.Agreed };
+        var agreement = new Agreement(context.Id, types)
+            { Agreed = ready.Agreed, IsTransactional = ready.IsTransactional };
         var peerAdmission = new PeerAdmission(ready.Identity, context.Options.DataPath) { History = ready.History };
         var fatal = retained.FatalHandlers;
         var peers = Peers = CreatePeerLinks(context, ready.Identity, peerAdmission, types.Capabilities, fatal);

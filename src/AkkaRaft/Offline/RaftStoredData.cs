@@ -174,7 +174,7 @@ public sealed class RaftStoredData : IDisposable
 /// <param name="Time">Its leader's wall clock.</param>
 /// <param name="Kind">One of <see cref="Kinds"/>.</param>
 /// <param name="Type">A command's type, without its assembly; else null.</param>
-/// <param name="Json">The command, or the content of another kind of entry.</param>
+/// <param name="Json">The command, the transaction, or the content of another kind of entry.</param>
 public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kind, string? Type, string Json)
 {
     /// <summary>All kinds of entries.</summary>
@@ -184,7 +184,12 @@ public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kin
         "feed",
     ];
 
-    /// <summary>What a command's handler threw, if a later entry records that; else null.</summary>
+    /// <summary>
+    /// Whether <see cref="Json"/> has the writes and the result of a handler, and not its command (docs/tool.md).
+    /// </summary>
+    public bool IsTransaction { get; init; }
+
+    /// <summary>What a command's handler threw, if this or a later entry records that; else null.</summary>
     public string? Failure { get; init; }
 
     /// <summary>

@@ -25,13 +25,19 @@ internal static class StoredEntries
 
             var large = PayloadReference.In(command);
             var whole = large is null ? command : fragments.Take(large.Value);
-            yield return new RaftStoredEntry(entry.Id, entry.Time, "command", PayloadText.TypeOf(command),
-                whole.IsIntact ? PayloadText.Of(whole, raw) : $$"""{"bytes":{{large?.Length}},"compacted":true}""")
+            var isTransaction = whole.SerializerId == Payload.TransactionId;
+            // No handler has run for an obsolete firing, or for a delivery without a result.
+            var type = isTransaction && command.Manifest.Length == 0 ? null : PayloadText.TypeOf(command);
+            var stored = new RaftStoredEntry(entry.Id, entry.Time, "command", type, "null")
             {
+                IsTransaction = isTransaction,
                 Failure = failures[entry.Index].Select(failure =>
                     $"{failure.Type}: {failure.Message}").FirstOrDefault(),
                 Session = stamp is { } known ? $"{known.Session}/{known.Sequence}" : null,
             };
+            yield return !whole.IsIntact ? stored with { Json = $$"""{"bytes":{{large?.Length}},"compacted":true}""" }
+                : isTransaction ? TransactionText.Describe(stored, whole, entry.Moment.Clock, raw)
+                : stored with { Json = PayloadText.Of(whole, raw) };
         }
     }
 
@@ -41,6 +47,8 @@ internal static class StoredEntries
         OpenSessionEntry open => ("session", new { opens = $"{open.Session}" }),
         KeepSessionEntry { Closes: true } close => ("session", new { closes = $"{close.Session}" }),
         KeepSessionEntry keep => ("session", new { keeps = $"{keep.Session}" }),
+        AgreementEntry { Gained: { IsTransactional: true } gained } =>
+            ("agreement", new { version = gained.Version, commands = gained.Commands, transactional = true }),
         AgreementEntry { Gained: var gained } =>
             ("agreement", new { version = gained.Version, commands = gained.Commands }),
         NoteEntry { Note: FailureRecord record } =>
@@ -63,6 +71,7 @@ internal static class StoredEntries
         NoteEntry { Note: ActionOrder order } => (order.OfOutbox ? "outbox" : "timer",
             new { order = order.Drops ? "drop" : "resume", selection = $"{order.Selection}" }),
         NoteEntry => ("check", new { begins = entry.Index.Value }),
+        NoOpEntry { IsTransactional: true } => ("no-op", new { format = entry.Moment.Format, transactional = true }),
         _ => ("no-op", new { format = entry.Moment.Format }),
     };
 }

@@ -181,5 +181,7 @@ internal sealed record SnapshotRestored(EntryId Last) : INoSerializationVerifica
 
     public Capabilities? Agreed { get; init; }
 
+    public bool IsTransactional { get; init; }
+
     public RaftStateCheckStatus Check { get; init; } = RaftStateCheckStatus.None;
 }

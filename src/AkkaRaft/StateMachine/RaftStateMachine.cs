@@ -388,6 +388,11 @@ public abstract partial class RaftStateMachine : UntypedActor
                 + "fail: {2}", last, GetType(), gap);
         restore.Store.Tell(new EndReading(self, last), self);
         node.Tell(new SnapshotRestored(last)
-            { Agreed = Replicated.Agreed, Check = Replicated.Checks.Status, Actions = Replicated.View }, self);
+        {
+            Agreed = Replicated.Agreed,
+            IsTransactional = Replicated.IsTransactional,
+            Check = Replicated.Checks.Status,
+            Actions = Replicated.View,
+        }, self);
     }
 }

@@ -69,6 +69,17 @@ public sealed class AccountTextTests
     }
 
     [Fact]
+    public void Status_says_that_a_group_is_transactional()
+    {
+        var upgrade = new RaftUpgradeStatus(Format: 6, MachineVersion: 1) { IsTransactional = true };
+        var status = Leader.Status with { Release = new("0.4.0", 6, 1), Upgrade = upgrade };
+        var group = Diagnosis.Of([new RaftExplanation(status)], []);
+
+        StatusText.Status(group).ShouldEndWith("version 1 of its state machine, which is transactional");
+        ((bool?)StatusJson.Status(group)["nodes"]![0]!["upgrade"]!["transactional"]).ShouldBe(true);
+    }
+
+    [Fact]
     public void A_diagnosis_is_each_verdict_with_its_causes_and_below_them_their_evidence() =>
         StatusText.Diagnosis(Diagnosis.Of([Told.By(1, peersHeardMsAgo: 12_300)], [Told.Silent(2), Told.Silent(3)])).ShouldBe("""
             There is no leader.

@@ -14,11 +14,15 @@ public sealed record RaftReleaseStatus(string? Number, int NewestFormat, int Mac
 /// <param name="MachineVersion">The state machine's version, as far as the node has applied the log.</param>
 public sealed record RaftUpgradeStatus(int Format, int MachineVersion)
 {
+    /// <summary>Whether handlers run only on the leader, as far as the node has applied the log.</summary>
+    public bool IsTransactional { get; init; }
+
     /// <summary>From a leader: unused capabilities of its newest members, with the members that lack them.</summary>
     public IReadOnlyList<string> HeldUp { get; init; } = [];
 
     /// <summary>One line for logs.</summary>
     public override string ToString() =>
         $"format {Format}, state machine version "
-        + $"{MachineVersion}{string.Concat(HeldUp.Select(waiting => $"; {waiting}"))}";
+        + $"{MachineVersion}{(IsTransactional ? ", transactional" : "")}"
+        + $"{string.Concat(HeldUp.Select(waiting => $"; {waiting}"))}";
 }

@@ -33,6 +33,9 @@ internal abstract record StartupStep
         /// <summary>The capabilities that all members had agreed on, as of the snapshot.</summary>
         public Capabilities? Agreed { get; init; }
 
+        /// <summary>Whether the group was transactional, as of the snapshot.</summary>
+        public bool IsTransactional { get; init; }
+
         /// <summary>The stored facts that a self-repair needs; null if the node cannot repair itself yet.</summary>
         public RepairBasis? Basis { get; init; }
 
@@ -72,6 +75,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     bool _isLogRestarted;
     bool _isMachineRestored;
     Capabilities? _agreed;
+    bool _isTransactional;
     bool _restarting;
     bool _restoring;
     NodeIdentity? _identity;
@@ -126,7 +130,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
                 _isLogRestarted = true;
                 break;
             case SnapshotRestored restored:
-                _agreed = restored.Agreed;
+                (_agreed, _isTransactional) = (restored.Agreed, restored.IsTransactional);
                 _isMachineRestored = true;
                 break;
             case LossStored { Lost: var lost }:
@@ -167,7 +171,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
             new MachineTypes(_machine, Codec), _machine.TakesSnapshots && hasSnapshots)
         {
             History = _log.History, Agreed = _agreed, Obsolete = _obsolete, Basis = _term.Basis,
-            Attempts = _term.Attempts ?? [],
+            Attempts = _term.Attempts ?? [], IsTransactional = _isTransactional,
         };
     }
 

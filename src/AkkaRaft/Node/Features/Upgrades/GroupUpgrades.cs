@@ -23,9 +23,11 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
 
     public void Start() => context.Machine.Version = agreement.Mine.Version;
 
-    public void OnApplied(EntriesApplied applied) => agreement.Agreed = applied.Agreed;
+    public void OnApplied(EntriesApplied applied) =>
+        (agreement.Agreed, agreement.IsTransactional) = (applied.Agreed, applied.IsTransactional);
 
-    public void OnRestored(SnapshotRestored restored) => agreement.Agreed = restored.Agreed;
+    public void OnRestored(SnapshotRestored restored) =>
+        (agreement.Agreed, agreement.IsTransactional) = (restored.Agreed, restored.IsTransactional);
 
     public void OnTick() => Agree();
 
@@ -104,6 +106,8 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
             if (format >= Formats.Upgrades) heldUp.AddRange(agreement.Blocked(state.Configuration));
         }
 
-        return status with { Upgrade = new RaftUpgradeStatus(format, agreement.Version) { HeldUp = heldUp } };
+        var upgrade = new RaftUpgradeStatus(format, agreement.Version)
+            { HeldUp = heldUp, IsTransactional = agreement.IsTransactional };
+        return status with { Upgrade = upgrade };
     }
 }
