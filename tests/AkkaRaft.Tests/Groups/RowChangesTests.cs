@@ -95,6 +95,8 @@ public sealed class RowChangesTests
             .ShouldContain("Gold");
         (await Should.ThrowAsync<QueryFailedException>(client.Query(new Show("subtype")))).Message
             .ShouldContain("Credit");
+        (await Should.ThrowAsync<TooStaleException>(group.Cluster.Groups[3].Query(new Show("subtype"),
+            new ReadOptions { From = ReadFrom.LocalNode }))).Message.ShouldContain("Credit");
         await Should.ThrowAsync<CommandRejectedException>(client.Propose(new NewLedger.Change("member")));
         (await client.Propose(new Total("member", "member"))).ShouldBe(0, "it writes nothing");
         await Eventually.Holds("the timer is held",

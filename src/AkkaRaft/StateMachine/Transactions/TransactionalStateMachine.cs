@@ -37,7 +37,7 @@ public abstract class TransactionalStateMachine : TableStateMachine
     }
 
     /// <summary>
-    /// The clock of this node. Unlike <see cref="DateTime.UtcNow"/>, it follows the virtual time of a
+    /// The clock of this node. Unlike <c>DateTime.UtcNow</c>, it follows the virtual time of a
     /// <c>MachineTester</c> or a simulated cluster. Read it in a handler, not in the constructor.
     /// </summary>
     protected TimeProvider Clock => NodeTime;
