@@ -84,6 +84,30 @@ public sealed class FatalRunTests
         failed.ShouldBe(["a", "a", "b", "b", "once"], ignoreOrder: true);
     }
 
+    [Fact]
+    [SuppressMessage("Usage", "CA2201", Justification = "The test cannot exhaust the memory of its own process.")]
+    public async Task The_repeats_of_an_idempotency_key_from_other_clients_are_one_run()
+    {
+        await using var cluster = new LocalCluster(1);
+        var command = new Work("a").WithIdempotencyKey("key");
+        for (var start = 0; start < 2; start++)
+        {
+            var dying = Start(cluster, 1, _ => throw new OutOfMemoryException());
+            var proposal = dying.Propose(command, Patience);
+            await dying.WhenStopped.WaitAsync(Patience);
+            await cluster.Stop(1);
+            await Should.ThrowAsync<Exception>(proposal);
+        }
+
+        var group = Start(cluster, 1, _ => { });
+        (await Should.ThrowAsync<CommandFailedException>(() => group.Propose(command, Patience)))
+            .Message.ShouldContain("Two leaders have died or hung");
+        (await group.Propose(new Work("a").WithIdempotencyKey("other"), Patience)).ShouldBe(1);
+
+        await cluster.Stop(1);
+        (await Start(cluster, 1, _ => { }).Propose(command, Patience)).ShouldBe(2, "a clean stop forgets the deaths");
+    }
+
     async Task<RaftClient> StartBlocking(LocalCluster cluster)
     {
         foreach (var node in Enumerable.Range(1, 3))

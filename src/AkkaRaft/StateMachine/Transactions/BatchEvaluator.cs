@@ -154,22 +154,17 @@ internal sealed class BatchEvaluator
         var transaction = new Transaction(_commands.Writes)
             { Cause = proposal.Note is DeliveryEnded ended ? ended with { Result = null } : proposal.Note };
         if (command is null) return (transaction, "", null);
-        if (rules.FatalRuns.Count > 0 && rules.FatalRuns.Contains(HandlerRunId.Of(proposal)))
-        {
-            // This must be committed before the next handler runs, which may end the process too.
-            output.IsBarrier = true;
-            return Withhold(transaction, id, TypeNames.CurrentIn(command.Manifest), new InvalidOperationException(
-                "Two leaders have died or hung in this run of the handler, so it was not run again. Check the handler "
-                + "for a stack overflow, an endless loop, a blocking call, or running out of memory."));
-        }
-
         var keyed = KeyedPayload.In(command);
         var entry = new CommandEntry(id, basis.Time, keyed?.Command ?? command)
             { Moment = basis.Moment, Stamp = proposal.Stamp };
         var outcome = keyed is { Key: var key } ? _keyed.Run(entry, key, candidate, rules)
             : _commands.Run(entry, candidate, rules);
         if (keyed is not null) output.KeyBytes = _keyed.LiveBytes;
-        if (outcome.Error is { } error) return Fail(transaction, id, outcome.Type, error, kept: null);
+        // A withheld run must be committed before the next handler runs, which may end the process too.
+        output.IsBarrier |= outcome.IsFatal;
+        if (outcome.Error is { } error)
+            return outcome.IsFatal ? Withhold(transaction, id, outcome.Type, error)
+                : Fail(transaction, id, outcome.Type, error, kept: null);
         transaction = transaction
             with { Result = outcome.Result, Failure = outcome.KeyFailure, Repeats = outcome.Repeats };
         if (outcome.Gap is not { } gap) return (transaction, outcome.Type, null);

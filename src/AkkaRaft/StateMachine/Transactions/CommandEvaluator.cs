@@ -11,6 +11,9 @@ internal readonly record struct HandlerOutcome(string Type)
 
     public Exception? Error { get; init; }
 
+    /// <summary>Whether the error is that the run is among the <see cref="EvaluationRules.FatalRuns"/>.</summary>
+    public bool IsFatal { get; init; }
+
     public BuildGap? Gap { get; init; }
 
     /// <summary>Set if no handler ran, because the command's idempotency key is reused or has no room.</summary>
@@ -45,6 +48,16 @@ internal sealed class CommandEvaluator(
         Reset();
         var mark = _tables.Undo.Count;
         var outcome = new HandlerOutcome(TypeNames.CurrentIn(entry.Command.Manifest));
+        // This follows the lookup of an idempotency key: a run that some leader has completed keeps its result.
+        if (rules.FatalRuns.Count > 0 && rules.FatalRuns.Contains(HandlerRunId.Of(candidate.Proposal)))
+            return outcome with
+            {
+                IsFatal = true,
+                Error = new InvalidOperationException("Two leaders have died or hung in this run of the handler, so it "
+                    + "was not run again. Check the handler for a stack overflow, an endless loop, a blocking call, or "
+                    + "running out of memory."),
+            };
+
         scope.Transaction = _transaction;
         try
         {

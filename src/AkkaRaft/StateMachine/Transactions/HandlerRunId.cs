@@ -4,14 +4,17 @@ using System.Runtime.InteropServices;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// Identifies what a handler runs for, equally on every leader: one request with all its retries, one firing of a
-/// timer, or the outcome of one outbox message. It has 55 bits, to fit the <see cref="HandlerMarker"/>.
+/// Identifies what a handler runs for, equally on every leader: one idempotency key, one request with all its
+/// retries, one firing of a timer, or the outcome of one outbox message. It has 55 bits, to fit the
+/// <see cref="HandlerMarker"/>.
 /// </summary>
 internal static class HandlerRunId
 {
-    /// <returns>0 for a command without a session, which no client retries.</returns>
+    /// <returns>0 for a command without a key or a session, which no client retries.</returns>
     public static long Of(Proposal proposal) => proposal switch
     {
+        { Command: { } command } when KeyedPayload.In(command) is { Key: var key } =>
+            Hash([4, (long)(ulong)(key >> 64), (long)(ulong)key]),
         { Stamp: var (session, sequence, _) } => Hash([1, session.Value, sequence]),
         { Note: TimerFired fired } => Hash(
             [2, fired.SetAt.Value, fired.Due, (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(fired.Name))]),

@@ -31,6 +31,7 @@ internal sealed class BareLeader
         var machine = new MachineDefinition(GetType()) { TransactionsSince = 1 };
         var store = new TableStore(Scope, State, 1);
         machine.Add(store);
+        KeyTables.Declare(store);
         _codec = new MachineCodec(types);
         Actions = new ActionScope(machine, Scope, State);
         if (declares)

@@ -113,10 +113,30 @@ public sealed class BatchOverlayTests : CodecTest
         Proposal[] fatal = [Counted(1), SetTimer(), Ended(Send(), _leader.Encode(Counting()), null)];
         _leader.Rules = _leader.Rules with { FatalRuns = [.. fatal.Select(HandlerRunId.Of)] };
 
-        Run(true, fatal).ShouldAllBe(result => result.Failure != null);
+        Run(false, fatal).ShouldAllBe(result => result.Failure != null);
 
         var view = _leader.State.View;
         (_runs, view.Timers.All.Count, view.Timers.ByClock.Count, view.Outbox.Failed).ShouldBe((0, 1, 0, 1));
+    }
+
+    [Fact]
+    public void A_batch_ends_after_a_fatal_run_because_the_next_handler_may_end_the_process_too()
+    {
+        _leader.Rules = _leader.Rules with { FatalRuns = [HandlerRunId.Of(Counted(1))] };
+
+        var batch = _leader.Evaluate(Counted(1), Counted(2));
+
+        (batch.Entries.Count, batch.IsBarrier, _runs).ShouldBe((1, true, 0));
+    }
+
+    [Fact]
+    public void A_key_keeps_its_result_if_its_run_is_found_fatal_afterwards()
+    {
+        var keyed = new Proposal(1, new KeyedPayload(7, _leader.Encode(Counting())).ToPayload());
+        Run(true, keyed);
+        _leader.Rules = _leader.Rules with { FatalRuns = [HandlerRunId.Of(keyed)] };
+
+        _leader.Decode(Run(true, keyed).Single()).ShouldBe(1);
     }
 
     static Proposal Ended(ActionOrdinal message, Payload? result, string? error) =>
