@@ -17,6 +17,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         await cluster.Start(Patience);
         await using var load = JudgedLoad.Start(cluster);
         await load.MakesProgress();
+        await AKeyIsRefused(cluster);
 
         await Become(cluster.Nodes[0], null, load);
         await ThePageShowsBothReleases(cluster, release);
@@ -83,6 +84,16 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
             added.Output.Trim().ShouldBe($"{++visits}", string.Join('\n', node.Errors.Lines));
         }
     });
+
+    /// <summary>A released leader must not run a command without the idempotency key that it does not know.</summary>
+    static async Task AKeyIsRefused(HashmapCluster cluster)
+    {
+        await using var client = ClusterClient.Connect(cluster);
+        var put = new Samples.Hashmap.Put("with a key", "1").WithIdempotencyKey("a");
+
+        (await Should.ThrowAsync<CommandNotAgreedException>(() => client.Raft.Propose(put, Patience)))
+            .Message.ShouldContain("without idempotency keys");
+    }
 
     /// <summary>
     /// A node of release 0.1 has a status, and is not asked for events: it could only log the question.

@@ -105,6 +105,8 @@ internal static class MessageGen
             Session = o == ClientOutcome.Ok && v is null
                 ? new SessionGrant(TimeSpan.FromMilliseconds(1 + (id & 0xffff)), 1 + (int)(id & 0xff)) : null,
             RetryAfter = o == ClientOutcome.Overloaded ? TimeSpan.FromMilliseconds(1 + (i.Value % 5000)) : null,
+            IsRefusal = o == ClientOutcome.QueryFailed && id % 2 == 0,
+            IsKeyUnsupported = o == ClientOutcome.Rejected && id % 2 == 0,
         });
 
     static readonly Gen<StoredSnapshot> Stored =
