@@ -106,8 +106,8 @@ public sealed class ReleasedTheatreTests : IDisposable
         var system = ActorSystem.Create("theatre", Configuration(cluster, store));
         try
         {
-            var group = Raft.Get(system).Start(machine ?? Props.Create(() => new Theatre()), RaftSettings.Create(system),
-                new OutboxHandlers().Add(new Theatre.Post()));
+            var group = Raft.Get(system).Start(machine ?? Props.Create(() => new Theatre()),
+                RaftSettings.Create(system), new OutboxHandlers().Add(new Theatre.Post()));
             await work(group.Client);
         }
         finally
