@@ -1,4 +1,5 @@
 using AkkaRaft.TestKit;
+using AkkaRaft.TestKit.Checking;
 
 namespace AkkaRaft.Simulator;
 
@@ -70,7 +71,7 @@ public sealed class Bank : TransactionalStateMachine
         foreach (var operation in history.Operations.Where(each => !each.IsLocal))
         {
             if (((operation.Output as Issued)?.Receipt ?? operation.Output) is not Receipt receipt) continue;
-            var number = NumberOf(operation.Input)!.Value;
+            var number = NumberOf(RepeatedKeys.CommandOf(operation.Input))!.Value;
             if (!first.TryAdd(number, receipt) && first[number] != receipt)
                 return Verdict.Failed($"Receipt {number} was {first[number]}, and is {receipt}.");
             if (operation.Output is Issued { IsNew: true } && receipt.Index != operation.Index.Value)

@@ -99,7 +99,7 @@ public static class Hunts
             .Clients(3, CounterInputs).LocalReads().Check(history => Linearizability.Of(history, Counter)),
         "tables" => cluster => cluster
             .StateMachine(() => new Ledger()).NextStateMachine(() => new FixedLedger()).Faults(faults)
-            .WithLedgerClients(),
+            .WithLedgerClients(hasKeys: false),
         "switch" when (faults.Kinds & FaultKinds.Upgrades) != 0 => cluster => cluster
             .StateMachine(() => new Ledger()).NextStateMachine(() => new SwitchedLedger()).Faults(faults)
             .WithLedgerClients(),
@@ -123,10 +123,11 @@ public static class Hunts
 
     static Scenario WithSmallEntries(this Scenario cluster) => cluster
         .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
-            .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024));
+            .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024).WithIdempotencyRetention(3.Seconds()));
 
-    static Scenario WithLedgerClients(this Scenario cluster) => cluster.WithSmallEntries()
-        .Clients(5, LedgerInput).LocalReads().Check(history => Linearizability.Of(history, new LedgerModel()));
+    static Scenario WithLedgerClients(this Scenario cluster, bool hasKeys = true) => cluster.WithSmallEntries()
+        .Clients(5, hasKeys ? LedgerInputWithKeys : LedgerInput).LocalReads()
+        .Check(history => Linearizability.Of(history, new LedgerModel()));
 
     static Scenario WithReminderClients(this Scenario cluster) => cluster
         .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(2)).WithOutboxMaxMessages(30)
@@ -174,8 +175,24 @@ public static class Hunts
     {
         0 => new Issue(random.Between(1, 40)),
         1 => new FindReceipt(random.Between(1, 40)),
-        _ => LedgerInput(random),
+        _ => LedgerInputWithKeys(random),
     };
+
+    /// <summary>All clients share a few keys. A key nearly always comes with the same command.</summary>
+    static object LedgerInputWithKeys(SimulationRandom random)
+    {
+        if (random.Chance(0.75)) return LedgerInput(random);
+        var number = random.Between(1, 12);
+        var account = $"k{(random.Chance(0.05) ? random.Between(1, 4) : 1 + (number % 4))}";
+        object command = number switch
+        {
+            < 4 => new Halve(account),
+            < 9 => new Withdraw(account, number * 1000),
+            < 12 => new Put(account, number * 100_000),
+            _ => new PutLarge(account, 900_000, Ledger.PaddingOf(900_000)),
+        };
+        return command.WithIdempotencyKey($"request {number}");
+    }
 
     static object RegisterInputs(SimulationRandom random) => random.Chance(0.4)
         ? new Read()

@@ -165,6 +165,9 @@ public sealed record RunCounters
     /// <summary>Committed transactions for which no handler ran: duplicates and obsolete firings.</summary>
     public long SkippedTransactions { get; set; }
 
+    /// <summary>Committed commands that got the earlier result of their idempotency key.</summary>
+    public long RepeatedKeys { get; set; }
+
     /// <summary>Comparisons of the replicas by the group itself.</summary>
     public long StateChecks { get; set; }
 
@@ -194,6 +197,7 @@ public sealed record RunCounters
     {
         if (transaction is not null) Transactions++;
         if (transaction is { IsSkipped: true }) SkippedTransactions++;
+        if (transaction is { Repeats: not null }) RepeatedKeys++;
         if (transaction is { HasFailed: true }) FailedCommands++;
         if (transaction is { Cause: TimerFired }) TimersFired++;
         if (committed is NoteEntry { Note: FailureRecord record }) FailedCommands += record.Commands.Count;
@@ -239,7 +243,7 @@ public sealed record RunCounters
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
         + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
-        + $"{Transactions} transactions {SkippedTransactions} skipped, "
+        + $"{Transactions} transactions {RepeatedKeys} repeated keys {SkippedTransactions} skipped, "
         + $"{Deliveries} deliveries, {ChangesRead} changes read, {Cuts} cuts, {ClockChanges} clock changes, "
         + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} chunks sent {SnapshotGaps} "
         + $"gaps {SnapshotsInstalled} installed {SnapshotStarts} started from {Compactions} compactions, network "

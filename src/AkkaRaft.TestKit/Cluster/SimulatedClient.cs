@@ -1,4 +1,5 @@
 using AkkaRaft.Serialization;
+using AkkaRaft.TestKit.Checking;
 using AkkaRaft.TestKit.Kernel;
 
 namespace AkkaRaft.TestKit.Cluster;
@@ -119,7 +120,8 @@ internal sealed class SimulatedClient
         catch (RaftException refused)
         {
             // The older release lacks inputs of the newer one.
-            var ofNext = $"the type \"{TypeNames.Of(operation.Input.GetType())}\" is not registered";
+            var type = RepeatedKeys.CommandOf(operation.Input).GetType();
+            var ofNext = $"the type \"{TypeNames.Of(type)}\" is not registered";
             var isOfNext = _world.HasNextRelease && refused.Message.Contains(ofNext, StringComparison.Ordinal);
             if (!isOfNext && refused.Message.Contains(PayloadTypes.HowToRegister("it"), StringComparison.Ordinal))
                 _world.FailForType($"Client {Number} and {operation.Input}: {refused.Message}");
@@ -177,7 +179,8 @@ internal sealed class SimulatedClient
 
     Task<RaftResult<object?>> Call(SimulatedOperation operation, ReadOptions options)
     {
-        if (Node is not { LocalCalls: { } local } node || !node.Knows(operation.Input)) return On(Client);
+        if (Node is not { LocalCalls: { } local } node || !node.Knows(RepeatedKeys.CommandOf(operation.Input)))
+            return On(Client);
         _world.Counters.LocalOperations++;
         return local.Start(On);
 
@@ -187,14 +190,16 @@ internal sealed class SimulatedClient
     }
 
     /// <summary>The payload by which <c>ClientBook</c> counts a command; null if it cannot be encoded.</summary>
-    Payload? Encoded(object command)
+    Payload? Encoded(object input)
     {
         try
         {
             var codec = PayloadCodec.Get(Host.System!);
+            var command = RepeatedKeys.CommandOf(input);
             codec.Admit([command.GetType()]);
             var json = codec.Encode(command, Formats.Newest);
-            var sent = LegacyPayloads.TryHyperion(codec, () => command) ?? json;
+            var sent = input is IdempotentCommand keyed ? json = new KeyedPayload(keyed.Digest(), json).ToPayload()
+                : LegacyPayloads.TryHyperion(codec, () => command) ?? json;
             foreach (var form in (Payload[])[json, PayloadReference.To(json), PayloadReference.To(sent)])
                 Book.CountAs(form, sent);
             return sent;

@@ -44,6 +44,7 @@ internal sealed class SimulatedWorld : IDisposable
         foreach (var node in Nodes)
             (node.History, node.Disk.Owner) = (History, LogMarker.OwnerOf(Settings.ClusterId, GroupId, node.Id));
         Clients = [.. MakeClients()];
+        History.View.Transactions.KeyRetention = Settings.IdempotencyRetention;
         History.View.Transactions.IsResult = (output, result) =>
             TransactionWatcher.IsResult(Serialization.PayloadCodec.Get(ClientHosts[0].System!), output, result);
     }

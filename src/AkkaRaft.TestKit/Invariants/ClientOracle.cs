@@ -92,9 +92,11 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
             && cluster.Clients.AsCounted(command).Equals(begun.Command), cluster,
             $"{Show(operation)} was acknowledged at index {index}, and what is committed there is entry "
             + $"{entry.Entry.Id}, which is not its command");
-        Holds(_acknowledged.TryAdd(index, operation), cluster,
+        // The repeat of an idempotency key gets the index of the first command, which KeysApplyOnce checks.
+        var mayRepeat = operation.Input is IdempotentCommand;
+        Holds(_acknowledged.TryAdd(index, operation) || mayRepeat, cluster,
             $"{Show(operation)} was acknowledged at index {index}, and so was {Show(_acknowledged[index])}");
-        Holds(index > begun.Seen, cluster,
+        Holds(index > begun.Seen || mayRepeat, cluster,
             $"{Show(operation)} was acknowledged at index {index}, and a client had seen "
             + $"index {begun.Seen} before it was sent");
 

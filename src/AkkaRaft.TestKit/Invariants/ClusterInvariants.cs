@@ -36,5 +36,6 @@ internal static class ClusterInvariants
             new EvaluationChangesNothing(),
             new NoHandlerAtApply(committed),
             new ResultsAreKept(committed),
+            new KeysApplyOnce(committed),
         ];
 }

@@ -15,6 +15,9 @@ internal sealed class TransactionBook
     /// <summary>Whether a client's output is the value of a result.</summary>
     public Func<object?, Payload?, bool> IsResult { get; set; } = (output, result) => Equals(output, result);
 
+    /// <inheritdoc cref="RaftSettings.IdempotencyRetention" />
+    public TimeSpan KeyRetention { get; set; } = TimeSpan.MaxValue;
+
     // A batch that was not appended is evaluated again, so the last evaluation for an entry is the one in the log.
     public void Add(EntryId entry, SessionStamp? stamp, Payload payload, EvaluatedTransaction transaction) =>
         _evaluated[(entry, payload.Checksum, stamp)] = transaction;
@@ -25,10 +28,10 @@ internal sealed class TransactionBook
             (entry.Id, PayloadReference.In(logged.Command)?.Checksum ?? logged.Command.Checksum, logged.Stamp))
         : null;
 
-    /// <summary>The client's command that an entry holds, or whose handler's run it holds; else null.</summary>
+    /// <summary>The client's command that an entry holds, or that its transaction answers with a result; else null.</summary>
     public Payload? CommandOf(LogEntry entry) => entry is CommandEntry { IsTransaction: false } command
         ? command.Command
-        : Find(entry) is { IsSkipped: false } transaction ? transaction.Command : null;
+        : Find(entry) is { IsSkipped: false, HasFailed: false } transaction ? transaction.Command : null;
 
     /// <summary>The note that an entry is, or that its transaction consumes; else null.</summary>
     public MachineNote? NoteOf(LogEntry entry) => entry is NoteEntry note ? note.Note : Find(entry)?.Cause;
@@ -48,6 +51,9 @@ internal sealed record EvaluatedTransaction
 
     public bool IsSkipped { get; init; }
 
+    /// <summary>The index of the earlier command with the same idempotency key, whose result it repeats.</summary>
+    public LogIndex? Repeats { get; init; }
+
     /// <summary>The <see cref="KeyOf"/> of each row that it writes.</summary>
     public IReadOnlySet<ulong> Written { get; init; } = new HashSet<ulong>();
 
@@ -65,6 +71,7 @@ internal sealed record EvaluatedTransaction
             Result = read.Result is { } result ? EntryFormat.Read(result, "result") : null,
             HasFailed = read.Failure is not null,
             IsSkipped = read.IsSkipped,
+            Repeats = read.Repeats > 0 ? new LogIndex(read.Repeats) : null,
             Written = read.Writes.Where(write => write.Kind == Proto.WriteKind.Put)
                 .Select(write => KeyOf(read.Targets[(int)write.Target - 1].Name, write.Key.Span)).ToHashSet(),
         };

@@ -15,7 +15,8 @@ public static class Linearizability
 
     /// <summary>
     /// Searches for an order that explains every answer. A successful operation takes effect between invocation and
-    /// return (equal times are concurrent), an unknown one after its invocation or never, a refused one never.
+    /// return (equal times are concurrent), an unknown one after its invocation or never, a refused one never. The
+    /// repeats of an idempotency key count as one operation, and the model gets its command without the key.
     /// </summary>
     /// <param name="history">What the clients saw.</param>
     /// <param name="model">What the machine should do.</param>
@@ -64,7 +65,8 @@ public static class Linearizability
     // Keys in the order of their appearance.
     static ILookup<object?, Operation> Parts(History history, SequentialModel model)
     {
-        var byKey = history.Operations.Where(each => each is { Outcome: not OperationOutcome.NotDone, IsLocal: false })
+        var byKey = RepeatedKeys.Merge(history.Operations)
+            .Where(each => each is { Outcome: not OperationOutcome.NotDone, IsLocal: false })
             .ToLookup(operation => model.KeyOf(operation.Input));
         if (byKey.Count == 1 || !byKey.Contains(null)) return byKey;
         var (keyed, withoutKey) = (byKey.First(part => part.Key is not null).First(), byKey[null].First());

@@ -19,6 +19,8 @@ internal static class CodeText
             $"{value.GetType().Name}.Parse(\"{((IFormattable)value).ToString("O", CultureInfo.InvariantCulture)}\", "
             + "null, DateTimeStyles.RoundtripKind)",
         ITuple tuple => $"({string.Join(", ", Enumerable.Range(0, tuple.Length).Select(i => Of(tuple[i])))})",
+        IdempotentCommand keyed => $"{Of(keyed.Command)}.WithIdempotencyKey({Of(keyed.Key)}"
+            + (keyed.Scope is { } scope ? $", {Of(scope)})" : ")"),
         Enum named => Name(named),
         NetworkFaults faults => Changes(faults, NetworkFaults.None),
         DiskFaults faults => Changes(faults, DiskFaults.None),

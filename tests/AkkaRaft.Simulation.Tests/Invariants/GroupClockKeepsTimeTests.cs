@@ -25,6 +25,28 @@ public sealed class GroupClockKeepsTimeTests
     public void A_new_leader_that_counts_time_without_a_leader_is_reported() =>
         Succeeds(seconds: 11).ShouldBreak("early", "entry 2/2", "only led up to 00:00:10");
 
+    [Fact]
+    public void A_batch_has_the_time_at_which_its_evaluation_began() => AppendsBatch(seconds: 10).ShouldHold();
+
+    [Theory, InlineData(9, "frozen"), InlineData(12, "early")]
+    public void A_batch_with_another_time_is_reported(int seconds, string what) =>
+        AppendsBatch(seconds).ShouldBreak(what);
+
+    [Fact]
+    public void An_entry_after_a_batch_that_keeps_its_time_is_reported()
+    {
+        AppendsBatch(seconds: 10);
+        Appends(1, seconds: 10).ShouldBreak("frozen", "it is 00:00:12");
+    }
+
+    World AppendsBatch(int seconds)
+    {
+        var basis = new BatchBasis(World.Entry(2, 1), DateTimeOffset.UnixEpoch, default);
+        _world.Tells(invariant => invariant.OnPrepared(_world[1], _world.View)).Waits(2.Seconds())
+            .Wants(1, new BatchAppended(new AppendBatch(basis, [new Proposal()])));
+        return Appends(1, seconds);
+    }
+
     World Succeeds(int seconds)
     {
         var first = _world[1].State!.Log[new LogIndex(1)];

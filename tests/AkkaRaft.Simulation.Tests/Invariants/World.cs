@@ -135,6 +135,13 @@ internal sealed partial class World
         return this;
     }
 
+    /// <summary>Calls any other hook of the invariants.</summary>
+    public World Tells(Action<ClusterInvariant> hook)
+    {
+        foreach (var invariant in _invariants) hook(invariant);
+        return this;
+    }
+
     public World Begins(int operation, string? command = null)
     {
         View.Clients.Begin(operation, command is null ? null : Entries.Command(command));

@@ -25,6 +25,8 @@ public sealed class HuntTests(ITestOutputHelper output)
         ("map", nameof(Faults.Recoveries)), ("map", nameof(Faults.Upgrades)),
         ("register", nameof(Faults.All)), ("counter", nameof(Faults.All)),
         ("map", nameof(Faults.Network)), ("map", nameof(Faults.Disk)), ("map", "Joins"),
+        ("bank", nameof(Faults.All)), ("bank-on-disk", nameof(Faults.Members)),
+        ("reminders", nameof(Faults.Recoveries)), ("switch", nameof(Faults.Upgrades)),
     ];
 
     [Fact, Trait("Category", "Properties")]
@@ -49,6 +51,19 @@ public sealed class HuntTests(ITestOutputHelper output)
 
         output.WriteLine($"hunt: together: {total}");
         Missing(total).ShouldBeEmpty();
+    }
+
+    [Theory, Trait("Category", "Properties")]
+    [InlineData("bank", nameof(Faults.All)), InlineData("reminders-on-disk", nameof(Faults.All))]
+    [InlineData("switch-on-disk", nameof(Faults.Upgrades)), InlineData("switch-actions", nameof(Faults.Upgrades))]
+    public void No_seed_breaks_a_group_whose_handlers_differ_by_node(string machine, string faults)
+    {
+        var total = RunnerOf(machine, faults).Run(1, 3);
+
+        total.Transactions.ShouldBePositive();
+        total.FailedCommands.ShouldBePositive();
+        total.Crashes.ShouldBePositive();
+        (total.TimersFired + total.RepeatedKeys).ShouldBePositive();
     }
 
     /// <summary>One disk is wiped in six runs of changing members: too few for a short hunt.</summary>
@@ -97,6 +112,7 @@ public sealed class HuntTests(ITestOutputHelper output)
             ("upgrades", total.Upgrades > 0),
             ("failed commands", total.FailedCommands > 0),
             ("large commands", total.LargeCommands > 0),
+            ("transactions", total.Transactions > 0),
             ("state checks", total.StateChecks > 0),
             ("reconfigurations beyond the initial members' storages", total.Reconfigurations > total.Runs),
         ];
