@@ -15,6 +15,7 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
     readonly Dictionary<Payload, CommittedCommand> _commands = [];
     readonly HashSet<(LogIndex Session, long Sequence)> _copies = [];
     readonly Dictionary<(object Input, LogIndex Index), (Operation Operation, string Output)> _answers = [];
+    readonly Dictionary<LogIndex, LogIndex> _lastRepeats = [];
     LogIndex _counted;
 
     public override string Name => "Clients Are Told The Truth";
@@ -27,8 +28,9 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         while (_counted < committed.Last)
         {
             _counted = _counted.Next;
-            if (committed[_counted].Entry is CommandEntry entry && cluster.Transactions.CommandOf(entry) is { } command)
-                Count(entry with { Command = command }, cluster);
+            if (committed[_counted].Entry is not CommandEntry entry) continue;
+            if (cluster.Transactions.CommandOf(entry) is { } command) Count(entry with { Command = command }, cluster);
+            if (cluster.Transactions.Find(entry)?.Repeats is { } first) _lastRepeats[first] = _counted;
         }
     }
 
@@ -100,6 +102,8 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
             $"{Show(operation)} was acknowledged at index {index}, and a client had seen "
             + $"index {begun.Seen} before it was sent");
 
+        // A repeat is answered by an entry of its own. The voters of the first may be from before a forced recovery.
+        if (mayRepeat && _lastRepeats.TryGetValue(index, out var repeat)) entry = committed[repeat];
         // The answer may be late, and a disk have lost the entry meanwhile.
         var holders = cluster.IdsOf(node => node.Disk.Holds(entry.Entry.Id) || node.Disk.HasFloorAbove(entry.Entry.Id));
         if (entry.Lacking(holders) is { } lacking)
@@ -152,7 +156,8 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
 
     static string Show(Operation operation) =>
         $"operation {operation.Number} of client {operation.Client} ({(operation.IsQuery ? "query" : "command")} "
-        + $"{operation.Input})";
+        + (operation.Input is IdempotentCommand keyed ? $"{keyed.Command} with the key {keyed.Key})"
+            : $"{operation.Input})");
 
     readonly record struct CommittedCommand(int Times, LogIndex Last);
 }

@@ -156,8 +156,9 @@ internal sealed class FailureReport(Scenario scenario, RunResult original, strin
 
     static string OperationLine(Operation operation) => string.Create(CultureInfo.InvariantCulture,
         $"  {operation.Number,5} client {operation.Client}: {operation.Invoked.TotalSeconds:0.000000} to "
-        + $"{operation.Returned?.TotalSeconds,10:0.000000} {operation.Input} -> {operation.Outcome} "
-        + $"{operation.Output ?? operation.Error}");
+        + $"{operation.Returned?.TotalSeconds,10:0.000000} "
+        + $"{(operation.Input is IdempotentCommand keyed ? $"{keyed.Command} with key {keyed.Key}" : operation.Input)}"
+        + $" -> {operation.Outcome} {operation.Output ?? operation.Error}");
 
     static string Sentence(string problem, FailureFacts facts) =>
         string.Create(CultureInfo.InvariantCulture,
