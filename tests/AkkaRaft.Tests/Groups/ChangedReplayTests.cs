@@ -110,6 +110,19 @@ public sealed class ChangedReplayTests
         (await cluster.Start<OwnedWallet>(1).Query(new Funds(), timeout: Patience)).ShouldBe(0);
     }
 
+    [Fact]
+    public async Task A_transactional_machine_is_exempt()
+    {
+        await using var cluster = new LocalCluster(1, more: Crashes);
+        var client = await cluster.StartAll<TransactionalWallet>();
+        await client.Propose(new PayIn(101), Patience);
+        await client.Verify(Patience);
+        await cluster.Stop(1);
+
+        cluster.Configure("wallet.fee = 2");
+        (await cluster.Start<TransactionalWallet>(1).Query(new Funds(), timeout: Patience)).ShouldBe(100);
+    }
+
     [Theory, InlineData("max-format = 5"), InlineData("state-check = off")]
     public async Task The_log_has_no_digest_with(string setting)
     {
@@ -276,6 +289,17 @@ public sealed class ChangedReplayTests
         {
             Version(2);
             Command((PayOut pay) => Take(pay.Amount + 2), since: 2);
+        }
+    }
+
+    /// <summary>A digest would cover the initial value of its fee.</summary>
+    public sealed class TransactionalWallet : TransactionalStateMachine
+    {
+        public TransactionalWallet()
+        {
+            var (funds, fee) = (Cell("funds", 0), Cell("fee", Context.System.Settings.Config.GetInt("wallet.fee", 1)));
+            Command((PayIn pay) => funds.Value += pay.Amount - fee.Value);
+            Query((Funds _) => funds.Value);
         }
     }
 

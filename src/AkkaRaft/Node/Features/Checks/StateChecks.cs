@@ -35,6 +35,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     LogIndex _endedAt;
     bool _awaitsAppend;
     bool _storesDigest;
+    bool _isTransactional;
     (DigestRange Range, TimeSpan Since, TimeSpan Last) _asked;
     TimeSpan _idleSince = context.Now.Monotonic;
     LogIndex _lastRun;
@@ -68,8 +69,8 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     /// Whether the log gets digests for <see cref="ReplayCheck"/>. A false alarm there stops a node, so a snapshot of
     /// fields counts only if the user has promised that it is equal for equal states, and a custom serializer never.
     /// </summary>
-    bool StoresDigests => node.State.LastMoment.Format >= Formats.Containment && !_hasCustomSerializer
-        && context.Settings.StateCheck switch
+    bool StoresDigests => node.State.LastMoment.Format >= Formats.Containment && !_isTransactional
+        && !_hasCustomSerializer && context.Settings.StateCheck switch
         {
             RaftStateCheckMode.Off => false,
             RaftStateCheckMode.On => IsTrusted,
@@ -79,6 +80,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     public void OnApplied(EntriesApplied applied)
     {
         _lastRun = LogIndex.Max(_lastRun, applied.Output?.LastRun ?? LogIndex.Zero);
+        _isTransactional = applied.IsTransactional;
         Adopt(applied.Check);
     }
 
