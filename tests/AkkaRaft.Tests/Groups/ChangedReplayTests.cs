@@ -9,35 +9,44 @@ public sealed class ChangedReplayTests
     // A stop is then a crash: the node takes no snapshot.
     const string Crashes = "akka.coordinated-shutdown.run-by-actor-system-terminate = off\n";
 
+    const int LastRow = 40;
+
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    [Theory, InlineData("memory"), InlineData("disk")]
-    public async Task A_single_node_stops_before_it_serves_or_stores_the_changed_state(string store)
+    [Theory, InlineData(1, "disk"), InlineData(3, "memory")]
+    public async Task A_node_stops_before_it_serves_or_stores_the_changed_state(int nodes, string store)
     {
-        await using var cluster = new LocalCluster(1,
+        await using var cluster = new LocalCluster(nodes,
             more: Crashes + $"akka.raft {{ table-store = {store}, state-check-interval = 100ms }}");
         var client = await cluster.StartAll<Wallet>();
+        var first = await client.ProposeDetailed(new PayOut(1000), Patience);
+        var refused = await client.Changes<bool>("withdrawals").FirstAsync();
         await Pay(client);
         var last = LogIndex.Zero;
-        for (var row = 0; row < 20; row++) last = (await client.ProposeDetailed(new Fill(row, 1, 2000))).Index;
+        for (var row = 0; row <= LastRow; row++) last = (await client.ProposeDetailed(new Fill(row, 1, 2000))).Index;
         await Eventually.Holds("a background check",
             async () => (await cluster.Groups[1].GetStatus()).StateCheck.CheckedAt > last);
         await cluster.Stop(1);
+        // The others have a leader, so the node returns as a follower.
+        if (nodes > 1) await cluster.Groups[2].Query(new Funds(), timeout: Patience);
 
         // Snapshots are due, and the write buffers are full, long before the replay reaches the check.
         cluster.Configure("akka.raft { apply-max-entries = 2, snapshot { entries = 4, bytes = 4000 } }");
-        var (atWithdrawal, mayContinue) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var (atLastRow, mayContinue) = (new TaskCompletionSource(), new TaskCompletionSource());
         var system = cluster.NewSystem(1);
-        var changed = Raft.Get(system).Start(Props.Create(() => new PausingWallet(atWithdrawal, mayContinue.Task)),
+        var changed = Raft.Get(system).Start(Props.Create(() => new PausingWallet(atLastRow, mayContinue.Task)),
             RaftSettings.Create(system));
-        await atWithdrawal.Task.WaitAsync(Patience);
+        await atLastRow.Task.WaitAsync(Patience);
         var read = changed.Query(new Funds(), ReadConsistency.Local);
-        var change = changed.Changes<bool>("withdrawals").FirstAsync().AsTask();
-        await changed.GetStatus();
+        var change = changed.Changes<bool>("withdrawals", refused.Position).FirstAsync().AsTask();
+        var status = await changed.GetStatus();
         mayContinue.SetResult();
 
         (await Refusal(changed)).ShouldContain("replaying entries 1 to ");
-        (read.IsCompletedSuccessfully, change.IsCompletedSuccessfully).ShouldBe((false, false));
+        // The client may have asked another node meanwhile.
+        if (read.IsCompletedSuccessfully) (await read).ShouldBe(0);
+        if (change.IsCompletedSuccessfully) (await change).Value.ShouldBeTrue();
+        (status.Snapshot.Last?.Index ?? LogIndex.Zero).ShouldBeLessThan(first.Index);
         await cluster.Stop(1);
         (await cluster.Start<Wallet>(1).Query(new Funds(), timeout: Patience)).ShouldBe(0);
     }
@@ -79,7 +88,7 @@ public sealed class ChangedReplayTests
         cluster.Configure("akka.raft.accept-changed-replay = on");
         var accepting = cluster.Start<DearerWallet>(1);
         (await accepting.Query(new Funds(), timeout: Patience)).ShouldBe(101);
-        await Eventually.Holds("a snapshot", async () => (await accepting.GetStatus()).Snapshot is not null);
+        await Eventually.Holds("a snapshot", async () => (await accepting.GetStatus()).Snapshot.Last is not null);
         await cluster.Stop(1);
 
         cluster.Configure("akka.raft.accept-changed-replay = off");
@@ -252,13 +261,15 @@ public sealed class ChangedReplayTests
             });
             Command((Fill fill) =>
             {
-                foreach (var row in Enumerable.Range(fill.First, fill.Rows)) filler[row] = new byte[fill.Bytes];
+                foreach (var row in Enumerable.Range(fill.First, fill.Rows)) filler[row] = Filler(row, fill.Bytes);
                 return fill.Rows;
             });
             Query((Funds _) => _funds.Value);
         }
 
         protected virtual int Fee() => _fee;
+
+        protected virtual byte[] Filler(int row, int bytes) => new byte[bytes];
 
         protected bool Take(int amount)
         {
@@ -273,13 +284,14 @@ public sealed class ChangedReplayTests
         protected override int Fee() => 2;
     }
 
-    public sealed class PausingWallet(TaskCompletionSource atWithdrawal, Task mayContinue) : Wallet
+    public sealed class PausingWallet(TaskCompletionSource atLastRow, Task mayContinue) : Wallet
     {
-        protected override int Fee()
+        protected override int Fee() => 2;
+
+        protected override byte[] Filler(int row, int bytes)
         {
-            atWithdrawal.SetResult();
-            mayContinue.Wait(Patience);
-            return 2;
+            if (row == LastRow && atLastRow.TrySetResult()) mayContinue.Wait(Patience);
+            return base.Filler(row, bytes);
         }
     }
 
