@@ -173,6 +173,8 @@ internal sealed class SimulationStage(int seeds) : Stage
             ["AKKARAFT_HUNT_SEEDS"] = seeds.ToString(CultureInfo.InvariantCulture),
             ["AKKARAFT_HUNT_FAULTS"] = IsIn(Actions, tree, mutant) ? "Recoveries,All" : FaultsFor(mutant),
             ["AKKARAFT_HUNT_MACHINES"] = IsIn(Actions, tree, mutant) ? "actions"
+                : IsIn(["Transactions", "Idempotency"], tree, mutant) ? "bank,reminders"
+                : IsIn(["Proposals.cs"], tree, mutant) ? "map,tables,bank"
                 : IsIn(["Tables"], tree, mutant) ? "tables-on-disk,tables" : "map,tables",
             ["AKKARAFT_SHRINK"] = "0",
         }, time, stop);

@@ -28,7 +28,7 @@ internal sealed class TransactionBook
             (entry.Id, PayloadReference.In(logged.Command)?.Checksum ?? logged.Command.Checksum, logged.Stamp))
         : null;
 
-    /// <summary>The client's command that an entry holds, or that its transaction answers with a result; else null.</summary>
+    /// <summary>The client's command that an entry holds, or that its transaction answers with a result.</summary>
     public Payload? CommandOf(LogEntry entry) => entry is CommandEntry { IsTransaction: false } command
         ? command.Command
         : Find(entry) is { IsSkipped: false, HasFailed: false } transaction ? transaction.Command : null;

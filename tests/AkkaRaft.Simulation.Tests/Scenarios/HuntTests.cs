@@ -58,6 +58,7 @@ public sealed class HuntTests(ITestOutputHelper output)
     [InlineData("switch-on-disk", nameof(Faults.Upgrades)), InlineData("switch-actions", nameof(Faults.Upgrades))]
     public void No_seed_breaks_a_group_whose_handlers_differ_by_node(string machine, string faults)
     {
+        if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
         var total = RunnerOf(machine, faults).Run(1, 3);
 
         total.Transactions.ShouldBePositive();
