@@ -47,6 +47,8 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
     {
         json.WriteStartObject();
         if (transaction.IsSkipped) json.WriteBoolean("skipped", true);
+        if (transaction.Repeats > 0) json.WriteNumber("repeats", transaction.Repeats);
+        if (transaction.IsResultDropped) json.WriteBoolean("result_dropped", true);
         switch (transaction.Cause is { } cause ? NoteFormat.Read(cause) : null)
         {
             case TimerFired fired:

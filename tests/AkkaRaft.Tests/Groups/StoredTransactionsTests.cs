@@ -98,6 +98,19 @@ public sealed class StoredTransactionsTests
     }
 
     [Fact]
+    public async Task A_repeat_of_an_idempotency_key_names_the_first_command()
+    {
+        await using var cluster = new LocalCluster(1, more: Patient);
+        var group = Start(cluster);
+        for (var i = 0; i < 2; i++) await group.Propose(new Lend("emma", "ann").WithIdempotencyKey("key"));
+
+        var all = (await StopAndRead(cluster)).FindAll(entry => entry.IsTransaction);
+
+        WithoutPosition(all[0]).ShouldContain("\n  put  ~idempotency-keys  ");
+        WithoutPosition(all[1]).ShouldBe($"{Types}.Lend  repeats: {all[0].Id.Index}  result: 1");
+    }
+
+    [Fact]
     public async Task A_large_transaction_is_shown_whole_after_its_fragments()
     {
         await using var cluster = new LocalCluster(1, more: Patient);

@@ -41,7 +41,7 @@ public sealed class TransactionFormatTests
 
     [Fact]
     public void The_reader_and_the_writer_reproduce_the_bytes_of_the_generated_code() =>
-        Write.List[0, 8].List[1, 3].Select(Cause, Bytes, Gen.Int[0, 3]).Sample((batch, cause, result, outcome) =>
+        Write.List[0, 8].List[1, 3].Select(Cause, Bytes, Gen.Int[0, 4]).Sample((batch, cause, result, outcome) =>
         {
             // Both keep targets from one transaction to the next.
             var reader = new TransactionReader(new TableStore(new ApplyScope(), new ReplicatedState(), 1));
@@ -55,6 +55,7 @@ public sealed class TransactionFormatTests
                 generated.Result = answer is null ? null : EntryFormat.Write(answer);
                 generated.Failure = failure is null ? null : NoteFormat.Write(failure);
                 generated.IsSkipped = outcome == 3;
+                if (outcome == 4) (generated.Repeats, generated.IsResultDropped) = (300, result.IsEmpty);
                 var payload = new Payload(Payload.TransactionId, "Pay", generated.ToByteArray());
 
                 var read = reader.Read(payload);
