@@ -22,6 +22,9 @@ internal sealed class JsonInput
     /// </summary>
     public List<UnknownMember>? Unknown { get; set; }
 
+    /// <inheritdoc cref="DecodedPayload.Defaulted" />
+    public List<UnknownMember>? Defaulted { get; set; }
+
     public PayloadTypes Types { get; private set; } = null!;
 
     /// <summary>
@@ -50,7 +53,7 @@ internal sealed class JsonInput
         var input = _spare ?? new JsonInput();
         _spare = null;
         (input.Types, input.IsOfOtherVersion, input.Unknown, input.Identities) = (types, false, null, identities);
-        (input.RunsCallbacks, input.IsState) = (isExtended, isState);
+        (input.RunsCallbacks, input.IsState, input.Defaulted) = (isExtended, isState, null);
         var read = input.ReadExact(ref reader, form, type);
         identities?.Finish();
         (input.Types, input.Identities) = (null!, null);
@@ -58,7 +61,7 @@ internal sealed class JsonInput
         if (reader.BytesConsumed != bytes.Length) throw new SerializationException("there are bytes after the object");
         return new DecodedPayload(
             read ?? throw new SerializationException("there is no object in the bytes"), input.IsOfOtherVersion,
-            input.Unknown);
+            input.Unknown) { Defaulted = input.Defaulted };
     }
 
     /// <summary>Creates a reader that is positioned at the first token.</summary>

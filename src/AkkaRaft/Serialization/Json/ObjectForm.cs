@@ -129,8 +129,12 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
             reader.Read();
             if (index < 0)
             {
-                if (version.LeavesOut(i, ref reader))
-                    (input.Unknown ??= []).Add(new UnknownMember(TypeNames.Of(typeof(T)), version.Members[i].Name));
+                if (version.IsNew(i))
+                {
+                    (version.Members[i].HasNonDefaultValue(ref reader) ? input.Unknown ??= [] : input.Defaulted ??= [])
+                        .Add(new UnknownMember(TypeNames.Of(typeof(T)), version.Members[i].Name));
+                }
+
                 reader.Skip();
                 continue;
             }

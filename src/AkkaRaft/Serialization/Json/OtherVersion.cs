@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace AkkaRaft.Serialization;
 
 /// <summary>Maps the members that another version of a type wrote to those of the current version.</summary>
@@ -21,9 +19,8 @@ internal sealed class OtherVersion
     /// <summary>For each stored member, its index in the current type, or -1 if the type lacks it.</summary>
     public int[] Indexes { get; }
 
-    /// <summary>Whether reading into the current type drops this member's value.</summary>
-    public bool LeavesOut(int member, ref Utf8JsonReader reader) =>
-        _isNew[member] && Members[member].HasNonDefaultValue(ref reader);
+    /// <summary>Whether the current type neither has this member, nor declares it as removed.</summary>
+    public bool IsNew(int member) => _isNew[member];
 
     // A newer version may have renamed a member; its former name may be known here.
     static string LocalName(TypeContract contract, StoredMember member, HashSet<string> storedNames) =>

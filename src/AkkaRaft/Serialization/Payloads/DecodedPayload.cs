@@ -6,7 +6,18 @@ namespace AkkaRaft.Serialization;
 /// members than they do.</param>
 /// <param name="Unknown">The stored members that only newer versions of the types have. Null if there are none.</param>
 internal readonly record struct DecodedPayload(object Value, bool IsOfOtherVersion = false,
-    IReadOnlyList<UnknownMember>? Unknown = null);
+    IReadOnlyList<UnknownMember>? Unknown = null)
+{
+    /// <summary>Further such members, whose value is what their writer gives as the default.</summary>
+    public IReadOnlyList<UnknownMember>? Defaulted { get; init; }
+
+    /// <summary>
+    /// Counts those as unknown too. A writer cannot always tell its default: a constructor may derive it from other
+    /// members. A stored value that lost such a member would come back changed.
+    /// </summary>
+    public DecodedPayload AsStored() =>
+        Defaulted is null ? this : this with { Unknown = [.. Unknown ?? [], .. Defaulted], Defaulted = null };
+}
 
 /// <summary>A member in stored data that this node's version of the type does not have.</summary>
 internal readonly record struct UnknownMember(string Type, string Name);

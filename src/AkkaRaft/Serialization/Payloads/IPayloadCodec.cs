@@ -94,6 +94,6 @@ internal interface IPayloadCodec
     /// <summary>Like <see cref="Decode"/>, and reports how the writer's version of the types differs.</summary>
     DecodedPayload Inspect(Payload payload) => new(Decode(payload));
 
-    /// <summary>Like <see cref="Inspect"/>, with all types that <see cref="Decode"/> reads.</summary>
-    DecodedPayload InspectStored(Payload payload) => Inspect(payload);
+    /// <summary>Like <see cref="Inspect"/>, for a stored value, and with all types that can be decoded.</summary>
+    DecodedPayload InspectStored(Payload payload) => Inspect(payload).AsStored();
 }

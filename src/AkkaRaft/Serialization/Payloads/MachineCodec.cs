@@ -93,7 +93,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public object Decode(Payload payload) => _process.Decode(payload);
 
-    public DecodedPayload InspectStored(Payload payload) => _process.Inspect(payload);
+    public DecodedPayload InspectStored(Payload payload) => _process.Inspect(payload).AsStored();
 
     public object DecodeState(Payload payload) => _process.DecodeState(payload);
 

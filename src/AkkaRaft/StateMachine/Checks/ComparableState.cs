@@ -21,15 +21,19 @@ internal readonly record struct ComparableState(ulong Contracts, long Count, IEn
 internal readonly record struct ComparedRow(string Table, ReadOnlyMemory<byte> Key, Func<object?> Value)
 {
     /// <summary>
-    /// A value of a transactional group, which may be of another build. If this one cannot read it, its bytes are
-    /// compared: a transaction gave every replica the same. Only the machine's own types decide that, so all replicas
-    /// with equal contracts decide alike.
+    /// A value of a transactional group, which may be of another build. If this one cannot read it, or fills a member
+    /// that it lacks with a new value each time, its bytes are compared: a transaction gave every replica the same.
+    /// Only the machine's own types decide that, so all replicas with equal contracts decide alike.
     /// </summary>
     public static CanonicalBytes OfTransactional(Payload stored, IPayloadCodec codec)
     {
         try
         {
-            return new CanonicalBytes(codec.Canonical(codec.Inspect(stored).Value));
+            var read = codec.Inspect(stored);
+            var bytes = codec.Canonical(read.Value);
+            var isStable = !read.IsOfOtherVersion
+                || bytes.Span.SequenceEqual(codec.Canonical(codec.Inspect(stored).Value).Span);
+            return new CanonicalBytes(isStable ? bytes : stored.Bytes);
         }
         catch (PayloadUnreadableException)
         {

@@ -232,10 +232,11 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
                     : Decode(stored, codec)))));
     }
 
-    // A cell's initial value is not stored, but handlers and queries see it, so it is compared too.
+    // A cell's initial value is not stored, but handlers and queries see it, so it is compared too. Not in a
+    // transactional group, where it may be edited like a handler.
     TableImage ToCompare(StoredTable table, IPayloadCodec codec)
     {
-        if (table is not { Initial: { } initial, Rows.Count: 0 })
+        if (table is not { Initial: { } initial, Rows.Count: 0 } || state.IsTransactional)
             return table.Freeze(Disk?.Version ?? IRowFile.Latest);
         var written = new StoredTable(table.Name, table.KeyShape);
         written.Rows.Put(initial is ReadOnlyMemory<byte> bytes ? written.RowOf([], ValueForm.Bytes, bytes.Span)

@@ -16,6 +16,9 @@ internal sealed class BatchEvaluator
     /// <summary>A batch ends at about this size, and after this time, so that queries are not held up.</summary>
     const int MaxBatchBytes = 1024 * 1024;
 
+    /// <summary>The rows in the undo log count less toward that size, because they never leave this node.</summary>
+    const int ReplacedPerByte = 16;
+
     static readonly TimeSpan MaxBatchTime = TimeSpan.FromMilliseconds(5);
 
     readonly TableStore _tables;
@@ -44,8 +47,7 @@ internal sealed class BatchEvaluator
         try
         {
             _start.Observer?.EvaluationBegins();
-            foreach (var entry in batch.Unapplied) Stage(entry);
-            var output = Run(batch);
+            var output = Run(batch, bytes: batch.Unapplied.Sum(Stage) / ReplacedPerByte);
             _tables.Undo.RollBackTo(0);
             _overlay.Clear();
             _commands.Reset();
@@ -58,21 +60,24 @@ internal sealed class BatchEvaluator
         }
     }
 
-    // The node sends only entries of earlier batches that were no barrier.
-    void Stage(LogEntry entry)
+    /// <summary>Stages an entry of an earlier batch. The node sends none of a batch that was a barrier.</summary>
+    /// <returns>The bytes of the rows that it replaces.</returns>
+    long Stage(LogEntry entry)
     {
-        if (entry is not CommandEntry command) return;
-        var transaction = _reader.Read(command.Command);
+        if (entry is not CommandEntry command) return 0;
+        var (transaction, replaced) = (_reader.Read(command.Command), 0L);
         _overlay.Add(command.Stamp, transaction);
         foreach (var write in transaction.Writes)
         {
-            if (write.Table is not null) write.ApplyToTable(_tables.Undo);
+            if (write.Table is not null) replaced += write.ApplyToTable(_tables.Undo).Bytes?.Length ?? 0;
         }
+
+        return replaced;
     }
 
-    BatchEvaluated Run(EvaluateBatch batch)
+    BatchEvaluated Run(EvaluateBatch batch, long bytes)
     {
-        var (output, began, bytes) = (new BatchEvaluated(batch.Basis), _start.Time.GetTimestamp(), 0L);
+        var (output, began) = (new BatchEvaluated(batch.Basis), _start.Time.GetTimestamp());
         foreach (var candidate in batch.Candidates)
         {
             var proposal = candidate.Proposal;
@@ -125,8 +130,7 @@ internal sealed class BatchEvaluator
             if (failed is not null) output.Failures = output.Failures.Add(failed);
             _overlay.Add(proposal.Stamp, transaction);
             _start.Observer?.Evaluated(id, proposal, payload);
-            // The undo log holds the replaced rows, which never leave this node.
-            return payload.Size + (_commands.ReplacedBytes / 16);
+            return payload.Size + (_commands.ReplacedBytes / ReplacedPerByte);
         }
     }
 

@@ -90,7 +90,9 @@ internal sealed class CommandEvaluator(
         object command;
         try
         {
-            command = candidate.TakeDecoded() ?? _transaction.Read(start.Codec.InspectStored(entry.Command));
+            // Admission has checked the members of a client's command.
+            command = candidate.Proposal.Note is null ? candidate.TakeDecoded() ?? start.Codec.Decode(entry.Command)
+                : _transaction.Read(start.Codec.InspectStored(entry.Command));
         }
         catch (PayloadUnreadableException cause)
         {

@@ -13,6 +13,8 @@ public sealed class Purse
     public int Coins { get; set; }
 
     public string Filler { get; set; } = "";
+
+    public Guid Id { get; init; } = Guid.NewGuid();
 }
 
 /// <summary>A transactional machine without an actor. A test evaluates batches on it, and applies entries.</summary>
@@ -23,13 +25,14 @@ internal sealed class BareLeader
     readonly List<Func<RunHandler, object?>> _handlers = [];
     readonly SteppedTime _time = new();
     readonly IPayloadCodec _codec;
+    readonly TableStore _store;
 
     /// <param name="types">The registry of its process.</param>
     /// <param name="declares">False for a build that has none of the tables, types and handlers.</param>
     public BareLeader(PayloadTypes types, bool declares = true)
     {
         var machine = new MachineDefinition(GetType()) { TransactionsSince = 1 };
-        var store = new TableStore(Scope, State, 1);
+        var store = _store = new TableStore(Scope, State, 1);
         machine.Add(store);
         KeyTables.Declare(store);
         _codec = new MachineCodec(types);
@@ -125,6 +128,16 @@ internal sealed class BareLeader
         output.Fault.ShouldBeNull();
         return output.Results;
     }
+
+    /// <summary>Stores purse 1 as another build has serialized it.</summary>
+    public void StorePurse(Payload purse)
+    {
+        var keys = new KeyType(typeof(int));
+        var table = _store.Named("purses", keys.Shape);
+        table.Rows.Put(table.RowOf(keys.Encode(1), purse));
+    }
+
+    public ulong[] Hashes() => [.. Replica.Compare()!.Value.Rows.Select(row => row.Hash(_codec))];
 
     public LogIndex OpenSession() =>
         Apply([new OpenSessionEntry(Basis().First, default, Limits) { Moment = Moment }])[0].Opened!.Session;

@@ -120,6 +120,16 @@ public sealed class BatchEvaluatorTests : CodecTest
         }
     }
 
+    [Fact]
+    public void The_rows_that_unapplied_batches_replace_count_toward_a_barrier()
+    {
+        _leader.Rules = EvaluationRules.Unfragmented;
+        foreach (var key in new[] { 1, 2 }) _leader.Run(() => (_leader.Texts[key] = new string('x', 9 << 20)).Length);
+
+        _leader.Evaluate(_leader.Command(() => _leader.Texts.Remove(1))).IsBarrier.ShouldBeFalse();
+        _leader.Evaluate(_leader.Command(() => _leader.Texts.Remove(2))).IsBarrier.ShouldBeTrue();
+    }
+
     [Theory, InlineData(10_000, 10_000), InlineData(10_000, 50_000), InlineData(10_000, 1)]
     public void A_large_transaction_runs_again_at_its_final_index_on_a_fresh_command(int first, int later)
     {
