@@ -40,7 +40,8 @@ public sealed class PageSizeTests(PageSizeTests.SmallAnswers host) : IClassFixtu
     [Fact]
     public void A_page_counts_the_escapes_of_its_keys()
     {
-        using var machine = new MachineTester<CoordinationMachine>();
+        using var machine = new MachineTester<CoordinationMachine>
+            { Limits = RaftSettings.Default.WithMaxPayloadSize(4 << 20) };
         for (var key = 0; key < 900; key++) machine.Apply(PutKey.Command($"{key}".PadRight(1024, '\x01'), []));
 
         var page = machine.Query(new GetKeys("", "", null, 1000));

@@ -7,7 +7,8 @@ public sealed class MachineTests : IDisposable
     static readonly PageQuery AllEvents = new(PageKind.AllEvents, "", 0, long.MaxValue);
     static readonly PageQuery Tagged = new(PageKind.EventsOfTag, "tag", 0, long.MaxValue);
 
-    readonly TestKit.MachineTester<PersistenceMachine> _machine = new();
+    readonly TestKit.MachineTester<PersistenceMachine> _machine =
+        new() { Limits = RaftSettings.Default.WithMaxPayloadSize(16 << 20) };
 
     public void Dispose() => _machine.Dispose();
 
