@@ -39,15 +39,17 @@ public sealed class ChangedReplayTests
         await atLastRow.Task.WaitAsync(Patience);
         var read = changed.Query(new Funds(), ReadConsistency.Local);
         var change = changed.Changes<bool>("withdrawals", refused.Position).FirstAsync().AsTask();
-        var status = await changed.GetStatus();
+        await changed.GetStatus();
         mayContinue.SetResult();
 
         (await Refusal(changed)).ShouldContain("replaying entries 1 to ");
         // The client may have asked another node meanwhile.
         if (read.IsCompletedSuccessfully) (await read).ShouldBe(0);
         if (change.IsCompletedSuccessfully) (await change).Value.ShouldBeTrue();
-        (status.Snapshot.Last?.Index ?? LogIndex.Zero).ShouldBeLessThan(first.Index);
         await cluster.Stop(1);
+        using (var stored = RaftStoredData.Open(cluster.FileNamed("1")))
+            (stored.SnapshotLast?.Index ?? LogIndex.Zero).ShouldBeLessThan(first.Index);
+
         (await cluster.Start<Wallet>(1).Query(new Funds(), timeout: Patience)).ShouldBe(0);
     }
 
