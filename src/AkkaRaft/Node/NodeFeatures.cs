@@ -40,7 +40,7 @@ internal sealed class NodeFeatures
         Resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
         var digests = new ReplicaDigests(context, node);
-        var build = new MachineBuild(context.Options.Machine.Type);
+        var build = new MachineBuild(context.Options.Machine.Type, types);
         var checks = new StateChecks(context, node, proposals, peers, hints, agreement, digests, types.Machine, build);
         var failures = new CommandFailures(context, node, proposals, checks);
         Doubt = new StateDoubt(context, node, checks, Resync, Transfers, retained.Replays);

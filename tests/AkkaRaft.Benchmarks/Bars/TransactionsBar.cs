@@ -50,11 +50,12 @@ internal sealed class TransactionsBar(BarRun run)
 
     async Task<BarResult[]> Writes()
     {
-        var loads = await Loads("writes", relay: null, 1000, 100, 1);
+        var loads = await Loads("writes", relay: null, 1000, 100, 8, 1);
         return
         [
             Rate("writes/s, 1000 in flight", 0.8, loads[1000]),
             Rate("writes/s, 100 in flight", 0.8, loads[100]),
+            Rate("writes/s, 8 in flight", null, loads[8]),
             Cost("p50 microseconds of one write", 1.15, loads[1], load => load.P50),
             Cost("a follower's CPU microseconds per write, 1000 in flight", 1, loads[1000], load => load.FollowerCpu),
             Cost("a follower's CPU microseconds per write, 100 in flight", 1, loads[100], load => load.FollowerCpu),
@@ -164,7 +165,7 @@ internal sealed class TransactionsBar(BarRun run)
         return round % 2 == 0 ? (first, second) : (second, first);
     }
 
-    static BarResult Rate(string work, double goal, List<(Figures Ours, Figures Peer)> rounds) =>
+    static BarResult Rate(string work, double? goal, List<(Figures Ours, Figures Peer)> rounds) =>
         BarResult.Beside(Peer, work, goal, [.. rounds.Select(one => (one.Ours.PerSecond, one.Peer.PerSecond))]);
 
     static BarResult Cost(string work, double? goal, List<(Figures Ours, Figures Peer)> rounds,

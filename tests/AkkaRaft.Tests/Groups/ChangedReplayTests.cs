@@ -222,6 +222,18 @@ public sealed class ChangedReplayTests
         return cluster;
     }
 
+    [Fact]
+    public async Task A_checksum_that_covers_a_new_field_is_not_compared_with_the_old_one()
+    {
+        await using var cluster = new LocalCluster(1, more: Crashes);
+        var client = await cluster.StartAll<Sum>();
+        await client.Propose(new PayIn(5), Patience);
+        await client.Verify(Patience);
+        await cluster.Stop(1);
+
+        (await cluster.Start<SumWithPayouts>(1).Query(new Funds(), timeout: Patience)).ShouldBe(5);
+    }
+
     static async Task Pay(RaftClient client)
     {
         await client.Propose(new PayIn(101), Patience);
@@ -279,6 +291,29 @@ public sealed class ChangedReplayTests
             _funds.Value -= amount;
             return true;
         }
+    }
+
+    public class Sum : RaftStateMachine
+    {
+        int _funds;
+
+        public Sum()
+        {
+            Command((PayIn pay) => _funds += pay.Amount);
+            Query((Funds _) => _funds);
+            StateChecksum(() => Mix(_funds));
+        }
+
+        protected virtual long Mix(long funds) => funds;
+    }
+
+    public sealed class SumWithPayouts : Sum
+    {
+        int _payouts;
+
+        public SumWithPayouts() => Command((PayOut _) => ++_payouts > 0);
+
+        protected override long Mix(long funds) => (31 * funds) + _payouts;
     }
 
     public sealed class DearerWallet : Wallet

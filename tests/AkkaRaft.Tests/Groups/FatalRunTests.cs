@@ -11,10 +11,10 @@ public sealed class FatalRunTests
     readonly TaskCompletionSource _release = new();
     int _runs;
 
-    [Fact]
-    public async Task A_command_that_blocks_two_leaders_fails_and_the_third_serves()
+    [Theory, InlineData("on"), InlineData("off")]
+    public async Task A_command_that_blocks_two_leaders_fails_and_the_third_serves(string sessions)
     {
-        await using var cluster = new LocalCluster(3, more: ShortStalls);
+        await using var cluster = new LocalCluster(3, more: $"{ShortStalls}\nakka.raft.client.sessions = {sessions}");
         var client = await StartBlocking(cluster);
         try
         {

@@ -75,9 +75,9 @@ public sealed class FatalHandlersTests : IDisposable
     [Fact]
     public void A_node_keeps_only_its_latest_deaths()
     {
-        for (var run = 1; run <= HandlerDeath.MaxPerNode + 1; run++) DieIn(run);
+        for (var run = 1; run <= HandlerDeath.MaxPerNode + 1; run++) DieIn((2 * run) + 1);
 
-        _fatal.Own.Select(death => (int)death.Run).ShouldBe(Enumerable.Range(2, HandlerDeath.MaxPerNode));
+        _fatal.Own.Select(death => (int)death.Run / 2).ShouldBe(Enumerable.Range(2, HandlerDeath.MaxPerNode));
     }
 
     [Fact]
@@ -94,10 +94,12 @@ public sealed class FatalHandlersTests : IDisposable
     }
 
     [Fact]
-    public void Commands_without_an_identity_are_not_counted()
+    public void A_crash_in_a_command_that_no_client_repeats_is_not_counted()
     {
-        DieIn(0);
-        DieIn(0);
+        var run = HandlerRunId.Of(new Proposal(1, new Payload(1, "", new byte[1])));
+
+        DieIn(run);
+        DieIn(run);
 
         _fatal.Own.ShouldBeEmpty();
     }

@@ -52,7 +52,8 @@ internal sealed class HandlerMarker : IDisposable
         LastCrash = Explain(work, number, handler);
 
         List<HandlerDeath> deaths = [.. DeathsIn(page)];
-        if (work == MachineWork.Transaction && number != 0 && running != BitConverter.ToInt64(page, CountedAt))
+        if (work == MachineWork.Transaction && HandlerRunId.OutlivesCrash(number)
+            && running != BitConverter.ToInt64(page, CountedAt))
             deaths.Add(new HandlerDeath(number, handler));
         Deaths = build == BitConverter.ToInt64(page, BuildAt) ? [.. deaths.TakeLast(HandlerDeath.MaxPerNode)] : [];
 

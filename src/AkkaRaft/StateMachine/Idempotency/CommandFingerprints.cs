@@ -23,9 +23,11 @@ internal sealed class CommandFingerprints(IPayloadCodec codec)
             { Names = { names }, Contracts = contracts, Value = XxHash3.HashToUInt64(codec.Canonical(command).Span) };
     }
 
-    // A renamed type has its former names too, so the builds before and after the renaming have one in common.
-    public static bool Match(Proto.CommandFingerprint first, Proto.CommandFingerprint repeat) =>
-        first.Names.Any(repeat.Names.Contains) && (first.Contracts != repeat.Contracts || first.Value == repeat.Value);
+    // A renamed type has its former names too, so the builds before and after the renaming have one in common. The
+    // value proves nothing if it changes with each decoding: a member that an older client lacks may start at random.
+    public bool Match(Proto.CommandFingerprint first, Proto.CommandFingerprint repeat, Payload sent) =>
+        first.Names.Any(repeat.Names.Contains) && (first.Contracts != repeat.Contracts || first.Value == repeat.Value
+            || Of(codec.Decode(sent)).Value != repeat.Value);
 
     (ulong[] Names, ulong Contracts) Describe(Type type) => _types.TryGetValue(type, out var known) ? known
         : _types[type] = ([.. codec.NamesOf(type).Select(name => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name)))],

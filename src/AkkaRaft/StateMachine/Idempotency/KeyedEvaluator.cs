@@ -56,7 +56,11 @@ internal sealed class KeyedEvaluator(TableStore store, IPayloadCodec codec, Comm
         }
 
         var (now, limits) = (entry.Moment.Clock, rules.Keys);
-        if (_tables.Find(key) is { } known && known.Expires > now.Ticks) return Repeat(outcome, known, fingerprint);
+        if (_tables.Find(key) is { } known && known.Expires > now.Ticks)
+        {
+            return _fingerprints.Match(known.Command, fingerprint, entry.Command) ? Repeat(outcome, known)
+                : outcome with { KeyFailure = KeyFailures.Reused };
+        }
 
         _tables.Writes.Clear();
         var mark = store.Undo.Count;
@@ -78,13 +82,11 @@ internal sealed class KeyedEvaluator(TableStore store, IPayloadCodec codec, Comm
         return outcome;
     }
 
-    static HandlerOutcome Repeat(HandlerOutcome outcome, Proto.StoredKey known, Proto.CommandFingerprint fingerprint) =>
-        !CommandFingerprints.Match(known.Command, fingerprint) ? outcome with { KeyFailure = KeyFailures.Reused }
-        : outcome with
-        {
-            Repeats = new RepeatedCommand(new LogIndex(known.Index), known.IsResultDropped),
-            Result = known.Result is { } result ? EntryFormat.Read(result, "result") : null,
-        };
+    static HandlerOutcome Repeat(HandlerOutcome outcome, Proto.StoredKey known) => outcome with
+    {
+        Repeats = new RepeatedCommand(new LogIndex(known.Index), known.IsResultDropped),
+        Result = known.Result is { } result ? EntryFormat.Read(result, "result") : null,
+    };
 
     static Proto.StoredKey ToStore(CommandEntry entry, Proto.CommandFingerprint command, Payload? result,
         TimeSpan retention) => new()

@@ -10,7 +10,6 @@ namespace AkkaRaft.StateMachine;
 /// </summary>
 internal static class HandlerRunId
 {
-    /// <returns>0 for a command without a key or a session, which no client retries.</returns>
     public static long Of(Proposal proposal) => proposal switch
     {
         { Command: { } command } when KeyedPayload.In(command) is { Key: var key } =>
@@ -19,8 +18,14 @@ internal static class HandlerRunId
         { Note: TimerFired fired } => Hash(
             [2, fired.SetAt.Value, fired.Due, (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(fired.Name))]),
         { Note: DeliveryEnded ended } => Hash([3, ended.Message.Index, ended.Message.Ordinal]),
-        _ => 0,
+        _ => Hash([5, proposal.Command!.Checksum, proposal.Command.Size]) & ~1L,
     };
+
+    /// <summary>
+    /// Whether the run is repeated after a crash. A command without a key or a session is not: only a leader that hangs
+    /// hands it back to its client. Its id stands for all equal commands, which no kill from outside may blame.
+    /// </summary>
+    public static bool OutlivesCrash(long id) => (id & 1) == 1;
 
     static long Hash(ReadOnlySpan<long> parts) => (long)(XxHash3.HashToUInt64(MemoryMarshal.AsBytes(parts)) >> 9) | 1;
 }

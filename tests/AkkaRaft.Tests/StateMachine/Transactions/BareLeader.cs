@@ -6,6 +6,8 @@ namespace AkkaRaft.Tests.StateMachine.Transactions;
 public sealed record RunHandler(int Number)
 {
     public List<int> Visits { get; init; } = [];
+
+    public Guid Trace { get; init; } = Guid.NewGuid();
 }
 
 public sealed class Purse

@@ -25,13 +25,34 @@ public sealed class OtherBuildsRowsTests : CodecTest
         With(older).Hashes().ShouldNotBe(With(older with { Coins = 99 }).Hashes());
     }
 
+    [Fact]
+    public void An_older_clients_repeat_is_recognized_although_a_new_member_starts_at_random()
+    {
+        var (leader, runs) = (new BareLeader(new PayloadTypes(ActorSystem)), 0);
+        var sent = OfOtherBuild(new OlderRunHandler(leader.Handler(_ => ++runs).Number, []));
+        var keyed = new Proposal(1, new KeyedPayload(7, sent).ToPayload());
+
+        leader.Evaluate(keyed, keyed);
+
+        leader.Commit().Select(leader.Decode).ShouldBe([1, 1]);
+    }
+
     BareLeader With(object purse)
     {
-        var (leader, other) = (new BareLeader(new PayloadTypes(ActorSystem)), new PayloadTypes(ActorSystem).Codec);
-        other.Admit([purse.GetType()]);
-        leader.StorePurse(other.Encode(purse, Formats.Newest));
+        var leader = new BareLeader(new PayloadTypes(ActorSystem));
+        leader.StorePurse(OfOtherBuild(purse));
         return leader;
     }
+
+    Payload OfOtherBuild(object value)
+    {
+        var codec = new PayloadTypes(ActorSystem).Codec;
+        codec.Admit([value.GetType()]);
+        return codec.Encode(value, Formats.Newest);
+    }
+
+    [Formerly("AkkaRaft.Tests.StateMachine.Transactions.RunHandler, AkkaRaft.Tests")]
+    public sealed record OlderRunHandler(int Number, List<int> Visits);
 
     [Formerly(Name)]
     public sealed record OlderPurse(int Coins, string Filler);

@@ -49,8 +49,7 @@ internal sealed class FatalHandlers
     /// <returns>Whether that is news for the peers.</returns>
     public bool CountCurrentRun(MachineActivity activity)
     {
-        if (activity is not { Work: MachineWork.Transaction, Number: not 0 } || _counted == (activity, activity.Steps))
-            return false;
+        if (activity.Work != MachineWork.Transaction || _counted == (activity, activity.Steps)) return false;
         _counted = (activity, activity.Steps);
         OnReport(_self,
             [.. Own.TakeLast(HandlerDeath.MaxPerNode - 1), new HandlerDeath(activity.Number, activity.ToString())]);

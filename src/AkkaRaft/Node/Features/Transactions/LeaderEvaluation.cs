@@ -10,18 +10,14 @@ namespace AkkaRaft.Node;
 /// the core append the result. If the log has grown meanwhile, the same proposals are evaluated again.
 /// </summary>
 /// <remarks>
-/// A batch need not wait until the one before it is committed: the machine stages the unapplied transactions first. It
-/// does so for each batch anew, so a batch begins only when it is large enough to be worth that.
+/// A batch need not wait until the one before it is committed: the machine stages the unapplied transactions first.
+/// That saves a few concurrent callers half a round of replication. But each batch stages them anew, which under load
+/// costs more than it saves. So behind many entries a batch waits, and grows.
 /// </remarks>
 internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, WaitingProposals waiting,
     BuildHandover handover, FatalHandlers fatal) : INodeFeature
 {
-    /// <summary>How many entries may be staged for each waiting proposal.</summary>
-    const int StagedPerProposal = 2;
-
-    /// <summary>How many entries may be staged for any batch.</summary>
-    const int FewEntries = 4;
-
+    const int MaxStaged = 16;
     const int MaxStagedBytes = 1024 * 1024;
 
     readonly Throttle _reports = new(TimeSpan.FromSeconds(10));
@@ -108,7 +104,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         if (state.Log.Last != _end) (_barrier, _end) = (state.Log.Last.Index, state.Log.Last);
         // The machine applies what it was given before it evaluates. Unsettled bytes limit it to its disk's pace.
         var staged = state.Log.Last.Index - state.Applying;
-        return state.Applying >= _barrier && staged <= Math.Max(FewEntries, StagedPerProposal * waiting.Count)
+        return state.Applying >= _barrier && staged <= MaxStaged
             && leader.UnsettledBytes < Math.Min(context.Settings.MaxPendingProposalBytes,
                 staged > 0 ? MaxStagedBytes : long.MaxValue);
     }

@@ -49,6 +49,10 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
     {
         var (members, type) = (node.State.Configuration, decoded.Value.GetType());
+        // A group that was recovered before its first leader lacks the first entry that would make it transactional.
+        if (Handover.IsInUse && !proposals.Evaluates)
+            return (null, "The group is not transactional yet: it switches when all members are up. This command was "
+                + "definitely not applied. Start the other members, or remove them.");
         // Only the leader runs a transactional group's commands, and no other member ever reads them.
         if (proposals.Evaluates ? agreement.NeedsNewerVersion(type) : !agreement.Accepts(type, members))
         {
