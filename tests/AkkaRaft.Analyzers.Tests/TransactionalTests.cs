@@ -60,6 +60,35 @@ public sealed class TransactionalTests
     [InlineData("var a = _accounts[c.Text]; a.Balance--; if (a.Balance < 0) return; _accounts[c.Text] = a;")]
     public Task A_key_gives_one_object(string body) => Snippet.ShouldReport("AKR010", InTransaction(body));
 
+    [Theory]
+    [InlineData("var a = _accounts.Select(row => row.Value).First(); [|a.Balance|]++; return a;")]
+    [InlineData("foreach (var a in _accounts.Select(row => row.Value).Where(a => a.Balance > 0)) [|a.Balance|]++;")]
+    [InlineData("foreach (var a in _accounts.Select(row => row.Value).ToList()) { a.Balance++; _accounts[a.Id] = a; }")]
+    [InlineData("var a = _accounts.Select(row => new Account { Id = row.Key }).First(); a.Balance++; return a;")]
+    [InlineData("var a = new Account(); _accounts.Add(c.Text, a); [|a.Balance|] = 5; return a;")]
+    [InlineData("var a = new Account(); _accounts[c.Text] = a; if (c.Text == a.Id) [|a.Balance|]++;")]
+    [InlineData("var a = new Account(); _accounts[c.Text] = a; a.Balance++; _accounts[a.Id] = a;")]
+    [InlineData("var a = new Account(); foreach (var id in c.Text.Split()) { _accounts[id] = a; a.Balance++; }")]
+    [InlineData("var a = new Account(); if (c.Text == a.Id) _accounts[c.Text] = a; else a.Balance++;")]
+    public Task Rows_are_followed_through_projections_and_past_their_write(string body) =>
+        Snippet.ShouldReport("AKR010", InTransaction(body));
+
+    [Theory]
+    [InlineData("return Credit(c.Text);", false)]
+    [InlineData("Credit(c.Text);", false)]
+    [InlineData("return c.Text switch { null => null, _ => Credit(c.Text) };", false)]
+    [InlineData("_accounts[c.Text] = Credit(c.Text);", true)]
+    [InlineData("var a = c.Text is null ? new Account() : Credit(c.Text); _accounts[a.Id] = a;", true)]
+    public Task A_row_that_a_helper_changes_and_returns_is_followed_to_its_caller(string body, bool isStored) =>
+        Snippet.ShouldReport("AKR010", InTransaction(body, $$"""
+            Account Credit(string id)
+            {
+                var a = _accounts[id];
+                {{(isStored ? "a.Balance" : "[|a.Balance|]")}}++;
+                return a;
+            }
+            """));
+
     [Fact]
     public Task An_injected_service_may_change_itself_to_answer() => Snippet.ShouldReport("AKR009", """
         public sealed class Ids

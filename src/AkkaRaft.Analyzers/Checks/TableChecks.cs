@@ -41,6 +41,11 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
             {
                 if (table != origins[0]) _writeBacks.CheckChange(site, subject, origins, table);
             }
+            else if (mutation.Object is not null
+                && WriteBackChecks.TableThatStored(site.Operation, origins) is { } stored)
+            {
+                _writeBacks.CheckChange(site, subject, origins, stored);
+            }
             else if ((IsCopy(origins[0]) ? site.Outlives(origins[0]) : origins.Any(site.Outlives))
                 && !SnapshotsFields(site.Handler) && !AsksService(site, origins))
             {

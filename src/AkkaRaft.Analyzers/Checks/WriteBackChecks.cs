@@ -30,6 +30,30 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
         if (!MayBeStored([copy], site, table)) findings.Add(Rules.ChangeNotStored, site);
     }
 
+    /// <summary>The table that got a new object just before this change, which is therefore not stored.</summary>
+    public static IOperation? TableThatStored(IOperation change, List<IOperation> origins)
+    {
+        // In a loop, the next pass may store the object again.
+        var earlier = change.Ancestors()
+            .TakeWhile(around => around is not ILoopOperation && around.Owner().Is(change.Owner()))
+            .OfType<IBlockOperation>().Where(block => block.Parent is not ILoopOperation || Declares(block))
+            .SelectMany(block => block.Operations).OfType<IExpressionStatementOperation>()
+            .Where(statement => statement.Syntax.Span.End <= change.Syntax.SpanStart);
+        return earlier.Select(statement => statement.Operation switch
+        {
+            ISimpleAssignmentOperation write when IsChanged(write.Value) => write.Target.WrittenTable(),
+            IInvocationOperation { TargetMethod.Name: "Add" or "TryAdd" } call
+                when call.Arguments.Length > 1 && IsChanged(call.Arguments[1].Value) => call.WrittenTable(),
+            _ => null,
+        }).FirstOrDefault(table => table is not null);
+
+        bool Declares(IBlockOperation block) =>
+            origins.Exists(origin => block.Locals.Any(local => local.Is(origin.Variable())));
+
+        bool IsChanged(IOperation value) => value.Unconverted() is ILocalReferenceOperation stored
+            && origins.Exists(origin => stored.Local.Is(origin.Variable()));
+    }
+
     bool IsWrittenBack(Site site, List<IOperation> origins, IOperation table)
     {
         var change = site.Operation;
@@ -59,8 +83,8 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
 
     // Any use of the whole value that cannot be followed may store it. A part counts only in a write to that table.
     bool MayBeStored(IEnumerable<IOperation> uses, Site site, IOperation table) =>
-        Graph.Reachable(uses, use => NextUses(use) ?? []).Any(use =>
-            NextUses(use) is null && PassesOn(use, site)
+        Graph.Reachable(uses, use => NextUses(use, site) ?? []).Any(use =>
+            NextUses(use, site) is null && PassesOn(use, site)
             || UserOf(use).Receiver() == use && HandsOutRow(UserOf(use), table)
             || IsInWrite(use, table));
 
@@ -80,9 +104,12 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
             .SelectMany(part => part.Ancestors())
             .Any(ancestor => Writes(ancestor is IAssignmentOperation write ? write.Target : ancestor, table));
 
-    // Where the value goes next: into a new object, a local or a parameter. Null if it goes elsewhere.
-    IEnumerable<IOperation>? NextUses(IOperation use) => UserOf(use) switch
+    // Where the value goes next: into a new object, a local, a parameter or a caller. Null if it goes elsewhere.
+    IEnumerable<IOperation>? NextUses(IOperation use, Site site) => UserOf(use) switch
     {
+        IReturnOperation when CallsOf(use.Owner(), site) is { Count: > 0 } calls => calls,
+        ISwitchExpressionArmOperation { Parent: { } choice } => [choice],
+        IConditionalOperation { Type: not null } choice => [choice],
         IArgumentOperation { Parent: IObjectCreationOperation creation } when creation.Type!.IsRecord => [creation],
         ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation { Parent: { } created } } =>
             [created],
@@ -95,10 +122,14 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
         _ => null,
     };
 
+    List<IOperation> CallsOf(ISymbol? method, Site site) => [.. code.OperationsOf(site)
+        .Where(operation => operation is IInvocationOperation call && call.TargetMethod.OriginalDefinition.Is(method))];
+
     static bool PassesOn(IOperation use, Site site) => UserOf(use) switch
     {
         IReturnOperation => !site.Handler.Targets.Any(target => target.OriginalDefinition.Is(use.Owner())),
-        IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation => false,
+        IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation
+            or IExpressionStatementOperation => false,
         IArgumentOperation { Parent: IInvocationOperation call } when call.TargetMethod.Emits() => false,
         var user => !Logging.IsInLogCall(use) && user.Receiver() != use,
     };

@@ -99,10 +99,16 @@ internal sealed class Mutations(SourceCode code)
     }
 
     // ToList() makes a new list of the same elements: a change of the list is local, a change of an element is not.
-    static bool SharesElements(IInvocationOperation call, bool isPart) =>
+    bool SharesElements(IInvocationOperation call, bool isPart) =>
         ElementGetters.Contains(call.TargetMethod.Name)
         || isPart && (call.TargetMethod.ContainingType.IsTableOrCell()
-            || call.TargetMethod.ContainingType.IsIn("System.Linq") && call.TargetMethod.Name != "Select");
+            || call.TargetMethod.ContainingType.IsIn("System.Linq") && !MakesElements(call));
+
+    // Select(row => row.Value) yields parts of its source, and any other Select is assumed to make new objects.
+    bool MakesElements(IInvocationOperation call) => call.TargetMethod.Name == "Select"
+        && !code.TargetsOf(call.Arguments.Last().Value).Any(selector => code.ReturnsOf(selector).Any(result =>
+            result.Unconverted() is IMemberReferenceOperation part && !code.HasBody(GetterOf(part))
+            && part.Receiver().Variable().Is(selector.Parameters[0])));
 
     static IMethodSymbol? GetterOf(IOperation value) =>
         (value as IInvocationOperation)?.TargetMethod ?? (value as IPropertyReferenceOperation)?.Property.GetMethod;
