@@ -387,6 +387,8 @@ internal sealed class SimulatedNode : INodeObserver
             return;
         // In its own term an only voter decides alone, so the failure would be the group's and not one replica's.
         if (View.State is not { } state || (state.IsOnlyVoter && entry.Term >= state.Term)) return;
+        // Nodes of an older release are no witnesses, so until the upgrade a leader decides alone as well.
+        if (_world.Options.UpgradesLibrary && entry.Moment.Format < Formats.Containment) return;
         // Each entry fails at most once, on one replica.
         if (!_world.InjectedFailures.Add(entry.Id)) return;
         _world.Note(Name, $"the handler of entry {entry.Id} throws");

@@ -12,7 +12,7 @@ internal static class ActionCommands
     {
         var timers = List(app, "timers", "Lists the timers by name.",
             (client, timeout) => client.ListTimers(timeout).Select(Line));
-        timers.Add(Operation(app, "resume", "Resumes timers that are held after a restore or recovery.", "timer",
+        timers.Add(Operation(app, "resume", "Resumes held timers.", "timer",
             (client, which, timeout) => client.ResumeTimers(which, timeout)));
         timers.Add(Operation(app, "drop", "Deletes timers, so that they never fire.", "timer",
             (client, which, timeout) => client.DropTimers(which, timeout)));
@@ -55,7 +55,7 @@ internal static class ActionCommands
         var isTimer = noun == "timer";
         var one = new Argument<string?>(isTimer ? "name" : "id")
             { Description = $"One {noun}, as the list shows it.", Arity = ArgumentArity.ZeroOrOne };
-        var held = new Option<bool>("--held") { Description = "All that are held after a restore or recovery." };
+        var held = new Option<bool>("--held") { Description = "All that are held." };
         var failed = new Option<bool>("--failed") { Description = "All that have used up their attempts." };
         var command = new Command(verb, $"{description} Exit code 1 if there is no such {noun}.") { one, held };
         if (!isTimer) command.Add(failed);

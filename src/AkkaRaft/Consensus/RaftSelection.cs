@@ -20,7 +20,7 @@ public sealed record RaftSelection
 
     RaftSelection(string? name, RaftActionState state) => (Name, State) = (name, state);
 
-    /// <summary>All that are held after a restore or a recovery.</summary>
+    /// <summary>All that are held after a restore or a recovery, and timers that could not run.</summary>
     public static RaftSelection Held { get; } = new(null, RaftActionState.Held);
 
     /// <summary>All outbox messages that have used up their attempts.</summary>

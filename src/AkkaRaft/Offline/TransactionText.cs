@@ -29,6 +29,9 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
                 {
                     { TimerFired: not null } => "timer",
                     { DeliveryEnded: not null } => "outbox",
+                    // A firing that could not run has no cause. Its one write holds the timer.
+                    null when transaction is { Failure: not null, Writes: [{ Kind: Proto.WriteKind.SetTimer }] } =>
+                        "timer",
                     _ => entry.Kind,
                 },
                 Json = Encoding.UTF8.GetString(text.WrittenSpan),

@@ -105,6 +105,11 @@ public sealed class RowChangesTests
             is [{ State: RaftActionState.Failed, Error: { } error }] && error.Contains("Urgent"));
         _delivered.ShouldBeEmpty();
         await group.ReplicasAreEqual();
+        (await group.Cluster.Groups[3].GetStatus()).Actions.Findings().First().ToString().ShouldContain("rollback");
+        await group.Cluster.Stop(3);
+        using var data = RaftStoredData.Open(Path.GetDirectoryName(group.Cluster.FolderOf(3))!);
+        data.Entries().Where(entry => entry.Kind == "timer").ShouldHaveSingleItem().Json
+            .ShouldContain("\"held\":true");
     }
 
     [Theory, InlineData(true), InlineData(false)]

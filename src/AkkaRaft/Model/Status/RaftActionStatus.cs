@@ -36,9 +36,12 @@ public sealed record RaftActionStatus
     {
         if (HeldTimers + HeldMessages > 0)
             yield return new RaftFinding(RaftCause.ActionsHeld,
-                $"{HeldTimers} timers and {HeldMessages} outbox messages are held after a restore or recovery.",
-                "They may have run already. If this cluster replaces the original, run akkaraft timers resume --held "
-                + "and akkaraft outbox retry --held. If it is a copy, drop them instead.", []);
+                $"{HeldTimers} timers and {HeldMessages} outbox messages are held after a restore or recovery"
+                + (HeldTimers > 0 ? ", or because a timer's handler could not run." : "."),
+                "After a restore they may have run already. If this cluster replaces the original, run akkaraft timers "
+                + "resume --held and akkaraft outbox retry --held. If it is a copy, drop them instead."
+                + (HeldTimers == 0 ? "" : " Without a restore, the leader's log says why the timer was held, such as a "
+                    + "rollback or a crash in its handler: deploy a build that can run it, and then resume it."), []);
         if (FailedMessages > 0)
             yield return new RaftFinding(RaftCause.OutboxFailed,
                 $"{FailedMessages} outbox messages have used up their attempts, and block later ones with their keys.",
