@@ -11,7 +11,7 @@ public sealed class CommandTypesTests
         foreach (var node in new[] { 1, 2 }) cluster.Start(node);
         cluster.Start<TallyWithDecreases>(3);
         (await cluster.Groups[1].Propose<long>(new Increase(5), Patience)).ShouldBe(5);
-        await cluster.Groups[3].TransferLeadership(new NodeId("3"), Patience);
+        await cluster.Lead(3);
 
         var refused = await Should.ThrowAsync<CommandNotAgreedException>(() =>
             cluster.Groups[3].Propose<long>(new Decrease(1), Patience));
@@ -48,7 +48,7 @@ public sealed class CommandTypesTests
         foreach (var node in new[] { 1, 2 }) cluster.Start(node);
         cluster.Start<TallyWithDecreases>(3);
         await cluster.Groups[3].WhenReady.WaitAsync(Patience);
-        await cluster.Groups[1].TransferLeadership(new NodeId("1"), Patience);
+        await cluster.Lead(1);
 
         var refused = await Should.ThrowAsync<CommandNotAgreedException>(() =>
             cluster.Groups[3].Propose<long>(new Decrease(1), Patience));

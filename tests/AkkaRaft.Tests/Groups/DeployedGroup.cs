@@ -41,20 +41,6 @@ internal sealed class DeployedGroup : IAsyncDisposable
             change?.Invoke(settings) ?? settings, outbox ?? new OutboxHandlers());
     }
 
-    public Task Lead(int node) => Eventually.Holds($"node {node} leads", async () =>
-    {
-        try
-        {
-            await Client.TransferLeadership(new NodeId($"{node}"));
-            return (await Cluster.Groups[node].GetStatus()).Role == RaftRole.Leader;
-        }
-        catch (RaftException)
-        {
-            // The node is still starting.
-            return false;
-        }
-    }, Patience);
-
     /// <summary>Repeats a request until <see cref="EndLoad"/>, which throws if one has failed.</summary>
     public void AddLoad(Func<Task> request) => _load.Add(Task.Run(async () =>
     {

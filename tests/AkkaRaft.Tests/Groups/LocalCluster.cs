@@ -91,6 +91,23 @@ public sealed class LocalCluster : IAsyncDisposable
     public Task UsesNewestFormat(int node) => Eventually.Holds("the newest format",
         async () => (await Groups[node].GetStatus()).Upgrade?.Format == Formats.Newest, TimeSpan.FromMinutes(1));
 
+    /// <summary>
+    /// Makes the node the leader. One transfer is not enough: the leader refuses a target that it has not heard from
+    /// since its start, and on a busy machine a transfer can exceed the election timeout.
+    /// </summary>
+    public Task Lead(int node) => Eventually.Holds($"node {node} leads", async () =>
+    {
+        try
+        {
+            await Groups[node].TransferLeadership(new NodeId($"{node}"));
+            return $"{(await Groups[node].GetStatus()).Role}";
+        }
+        catch (RaftException failure)
+        {
+            return failure.Message;
+        }
+    }, outcome => outcome == nameof(RaftRole.Leader));
+
     public void DeleteFolderOf(int node) =>
         Directory.Delete(Path.Combine(_folder.FullName, $"{node}"), recursive: true);
 

@@ -11,7 +11,7 @@ public sealed class MachineVersionsTests
         foreach (var node in new[] { 1, 2 }) cluster.Start(node);
         cluster.Start<TallyInCents>(3);
         (await cluster.Groups[1].Propose<long>(new Increase(5), Patience)).ShouldBe(5);
-        await cluster.Groups[3].TransferLeadership(new NodeId("3"), Patience);
+        await cluster.Lead(3);
 
         var refused = await Should.ThrowAsync<CommandNotAgreedException>(() =>
             cluster.Groups[3].Propose<long>(new AddCents(1), Patience));

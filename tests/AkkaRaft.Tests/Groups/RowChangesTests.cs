@@ -19,17 +19,17 @@ public sealed class RowChangesTests
         AddLoad("plain");
         foreach (var what in Changes)
         {
-            await group.Lead(1);
+            await group.Cluster.Lead(1);
             await client.Propose(new NewLedger.Change(what));
-            await group.Lead(2);
+            await group.Cluster.Lead(2);
             await client.Query(new Show(what));
-            await group.Lead(1);
+            await group.Cluster.Lead(1);
             balances[what] = await client.Propose(new Deposit(what));
         }
 
-        await group.Lead(1);
+        await group.Cluster.Lead(1);
         await client.Propose(new NewLedger.Open("opened", Frozen: true));
-        await group.Lead(1);
+        await group.Cluster.Lead(1);
         (await client.Query(new NewLedger.Ticks())).ShouldBe(0);
 
         foreach (var what in Changes) AddLoad(what);
@@ -138,7 +138,7 @@ public sealed class RowChangesTests
     {
         await using var group = await WithOneNewNode();
         var client = group.Client;
-        await group.Lead(3);
+        await group.Cluster.Lead(3);
         await client.Propose(new OldLedger.MakeLegacy("legacy"));
         await client.Propose(new NewLedger.Change("enum"));
 
@@ -146,7 +146,7 @@ public sealed class RowChangesTests
         (await Should.ThrowAsync<CommandFailedException>(client.Propose(new Total("legacy", "enum")))).Message
             .ShouldContain("Legacy");
 
-        await group.Lead(1);
+        await group.Cluster.Lead(1);
         (await client.Propose(new Deposit("enum"))).ShouldBe(1, "transfers to the newer build have no limit");
     }
 
@@ -155,8 +155,8 @@ public sealed class RowChangesTests
         var group = new DeployedGroup(3, more);
         await Task.WhenAll((await Old(group, 1)).WhenReady, (await Old(group, 2)).WhenReady,
             (await New(group, 3, hangs)).WhenReady);
-        await group.Lead(3);
-        await group.Lead(1);
+        await group.Cluster.Lead(3);
+        await group.Cluster.Lead(1);
         return group;
     }
 

@@ -61,7 +61,7 @@ public sealed class SwitchTests
         await Deploy(group, 3, () => new Switched(), settings => settings.WithMembers().WithJoin(true));
         await client.AddMember(group.Member(3));
         await client.WaitUntilVoter(new NodeId("3"), timeout: Patience);
-        await group.Lead(3);
+        await group.Cluster.Lead(3);
         (await client.Propose(new Pay(1))).ShouldBe(paid + 1);
         await group.ReplicasAreEqual();
     }
@@ -178,7 +178,7 @@ public sealed class SwitchTests
 
     static async Task Recover(DeployedGroup group)
     {
-        await group.Lead(1);
+        await group.Cluster.Lead(1);
         await group.Cluster.Stop(2);
         await group.Cluster.Stop(1);
         await group.Cluster.Offline(1, async (system, settings) =>

@@ -11,10 +11,11 @@ public sealed class TransactionalGroupTests
             akka.raft { table-store = {{store}}, max-payload-size = 4MiB, snapshot.bytes = 256KiB }
             """);
         var client = await cluster.StartAll<Cloakroom>();
+        await cluster.Lead(1);
 
         var drawing = Task.WhenAll(Enumerable.Range(0, 2000).Select(key =>
             client.Propose(new HandIn(key, key % 500 == 0 ? new string('x', 300_000) : "coat"), Patience)));
-        await client.TransferLeadership(timeout: Patience);
+        await cluster.Lead(2);
         var tickets = await drawing;
         for (var node = 1; node <= 3; node++) await cluster.Stop(node);
         client = await cluster.StartAll<Cloakroom>();
@@ -38,8 +39,7 @@ public sealed class TransactionalGroupTests
         while (bytes.AsSpan().IndexOf("(1000)"u8) is >= 0 and var place) bytes[place] ^= 1;
         await File.WriteAllBytesAsync(file, bytes);
         var corrupt = cluster.Start<Cloakroom>(3);
-        await corrupt.WhenReady.WaitAsync(Patience);
-        await client.TransferLeadership(NodeId.Parse("3"), Patience);
+        await cluster.Lead(3);
 
         (await client.Propose(new Brush(1000), Patience)).ShouldBe("(1000), brushed");
 

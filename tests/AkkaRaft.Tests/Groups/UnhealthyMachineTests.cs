@@ -58,7 +58,7 @@ public sealed class UnhealthyMachineTests
     {
         await using var cluster = new LocalCluster(3);
         var client = await cluster.StartAll<Bank>();
-        await client.TransferLeadership(new NodeId("3"), Patience);
+        await cluster.Lead(3);
         await client.Propose(new Slip("ann", new Uri($"tcp://{cluster.AddressOf(3)}").Port), Patience);
 
         await Eventually.Holds("an alarm", () => client.Verify(Patience), check => check.Divergence is not null);
@@ -81,7 +81,7 @@ public sealed class UnhealthyMachineTests
             runs[node]++;
             ArgumentOutOfRangeException.ThrowIfNotEqual(node, 1);
         });
-        await client.TransferLeadership(new NodeId("1"), Patience);
+        await cluster.Lead(1);
         await client.Propose(new Deposit("ann", 100), Patience);
         await Eventually.Holds("the alarm", () => cluster.Groups[1].GetStatus(),
             status => status.Machine.Condition == RaftMachineCondition.Diverged);
@@ -102,7 +102,7 @@ public sealed class UnhealthyMachineTests
     {
         await using var cluster = new LocalCluster(3, more: "akka.raft.stall-timeout = 1s");
         var client = await Start(cluster, node => ArgumentOutOfRangeException.ThrowIfEqual(node, 3), Formats.Tables);
-        await client.TransferLeadership(new NodeId("1"), Patience);
+        await cluster.Lead(1);
 
         await Should.ThrowAsync<CommandFailedException>(() => client.Propose(new Transfer("no", "one", 1), Patience));
         (await cluster.Groups[3].Query(new Balances(), Here, Patience)).ShouldBe("");

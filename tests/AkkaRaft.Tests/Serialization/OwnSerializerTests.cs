@@ -43,7 +43,7 @@ public sealed class OwnSerializerTests
         cluster.Start<ShelfMachine>(2);
         cluster.Configure(Bindings);
         cluster.Start<ShelfMachine>(1);
-        await cluster.Groups[1].TransferLeadership(new NodeId("1"), Patience);
+        await cluster.Lead(1);
 
         var refused = await Should.ThrowAsync<CommandNotAgreedException>(() =>
             cluster.Groups[1].Propose<int>(new Put("bolt", 2), Patience));
