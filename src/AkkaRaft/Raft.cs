@@ -168,8 +168,9 @@ public sealed class Raft : IExtension
         {
             var folder = GroupFolder.PathOf(settings.DataDir, settings.GroupId);
             DurableFolder.Create(folder);
+            // Only transactions have deaths to forget, and identifying a build loads all of its libraries.
             return new StateMachine.HandlerMarker(Path.Combine(folder, name),
-                StateMachine.HandlerMarker.BuildOf(machine));
+                machine.IsSubclassOf(typeof(TransactionalStateMachine)) ? (long)MachineBuild.Identify(machine) : 0);
         }
         catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.IO.Hashing;
 using System.IO.MemoryMappedFiles;
 
 namespace AkkaRaft.StateMachine;
@@ -83,11 +82,6 @@ internal sealed class HandlerMarker : IDisposable
 
     /// <summary>Whether the node stops because of the running work, which the next start must then find.</summary>
     public bool IsKept { get; set; }
-
-    /// <summary>A value that changes when the state machine or the program that hosts it is edited.</summary>
-    public static long BuildOf(Type machine) => (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(
-        $"{machine.Module.ModuleVersionId}"
-        + $"{System.Reflection.Assembly.GetEntryAssembly()?.ManifestModule.ModuleVersionId}"));
 
     public void Write(MachineWork work, long number, Type? type, string? timer = null)
     {

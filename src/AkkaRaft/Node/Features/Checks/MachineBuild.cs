@@ -14,7 +14,7 @@ internal sealed class MachineBuild(Type machine, MachineTypes types)
 
     ulong? _id;
 
-    ulong Id => _id ??= Identify();
+    ulong Id => _id ??= Identify(machine);
 
     public StateDigest DigestOf(DigestReply all) =>
         new(ContractsOf(all.Contracts), all.Rows, all.Hashes[0], all.Rows > SmallState ? Id : 0);
@@ -30,9 +30,11 @@ internal sealed class MachineBuild(Type machine, MachineTypes types)
     /// <summary>Whether it is the digest of a large state that this very build has computed.</summary>
     public bool IsExempt(StateDigest digest) => digest.Build != 0 && digest.Build == Id;
 
-    // A handler may call any library, or a service that the host injects. The compiler derives a module's version id
-    // from its contents.
-    ulong Identify()
+    /// <summary>
+    /// A value that changes with the machine, its host and their libraries: a handler may call any of them. The
+    /// compiler derives a module's version id from its contents.
+    /// </summary>
+    public static ulong Identify(Type machine)
     {
         SortedDictionary<string, Guid> modules = new(StringComparer.Ordinal);
         Add(machine.Assembly);
