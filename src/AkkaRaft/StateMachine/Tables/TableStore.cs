@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Serialization;
 using AkkaRaft.Storage;
 using Proto = AkkaRaft.Serialization.Proto;
@@ -226,8 +227,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
                 declared.Select(table => $"{table.Name} {table.KeyShape} {TypeNames.Of(table.ValueType!)}")),
             images.Sum(image => image.Rows.Count),
             images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
-                () => TableImage.ValueOf(row, image.Forms) is var stored && isTransactional && stored is not null
-                    && ValueForm.Of(stored) != ValueForm.Bytes
+                () => TableImage.ValueOf(row, image.Forms) is var stored && isTransactional && IsSerialized(stored)
                     ? ComparedRow.OfTransactional(stored, codec)
                     : Decode(stored, codec)))));
     }
@@ -293,8 +293,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         {
             var stored = table.ValueOf(row);
             TryDecode(stored, type, out _);
-            if (state.IsTransactional && stored is not null && ValueForm.Of(stored) != ValueForm.Bytes
-                && Codec.InspectStored(stored).Unknown is { } unknown) RestoredGap ??= BuildGap.Of(unknown);
+            if (state.IsTransactional && IsSerialized(stored) && Codec.InspectStored(stored).Unknown is { } unknown)
+                RestoredGap ??= BuildGap.Of(unknown);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
@@ -320,13 +320,16 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         }
     }
 
-    static object? Decode(Payload? stored, IPayloadCodec codec) => stored is null ? null
-        : ValueForm.Of(stored) == ValueForm.Bytes ? stored.Bytes.ToArray() : codec.Decode(stored);
+    static bool IsSerialized([NotNullWhen(true)] Payload? stored) =>
+        stored is not null && ValueForm.Of(stored) != ValueForm.Bytes;
+
+    static object? Decode(Payload? stored, IPayloadCodec codec) =>
+        IsSerialized(stored) ? codec.Decode(stored) : stored?.Bytes.ToArray();
 
     /// <returns>False for a value that is also a sequence, of which log format 5 stored only the elements.</returns>
     bool TryDecode(Payload? stored, Type type, out object? value)
     {
-        value = scope.Transaction is { } transaction && stored is not null && ValueForm.Of(stored) != ValueForm.Bytes
+        value = scope.Transaction is { } transaction && IsSerialized(stored)
             ? transaction.Read(Codec.InspectStored(stored))
             : Decode(stored, Codec);
         if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) value = new ReadOnlyMemory<byte>(bytes);

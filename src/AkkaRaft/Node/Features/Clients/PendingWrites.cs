@@ -57,7 +57,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     }
 
     /// <summary>Refuses the batch's commands that have an idempotency key, in a group that cannot store one.</summary>
-    /// <param name="whyNotYet">What the switch to transactions waits for; null if none is under way.</param>
+    /// <param name="whyNotYet">What the switch to transactions waits for; null if none is in progress.</param>
     public void RefuseKeys(Func<string?> whyNotYet)
     {
         for (var i = _batch.Count - 1; i >= 0; i--)
