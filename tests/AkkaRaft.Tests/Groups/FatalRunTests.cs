@@ -23,8 +23,7 @@ public sealed class FatalRunTests
             failed.Message.ShouldContain("Two leaders have died or hung");
             _runs.ShouldBe(2);
             (await client.Propose(new Schedule([]), Patience)).ShouldBeTrue();
-            var statuses = await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus()));
-            statuses.Single(status => status.Role == RaftRole.Leader).Machine.Trouble!
+            (await TroubleOf(cluster, status => status.Role == RaftRole.Leader))
                 .ShouldContain($"died or hung in one run of the handler of command {typeof(Work)}");
         }
         finally
@@ -42,10 +41,8 @@ public sealed class FatalRunTests
         {
             await client.Propose(new Schedule(["sweep"]), Patience);
 
-            var leader = await Eventually.Holds("the timer to be held",
-                async () => (await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus())))
-                    .FirstOrDefault(status => status.Actions.HeldTimers == 1), status => status is not null);
-            leader!.Machine.Trouble!.ShouldContain($"{typeof(Work)} for the timer \"sweep\"");
+            (await TroubleOf(cluster, status => status.Actions.HeldTimers == 1))
+                .ShouldContain($"{typeof(Work)} for the timer \"sweep\"");
             _runs.ShouldBe(2);
         }
         finally
@@ -107,6 +104,12 @@ public sealed class FatalRunTests
         await cluster.Stop(1);
         (await Start(cluster, 1, _ => { }).Propose(command, Patience)).ShouldBe(2, "a clean stop forgets the deaths");
     }
+
+    // A status shows the trouble only from the node's next tick on.
+    static Task<string> TroubleOf(LocalCluster cluster, Func<RaftStatus, bool> which) =>
+        Eventually.Holds("the node to report its trouble",
+            async () => (await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus())))
+                .FirstOrDefault(which)?.Machine.Trouble ?? "", trouble => trouble.Length > 0);
 
     async Task<RaftClient> StartBlocking(LocalCluster cluster)
     {
