@@ -17,7 +17,7 @@ public sealed class PowerCuts
     const int LivesOfALog = 60;
 
     static readonly SegmentLogOptions Sizes = new()
-        { FirstSegment = 16 * 1024, LargestSegment = 64 * 1024, MovedAtOnce = 8 * 1024 };
+        { FirstSegment = 16 * 1024, LargestSegment = 64 * 1024, MovedAtOnce = 8 * 1024, LargeBatch = 6 * 1024 };
 
     readonly SimulationRandom _random;
     readonly SimulatedFolder _folder;

@@ -42,6 +42,15 @@ internal sealed class TestDisk(string path) : IDiskFolder
         else done(null, Failed());
     }
 
+    /// <summary>The files that were only reserved.</summary>
+    public List<string> Reserved { get; } = [];
+
+    public void Reserve(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done)
+    {
+        Reserved.Add(name);
+        _folder.Reserve(name, length, head, done);
+    }
+
     public void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done)
     {
         if (IoQueue-- > 0) _folder.Replace(name, content, done);

@@ -7,7 +7,11 @@ namespace AkkaRaft.Storage;
 internal sealed class DiskFolder(string path) : IDiskFolder
 {
     /// <summary>A new file is synced in pieces of this size: one large sync would delay the WAL's syncs.</summary>
-    static readonly byte[] Zeros = new byte[1024 * 1024];
+    const int ZerosPerSync = 1024 * 1024;
+
+    // Small, because Linux caches a file in units (folios) as large as the writes that created them. Every later write
+    // and sync of one block walks through all blocks of its unit.
+    static readonly byte[] Zeros = new byte[32 * 1024];
 
     public string Path => path;
 
@@ -23,7 +27,14 @@ internal sealed class DiskFolder(string path) : IDiskFolder
         }
     }
 
-    public void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done)
+    public void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done) =>
+        Create(name, length, head, mayReserve: false, done);
+
+    public void Reserve(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done) =>
+        Create(name, length, head, mayReserve: true, done);
+
+    void Create(string name, long length, ReadOnlyMemory<byte> head, bool mayReserve,
+        Action<IDiskFile?, Exception?> done)
     {
         // Synchronously, so that anyone who lists the folder from now on chooses another name.
         DiskFile file = null!;
@@ -31,7 +42,7 @@ internal sealed class DiskFolder(string path) : IDiskFolder
         // On the thread pool, so that no writer waits for it.
         ThreadPool.UnsafeQueueUserWorkItem(_ =>
         {
-            if (!Fails(() => Fill(file, name, length, head))) done(file, null);
+            if (!Fails(() => Fill(file, name, length, head, mayReserve))) done(file, null);
         }, null);
 
         bool Fails(Action step)
@@ -60,14 +71,15 @@ internal sealed class DiskFolder(string path) : IDiskFolder
 
     public void Delete(string name) => File.Delete(PathOf(name));
 
-    void Fill(DiskFile file, string name, long length, ReadOnlyMemory<byte> head)
+    void Fill(DiskFile file, string name, long length, ReadOnlyMemory<byte> head, bool mayReserve)
     {
         try
         {
             // Zeros, not a hole: a later sync then has no blocks to reserve and no metadata to write.
-            for (var at = 0L; at < length; at += Zeros.Length)
+            var isReserved = mayReserve && file.TryReserve(length);
+            for (var at = 0L; at < length && !isReserved; at += Zeros.Length)
             {
-                if (at > 0) file.SyncAll();
+                if (at > 0 && at % ZerosPerSync == 0) file.SyncAll();
                 file.Write(Zeros.AsSpan(0, (int)Math.Min(Zeros.Length, length - at)), at);
             }
 
@@ -132,6 +144,8 @@ internal sealed class DiskFolder(string path) : IDiskFolder
                 DiskWait.End();
             }
         }
+
+        public bool TryReserve(long length) => DurableFile.TryReserve(_handle, length);
 
         public void SyncData() => DurableFile.SyncData(_handle, path);
 

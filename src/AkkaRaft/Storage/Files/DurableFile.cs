@@ -27,10 +27,17 @@ internal static class DurableFile
     /// <exception cref="IOException">Written bytes may be lost.</exception>
     public static void Sync(SafeFileHandle file, string name) => Sync(file, name, Fsync);
 
-    /// <summary>Syncs only the content. The file's size and blocks must be durable already.</summary>
+    /// <summary>Syncs the content, and only the metadata that is needed to read it.</summary>
     /// <exception cref="IOException">Written bytes may be lost.</exception>
     public static void SyncData(SafeFileHandle file, string name) =>
         Sync(file, name, OperatingSystem.IsLinux() ? Fdatasync : Fsync);
+
+    /// <summary>
+    /// Extends an empty file by blocks that read as zeros, without writing them. False if the disk is full, or the
+    /// system cannot do that. .NET's own preallocation would silently leave a hole then.
+    /// </summary>
+    public static bool TryReserve(SafeFileHandle file, long length) =>
+        OperatingSystem.IsLinux() && Environment.Is64BitProcess && Repeated(() => Fallocate(file, 0, 0, length)) == 0;
 
     /// <summary>Replaces a small file, durably and atomically.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
@@ -80,6 +87,9 @@ internal static class DurableFile
 
     [DllImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     static extern int Fdatasync(SafeFileHandle handle);
+
+    [DllImport("libc", EntryPoint = "fallocate", SetLastError = true)]
+    static extern int Fallocate(SafeFileHandle handle, int mode, long offset, long length);
 
     [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     static extern int Fcntl(SafeFileHandle handle, int command);

@@ -20,6 +20,13 @@ internal interface IDiskFolder
     /// </summary>
     void Create(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done);
 
+    /// <summary>
+    /// Like <see cref="Create"/>, but it may only reserve the blocks, which read as zeros. That halves the bytes that
+    /// go to the disk, and makes each later sync write metadata too.
+    /// </summary>
+    void Reserve(string name, long length, ReadOnlyMemory<byte> head, Action<IDiskFile?, Exception?> done) =>
+        Create(name, length, head, done);
+
     /// <exception cref="IOException">There is no such file, or it cannot be opened.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     IDiskFile Open(string name);

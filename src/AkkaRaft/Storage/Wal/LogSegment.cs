@@ -14,6 +14,9 @@ internal sealed class LogSegment(int number, IDiskFile file, int bytes)
     /// <summary>Where the next batch begins.</summary>
     public int End { get; set; } = SegmentLayout.Block;
 
+    /// <summary>How many batches this process has written to it.</summary>
+    public int Batches { get; set; }
+
     /// <summary>Bytes of events here that are not deleted.</summary>
     public long Live { get; set; }
 

@@ -10,6 +10,12 @@ internal sealed record SegmentLogOptions
 
     /// <summary>The bytes that one batch moves out of a segment that is being freed.</summary>
     public int MovedAtOnce { get; init; } = 256 * 1024;
+
+    /// <summary>
+    /// While batches average this size, the next segment is only reserved (<see cref="IDiskFolder.Reserve"/>): writing
+    /// its zeros would cost more than the metadata of its few syncs.
+    /// </summary>
+    public int LargeBatch { get; init; } = 128 * 1024;
 }
 
 /// <summary>
@@ -76,6 +82,8 @@ internal sealed class SegmentLog : IDisposable
     public long? Unclosed { get; private set; }
 
     LogSegment Current => _segments[^1];
+
+    bool HasLargeBatches => _segments is [.., { Batches: > 0 } last] && last.End / last.Batches >= _options.LargeBatch;
 
     int ClosingBytes => LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + _recent.Sum(LogBatch.MaxBytesOf);
 
@@ -322,14 +330,17 @@ internal sealed class SegmentLog : IDisposable
     {
         var number = ++_lastFile;
         _isCreating = true;
-        _folder.Create(SegmentLayout.NameOf(number), bytes, SegmentLayout.Head(number, _walId),
-            (file, failure) => _later(() =>
-            {
-                _isCreating = false;
-                if (_isDisposed) file?.Dispose();
-                else if (file is not null) _next = new LogSegment(number, file, bytes);
-                done(_isDisposed ? failure ?? new ObjectDisposedException(nameof(SegmentLog)) : failure);
-            }));
+        var (name, head) = (SegmentLayout.NameOf(number), SegmentLayout.Head(number, _walId));
+        if (HasLargeBatches) _folder.Reserve(name, bytes, head, Created);
+        else _folder.Create(name, bytes, head, Created);
+
+        void Created(IDiskFile? file, Exception? failure) => _later(() =>
+        {
+            _isCreating = false;
+            if (_isDisposed) file?.Dispose();
+            else if (file is not null) _next = new LogSegment(number, file, bytes);
+            done(_isDisposed ? failure ?? new ObjectDisposedException(nameof(SegmentLog)) : failure);
+        });
     }
 
     void WriteBatch(Action<Exception?> ended, bool isClosing = false)
@@ -385,6 +396,7 @@ internal sealed class SegmentLog : IDisposable
         _recent.RemoveAll(IsForgotten);
         if (Current.End == SegmentLayout.Block) new SegmentWitness(Current.Number, Current.Bytes).Store(_folder);
         Current.End += SegmentLayout.Blocks(_writing.Batch.Length);
+        Current.Batches++;
         DropEmpty();
         _mover.ChooseSegment();
         if (_next is null && !_isCreating && Current.End > Current.Bytes / 2)

@@ -30,6 +30,31 @@ public sealed class SegmentSpaceTests : IDisposable
         Settled(log);
     }
 
+    [Fact]
+    public void Segments_are_only_reserved_while_batches_are_large_and_read_like_the_others()
+    {
+        using (var log = new DrivenLog(_disk, DrivenLog.Sizes with { LargeBatch = s_large.Length / 2 }))
+        {
+            Write(100, "small");
+            _disk.Reserved.ShouldBeEmpty();
+            Write(60, s_large);
+            Write(200, "small");
+            var reserved = _disk.Reserved.Count;
+            reserved.ShouldBeGreaterThan(1);
+            Write(200, "small");
+            _disk.Reserved.Count.ShouldBe(reserved);
+            Write(60, s_large);
+
+            void Write(int batches, string text)
+            {
+                for (var i = 0; i < batches; i++) log.Write(1, "log", text);
+            }
+        }
+
+        using var next = new DrivenLog(_disk);
+        next.Read(1, "log").CountBy(text => text).Select(each => each.Value).ShouldBe([500, 120]);
+    }
+
     /// <summary>In the space of a segment that was never used, or with a smaller one.</summary>
     [Theory, InlineData(true), InlineData(false)]
     public void A_log_opens_on_a_nearly_full_disk(bool hasUnusedSegment)
