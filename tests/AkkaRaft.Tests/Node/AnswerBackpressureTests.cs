@@ -43,7 +43,7 @@ public sealed class AnswerBackpressureTests(ITestOutputHelper output) : NodeTest
 
         other.Answers.Count.ShouldBe(200);
         _clients.Sum(client => client.Bytes).ShouldBeLessThan(20_000_000
-            + (100 * (ValueBytes + ClientConnections.ProbeEvery)) + (200 * (ValueBytes + 1000)));
+            + (100 * (ValueBytes + ClientConnections.MinProbeInterval)) + (200 * (ValueBytes + 1000)));
     }
 
     [Fact]

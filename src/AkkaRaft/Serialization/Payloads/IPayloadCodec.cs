@@ -19,6 +19,10 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnwritableException">The type is not registered, or its serializer fails.</exception>
     Payload Encode(object value, int format);
 
+    /// <summary>Serializes a query's answer. Nothing stores it, so it may share the application's memory.</summary>
+    /// <exception cref="PayloadUnwritableException">As above.</exception>
+    Payload EncodeAnswer(object value, int format) => Encode(value, format);
+
     /// <summary>
     /// Serializes a value that a handler stores. In the current format, a sequence is rejected if it would lose members
     /// of its own.

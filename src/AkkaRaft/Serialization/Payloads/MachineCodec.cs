@@ -81,6 +81,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public Payload Encode(object value, int format) => _process.Encode(value, format);
 
+    public Payload EncodeAnswer(object value, int format) => _process.EncodeAnswer(value, format);
+
     public Payload EncodeStored(object value, int format, bool borrows) =>
         _process.EncodeStored(value, format, borrows);
 

@@ -50,6 +50,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public Payload Encode(object value, int format) => Write(value, new(format), readers: null);
 
+    public Payload EncodeAnswer(object value, int format) => Write(value, new(format), readers: null, isAnswer: true);
+
     public Payload EncodeStored(object value, int format, bool borrows) =>
         Write(value, new(format), readers: null, borrows: borrows, isStored: true);
 
@@ -67,7 +69,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     }
 
     Payload Write(object value, PayloadFormat format, Capabilities? readers, bool keepsIdentity = false,
-        bool borrows = false, bool isStored = false)
+        bool borrows = false, bool isStored = false, bool isAnswer = false)
     {
         ArgumentNullException.ThrowIfNull(value);
         if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id)
@@ -92,13 +94,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
             if (own is null && !types.Admits(type)) throw ExtendedJson.TooEarly(type);
 
-            // Copy the bytes: a serializer may return an array that the application still uses, as Akka's does for
-            // byte[].
-            return Akka.Serialization.Serialization.WithTransport(system, (serializer, value, borrows), static asked =>
-                new Payload(
-                    asked.serializer.Identifier,
-                    Akka.Serialization.Serialization.ManifestFor(asked.serializer, asked.value),
-                    asked.serializer.ToBinary(asked.value) is var bytes && asked.borrows ? bytes : [.. bytes]));
+            return BoundSerializers.Write(system, serializer, value, borrows, isAnswer);
         }
         catch (Exception e)
         {
@@ -268,8 +264,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         if (serializer is not SerializerWithStringManifest && serializer.IncludeManifest
             && !types.All.AdmitsName(payload.Manifest))
             throw PayloadTypes.NotRegistered(payload.Manifest);
-        // Copy the bytes: the object may keep the array that it is read from, and its owner may modify it.
-        var value = system.Serialization.Deserialize(payload.Bytes.ToArray(), payload.SerializerId, payload.Manifest)
+        var value = BoundSerializers.Read(system, serializer, payload)
             ?? throw new SerializationException("there is no object in the bytes");
         return types.Admits(value.GetType())
             ? new(value)

@@ -38,7 +38,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
 
         try
         {
-            return new QueryAnswered(request.ReadId, state.Applied, codec.Encode(answer, state.Format), null);
+            return new QueryAnswered(request.ReadId, state.Applied, codec.EncodeAnswer(answer, state.Format), null);
         }
         catch (Exception cause)
         {

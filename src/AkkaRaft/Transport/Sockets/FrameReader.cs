@@ -15,12 +15,14 @@ internal sealed class FrameReader(int largest, bool bigEndian)
     const int WrapperBytes = 16;
 
     /// <summary>
-    /// Limits the first allocation, because an untrusted peer may announce a length and never send it.
+    /// An untrusted peer may announce a length and never send it. So a frame's first allocation is limited to this, or
+    /// to what the peer has sent so far.
     /// </summary>
     const int FirstPart = 16 * 1024;
 
     readonly byte[] _head = new byte[HeadBytes];
     int _headLength;
+    long _received;
 
     // The partly received payload; null between two payloads.
     byte[]? _payload;
@@ -37,6 +39,7 @@ internal sealed class FrameReader(int largest, bool bigEndian)
     /// <exception cref="InvalidDataException">The bytes are not frames, or a frame is too large.</exception>
     public void Read(ReadOnlySpan<byte> bytes, IHandleEventListener listener)
     {
+        _received += bytes.Length;
         while (true)
         {
             if (_payload is null)
@@ -51,7 +54,8 @@ internal sealed class FrameReader(int largest, bool bigEndian)
                     continue;
                 }
 
-                _payload = new byte[Math.Min(_announced, FirstPart)];
+                var allowed = Math.Max(FirstPart, _received);
+                _payload = GC.AllocateUninitializedArray<byte>((int)Math.Min(_announced, allowed));
                 _payloadLength = 0;
             }
 

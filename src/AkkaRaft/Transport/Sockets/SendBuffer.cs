@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace AkkaRaft.Transport;
 
 /// <summary>A queue of the bytes that a socket has not accepted yet.</summary>
@@ -25,7 +27,7 @@ internal sealed class SendBuffer
         {
             if (_lastTo == _last.Length)
             {
-                _chunks.Enqueue(_last = new byte[ChunkBytes]);
+                _chunks.Enqueue(_last = ArrayPool<byte>.Shared.Rent(ChunkBytes));
                 _lastTo = 0;
             }
 
@@ -41,14 +43,13 @@ internal sealed class SendBuffer
     {
         Length -= count;
         _firstFrom += count;
+        if (Length > 0 && _firstFrom < _chunks.Peek().Length) return;
+        if (_chunks.TryDequeue(out var sent)) ArrayPool<byte>.Shared.Return(sent);
+        _firstFrom = 0;
         if (Length == 0) Clear();
-        else if (_firstFrom == _chunks.Peek().Length)
-        {
-            _chunks.Dequeue();
-            _firstFrom = 0;
-        }
     }
 
+    /// <summary>The arrays do not return to the pool: a send in flight may still read the first one.</summary>
     public void Clear()
     {
         _chunks.Clear();

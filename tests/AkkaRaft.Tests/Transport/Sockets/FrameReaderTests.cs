@@ -46,6 +46,19 @@ public sealed class FrameReaderTests
         got.All.ShouldHaveSingleItem().Length.ShouldBe(Largest + 8);
     }
 
+    [Theory, InlineData(0, 20_000), InlineData(Largest, Largest + 5_000)]
+    public void A_frame_is_allocated_at_once_only_for_a_peer_that_has_sent_as_much(int before, int allocated)
+    {
+        var (reader, got) = (new FrameReader(Largest, bigEndian: false), new Heard());
+        reader.Read([.. Frame(before, false), .. new byte[before]], got);
+        byte[] start = [.. Frame(Largest, false), 1];
+        var bytes = GC.GetAllocatedBytesForCurrentThread();
+
+        reader.Read(start, got);
+
+        (GC.GetAllocatedBytesForCurrentThread() - bytes).ShouldBeInRange(allocated - 5_000, allocated);
+    }
+
     static byte[] Frame(int length, bool bigEndian)
     {
         var head = new byte[FrameReader.HeadBytes];

@@ -34,7 +34,10 @@ internal sealed class ClientConnection(string address)
     /// <summary>When the client last answered a probe.</summary>
     public TimeSpan AckedAt { get; set; }
 
-    public (IActorRef Client, TimeSpan At) LastProbe { get; set; } = (ActorRefs.Nobody, TimeSpan.Zero);
+    /// <summary>The client that was answered last, which gets the probes.</summary>
+    public IActorRef Client { get; set; } = ActorRefs.Nobody;
+
+    public TimeSpan ProbedAt { get; set; }
 
     /// <summary>Whether a request has arrived since the last probe.</summary>
     public bool HasNewRequest { get; set; }

@@ -5,7 +5,7 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// Backpressure for answers. Akka.Remote buffers unsent messages without limit and without notice. So after every <see
-/// cref="ProbeEvery"/> bytes the node sends a probe, an <see cref="Identify"/>, which Akka answers for any actor: the
+/// cref="ProbeInterval"/> the node sends a probe, an <see cref="Identify"/>, which Akka answers for any actor: the
 /// answer acknowledges all earlier bytes. A query runs only when memory can be reserved for its answer.
 /// </summary>
 /// <remarks>
@@ -14,8 +14,8 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class ClientConnections(long maxBytes, int largestAnswer, int maxDelayed)
 {
-    /// <summary>The bytes between two probes. Each connection may use this much beyond the bound.</summary>
-    public const int ProbeEvery = 64 * 1024;
+    /// <summary>The fewest bytes between two probes.</summary>
+    public const int MinProbeInterval = 64 * 1024;
 
     /// <summary>When an unanswered probe is repeated: a broken connection may have lost it.</summary>
     public static readonly TimeSpan ReprobeAfter = TimeSpan.FromSeconds(1);
@@ -37,6 +37,12 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
     (IActorRef Client, ClientConnection Connection) _last;
 
     public int Delayed { get; private set; }
+
+    /// <summary>
+    /// The bytes between two probes, which each connection may use beyond the bound. A probe costs two messages, so
+    /// a few connections share a sixteenth of the bound.
+    /// </summary>
+    long ProbeInterval => Math.Max(MinProbeInterval, maxBytes / 16 / Math.Max(4, _remote.Count));
 
     /// <summary>The client's connection. It stays the same object while its queries run or wait.</summary>
     public ClientConnection Of(IActorRef client)
@@ -111,23 +117,26 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
     public Identify? OnSent(ClientConnection connection, IActorRef client, long bytes, TimeSpan now)
     {
         if (connection.IsLocal) return null;
+        connection.Client = client;
         connection.UnprobedBytes += bytes;
-        return connection.UnprobedBytes < ProbeEvery ? null : NewProbe(connection, client, now);
+        return connection.UnprobedBytes < ProbeInterval ? null : NewProbe(connection, now);
     }
 
-    /// <summary>New probes for clients that wait for this node, and have not answered the last one.</summary>
+    /// <summary>
+    /// New probes for clients that wait for this node, and have not answered the last one. Also for bytes that
+    /// <see cref="RemoveIdle"/> would forget.
+    /// </summary>
     public IReadOnlyList<(IActorRef Client, Identify Probe)> Reprobe(TimeSpan now)
     {
-        List<ClientConnection> due = [.. _remote.Values.Where(connection =>
-            connection.Probes.Count > 0 && (connection.HasNewRequest || connection.Delayed.Count > 0)
-            && now - connection.LastProbe.At >= ReprobeAfter)];
-        return [.. due.Select(connection =>
-            (connection.LastProbe.Client, NewProbe(connection, connection.LastProbe.Client, now)))];
+        List<ClientConnection> due = [.. _remote.Values.Where(connection => connection.UnprobedBytes >= MinProbeInterval
+            || (connection.Probes.Count > 0 && (connection.HasNewRequest || connection.Delayed.Count > 0)
+                && now - connection.ProbedAt >= ReprobeAfter))];
+        return [.. due.Select(connection => (connection.Client, NewProbe(connection, now)))];
     }
 
-    Identify NewProbe(ClientConnection connection, IActorRef client, TimeSpan now)
+    Identify NewProbe(ClientConnection connection, TimeSpan now)
     {
-        (connection.LastProbe, connection.HasNewRequest) = ((client, now), false);
+        (connection.ProbedAt, connection.HasNewRequest) = (now, false);
         var probe = $"{ProbePrefix}{++_lastProbe}";
         connection.Probes.Enqueue((probe, connection.UnprobedBytes, now));
         _byProbe.Add(probe, connection);
