@@ -44,7 +44,8 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
                 context.Log.Debug("Node {0} got a message \"{1}\" that it cannot read: {2}", context.Id,
                     unreadable.Manifest, unreadable.Reason);
                 active?.Peers.Drop($"unreadable \"{unreadable.Manifest}\"",
-                    $"A message \"{unreadable.Manifest}\" could not be read and was dropped: {unreadable.Reason}");
+                    $"A message \"{unreadable.Manifest}\" could not be read and was dropped: "
+                    + $"{unreadable.Reason.TrimEnd('.')}.");
                 break;
         }
     }
