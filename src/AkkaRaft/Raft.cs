@@ -24,6 +24,7 @@ public sealed class Raft : IExtension
     readonly RunningGroups _groups;
     readonly Lazy<GroupId> _configured;
     readonly Lazy<HeartbeatCoalescer> _heartbeats;
+    readonly Lazy<ProcessWatch> _processes;
 
     internal Raft(ExtendedActorSystem system)
     {
@@ -34,6 +35,8 @@ public sealed class Raft : IExtension
         _groups = new RunningGroups(system.Name, system.WhenTerminated);
         _configured = new Lazy<GroupId>(() => RaftSettings.Create(system).GroupId);
         _heartbeats = new Lazy<HeartbeatCoalescer>(StartHeartbeats);
+        _processes = new Lazy<ProcessWatch>(() => ProcessWatch.Start(system,
+            NodeSetup.Of(system).IsRefused ?? (remote => PortProbe.IsRefused(remote, system.Settings.Config))));
     }
 
     /// <summary>The extension of a system. The first call also registers the library's serializers there.</summary>
@@ -229,6 +232,7 @@ public sealed class Raft : IExtension
                 // With journals in a database, another process may claim this node at any time. The node must keep
                 // polling for that, so it cannot be quiescent.
                 Heartbeats = stores.Claim.IsWatched || hooks.HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
+                Processes = hooks.HighestFormat < Formats.Transactions ? null : _processes.Value,
                 HighestFormat = hooks.HighestFormat,
             });
             var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,

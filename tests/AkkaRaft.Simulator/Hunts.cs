@@ -62,8 +62,8 @@ public static class Hunts
             ? Of(machine[..^OnDisk.Length], faults) + MoveToDisk
             : InMemory(machine, faults);
 
-    static Faults WithOptIns(Faults faults) =>
-        faults.Plus(Everywhere).Plus(Fault.HandlerThrowsOnce, Fault.StateMachineHang, Fault.BusyProcesses);
+    static Faults WithOptIns(Faults faults) => faults.Plus(Everywhere)
+        .Plus(Fault.HandlerThrowsOnce, Fault.StateMachineHang, Fault.BusyProcesses, Fault.FalseAlarms);
 
     static void MoveToDisk(Scenario cluster)
     {

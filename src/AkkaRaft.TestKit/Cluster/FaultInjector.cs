@@ -95,6 +95,15 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
         world.Observer?.LinksHang(stalled, duration, what);
     }
 
+    public void CloseConnections(int node, TimeSpan refuseFor)
+    {
+        world.RequireUsable();
+        SimulatedWorld.RequireDuration(refuseFor);
+        if (world.NodeAt(node).Host is not { } host) return;
+        world.Note($"n{node}", $"connections close, and its port refuses for {refuseFor.TotalSeconds:0.###} s");
+        world.Network.CloseConnections(host, refuseFor);
+    }
+
     public void Heal()
     {
         world.Note("", "heal");

@@ -21,6 +21,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         var settings = world.Settings.WithNodeId(started.Id);
         if (settings.TableStore == RaftTableStore.Disk && started.SwitchesToMemory())
             settings = settings.WithTableStore(RaftTableStore.Memory);
+        if (started.HasNoLeases) settings = settings.WithLeaseReads(false);
         var machine = started.RunsNext ? world.Options.NextStateMachine! : world.Options.StateMachine;
         if (started.Joins && !world.Options.AutoJoin) settings = settings.WithMembers().WithJoin(true);
         started.Boot(settings, machine, actions.SenderOf(started));
@@ -53,6 +54,15 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         Crash(number, isNext ? "ends, to start with the next release" : "ends, to start with the older release");
         Restart(number);
         return true;
+    }
+
+    public void DisableLeaseReads(int node)
+    {
+        world.RequireUsable();
+        world.NodeAt(node).HasNoLeases = true;
+        if (world.NodeAt(node).Host is null) return;
+        Crash(node, "ends, to start with lease reads off");
+        Restart(node);
     }
 
     public void OnStepped(SimulatedHost host)

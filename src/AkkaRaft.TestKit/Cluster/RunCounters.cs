@@ -18,6 +18,9 @@ public sealed record RunCounters
     /// <summary>New leaders.</summary>
     public long Elections { get; set; }
 
+    /// <summary>Followers that took their leader's process for dead, rightly or not.</summary>
+    public long LeaderAlarms { get; set; }
+
     /// <summary>Nodes that became quiescent because their group was idle.</summary>
     public long Rests { get; set; }
 
@@ -234,6 +237,7 @@ public sealed record RunCounters
     /// <summary>One line.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
         $"{Runs} runs, {VirtualTime.TotalSeconds:0} virtual s, {Messages} messages handled, {Elections} elections, "
+        + $"{LeaderAlarms} alarms of a dead leader, "
         + $"{Rests} times quiescent, {Commits} commits, operations {OperationsDone} done {OperationsNotDone} not done "
         + $"{OperationsUnknown} unknown, {LocalOperations} in a node's process, {StateMachineStalls} state machine "
         + $"stalls, {StateMachineHangs} hangs, {InjectedHandlerFailures} injected handler failures, "

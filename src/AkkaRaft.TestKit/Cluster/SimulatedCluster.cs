@@ -213,6 +213,18 @@ public sealed class SimulatedCluster : IDisposable
         if (Leader is { } leader) StallLinks(leader, duration, direction);
     }
 
+    /// <summary>
+    /// Closes the connections of a running node. If it leads and its port refuses new ones, as behind a firewall that
+    /// is reloaded, its followers take its process for dead. Its messages keep arriving.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="refuseFor">How long its port refuses connections; by default it accepts them.</param>
+    public void CloseConnections(int node, TimeSpan refuseFor = default) => _faults.CloseConnections(node, refuseFor);
+
+    /// <summary>Restarts a node with lease reads off, as in a rolling change of that setting.</summary>
+    /// <param name="node">Its number. If it is down, the change applies from its next start.</param>
+    public void DisableLeaseReads(int node) => _processes.DisableLeaseReads(node);
+
     /// <summary>Heals all partitions and cut links.</summary>
     public void Heal() => _faults.Heal();
 

@@ -64,6 +64,9 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>Whether it runs the application's next release, now or from its next start.</summary>
     public bool RunsNext { get; set; }
 
+    /// <summary>Whether it starts with lease reads off, whatever the cluster's settings say.</summary>
+    public bool HasNoLeases { get; set; }
+
     /// <summary>Whether it starts without a configuration, to be added.</summary>
     public bool Joins { get; set; }
 
@@ -146,11 +149,12 @@ internal sealed class SimulatedNode : INodeObserver
     {
         View.Incarnation++;
         var hasOldLibrary = _world.HasNextRelease && _world.Options.UpgradesLibrary && !RunsNext;
-        Host = _world.NewHost(Address, Clock, OnTrace);
+        var host = Host = _world.NewHost(Address, Clock, OnTrace);
         var system = Boot(Host, new NodeSetup
         {
             Observer = NodeObservers.Of(_trace, this),
             HighestFormat = hasOldLibrary ? _world.Options.OlderFormat : Formats.Newest,
+            IsRefused = remote => _world.Network.IsRefused(host, remote),
         });
         PayloadTypes.Get(system).Register([.. _world.Options.PayloadTypes]);
         _codec = PayloadCodec.Get(system);
@@ -244,6 +248,7 @@ internal sealed class SimulatedNode : INodeObserver
 
     public void Stepped(RaftCore core, Input input, IReadOnlyList<Effect> effects)
     {
+        if (input is LeaderGone && core.State.Leader is null) _world.Counters.LeaderAlarms++;
         if (input is SnapshotStored) _world.Counters.SnapshotsTaken++;
         if (input is PrepareBatch)
         {

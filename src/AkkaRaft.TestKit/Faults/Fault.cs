@@ -23,6 +23,9 @@ public sealed class Fault
     /// <summary>Processes are short of CPU, so they bundle messages and skip ticks.</summary>
     public static Fault BusyProcesses { get; } = new(nameof(BusyProcesses), plan => plan.BusyPeriods());
 
+    /// <summary>A live leader seems to have died: its connections close, and its port refuses new ones.</summary>
+    public static Fault FalseAlarms { get; } = new(nameof(FalseAlarms), plan => plan.FalseAlarms());
+
     internal string Name { get; }
 
     internal Func<ApplicationPlanner, IEnumerable<PlannedAction>> Plan { get; }

@@ -37,5 +37,6 @@ internal static class ClusterInvariants
             new NoHandlerAtApply(committed),
             new ResultsAreKept(committed),
             new KeysApplyOnce(committed),
+            new PromisesAreKept(),
         ];
 }

@@ -13,7 +13,9 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
     readonly Dictionary<string, SimulatedHost> _hosts = [];
     readonly Dictionary<(string, string), Link> _links = [];
     readonly Dictionary<string, TimeSpan> _droppedBefore = [];
+    readonly Dictionary<string, TimeSpan> _refusesUntil = [];
     readonly SimulationRandom _random = new(kernel.Seed, "network");
+    readonly SimulationRandom _probes = new(kernel.Seed, "probes");
 
     long _packets;
 
@@ -46,14 +48,37 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
     public void Detach(SimulatedHost gone)
     {
         _hosts.Remove(gone.Name);
-        foreach (var other in _hosts.Values.OrderBy(host => host.Name, StringComparer.Ordinal))
+        foreach (var other in HostsBut(gone)) ReportClosed(gone, at: other);
+    }
+
+    /// <summary>Closes a live host's connections, and refuses probes of its port. Messages keep arriving.</summary>
+    public void CloseConnections(SimulatedHost host, TimeSpan refuseFor)
+    {
+        _refusesUntil[host.Name] = kernel.Now + refuseFor;
+        foreach (var other in HostsBut(host))
         {
-            var notice = LinkOf(gone.Name, other.Name).Random.Between(TimeSpan.FromMicroseconds(100),
-                TimeSpan.FromMilliseconds(20));
-            kernel.After(notice, gone.Key, other,
-                () => other.System!.EventStream.Publish(new DisassociatedEvent(other.Address, gone.Address, false)));
+            ReportClosed(host, at: other);
+            ReportClosed(other, at: host);
         }
     }
+
+    /// <summary>Connects to a port. A host that cannot be reached does not refuse: it is silent.</summary>
+    public Task<bool> IsRefused(SimulatedHost from, Address remote)
+    {
+        var (answer, to) = (new TaskCompletionSource<bool>(), remote.Host!);
+        kernel.After(2 * _probes.Between(Faults.DelayMin, Faults.DelayMax), from.Key, from, () => answer.SetResult(
+            kernel.Now < _refusesUntil.GetValueOrDefault(to)
+            || !(_hosts.ContainsKey(to) || IsCut(from.Name, to) || IsCut(to, from.Name))));
+        return answer.Task;
+    }
+
+    IEnumerable<SimulatedHost> HostsBut(SimulatedHost one) =>
+        _hosts.Values.Where(host => host != one).OrderBy(host => host.Name, StringComparer.Ordinal);
+
+    void ReportClosed(SimulatedHost remote, SimulatedHost at) => kernel.After(
+        LinkOf(remote.Name, at.Name).Random.Between(TimeSpan.FromMicroseconds(100), TimeSpan.FromMilliseconds(20)),
+        remote.Key, at,
+        () => at.System!.EventStream.Publish(new DisassociatedEvent(at.Address, remote.Address, false)));
 
     public void SetCut(string from, string to, bool isCut) => LinkOf(from, to).IsCut = isCut;
 

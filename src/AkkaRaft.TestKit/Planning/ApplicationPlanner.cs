@@ -29,6 +29,8 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
         let time = Milliseconds(100, 4000)
         select Of(at, $"KeepBusy({CodeText.Of(time)})", cluster => cluster.KeepBusy(time));
 
+    public IEnumerable<PlannedAction> FalseAlarms() => new AlarmPlanner(Random, Nodes, Duration).Plan();
+
     PlannedAction AtAnyNode(TimeSpan at, string method, Func<SimulatedCluster, Action<int>> fault)
     {
         var node = AnyNode();

@@ -24,6 +24,9 @@ internal sealed record CoreOptions
     /// <summary>From 0 to 100 (<see cref="Consensus.ElectionPriority"/>).</summary>
     public int ElectionPriority { get; init; } = Consensus.ElectionPriority.Default;
 
+    /// <summary>Whether a leader without lease reads allows an <see cref="EarlyElection"/>.</summary>
+    public bool ElectsEarly { get; init; }
+
     /// <summary>A longer gap between two ticks means that the process was paused (B91).</summary>
     public TimeSpan PauseThreshold => ElectionTimeoutMin / 2;
 

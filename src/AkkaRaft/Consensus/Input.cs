@@ -186,6 +186,9 @@ internal sealed record Campaign : Input
     public static readonly Campaign Instance = new();
 }
 
+/// <summary>The leader's process has probably ended (<see cref="EarlyElection"/>).</summary>
+internal sealed record LeaderGone(NodeId Leader) : Input;
+
 /// <summary>Send the commit index now, for change feed readers at followers: no append will carry it.</summary>
 internal sealed record AnnounceCommit : Input
 {

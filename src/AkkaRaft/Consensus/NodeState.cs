@@ -6,6 +6,8 @@ namespace AkkaRaft.Consensus;
 /// </summary>
 internal sealed class NodeState
 {
+    TimeSpan? _heardUntil;
+
     public NodeState(NodeId self, CoreOptions options, RecoveredState recovered, ulong seed, Instant now)
     {
         Self = self;
@@ -36,6 +38,7 @@ internal sealed class NodeState
         // Before a restart it may have promised a leader to vote for no other. A new node or an only voter has not.
         // A log that has lost its end may show an old configuration, in which this node was the only voter.
         if (recovered.Term > Term.Zero && (!IsOnlyVoter || Repair is not null)) Promise(begins);
+        PromisedAtStart = PromisedUntil;
         ElectionDeadline = begins + (IsOnlyVoter ? TimeSpan.Zero : ElectionPriority.Wait(options, Random, 0));
     }
 
@@ -116,7 +119,7 @@ internal sealed class NodeState
         IsReportedRemoved
         || (Configurations.EffectiveIndex <= CommitIndex && Configuration.Find(Self) is null
             && Configurations.WasEverMember(Self, Storage)
-            && !(LeaderIsAlive && CommitIndex < LeaderCommit));
+            && !(LeaderWasHeard && CommitIndex < LeaderCommit));
 
     // ----- Volatile state of every node -----
 
@@ -139,6 +142,11 @@ internal sealed class NodeState
     /// Leases depend on it, so neither a later term nor another role ends it (thesis 6.4.1; B78).
     /// </summary>
     public TimeSpan? PromisedUntil { get; private set; }
+
+    /// <summary>The end of the promise that this node may have made before it restarted.</summary>
+    public TimeSpan? PromisedAtStart { get; }
+
+    public LeaderLoss? LeaderLoss { get; set; }
 
     public TimeSpan ElectionDeadline { get; set; }
 
@@ -227,6 +235,9 @@ internal sealed class NodeState
 
     public long LastRound { get; set; }
 
+    /// <inheritdoc cref="AppendEntries.Rank" />
+    public int Rank { get; set; }
+
     /// <summary>The round of the granted vote request, for the reply that waits for the journal.</summary>
     public long GrantedRound { get; set; }
 
@@ -264,7 +275,17 @@ internal sealed class NodeState
         ElectionDeadline = since + ElectionPriority.Wait(Options, Random, FailedCampaigns);
     }
 
-    public void Promise(TimeSpan since) => PromisedUntil = since + Options.ElectionTimeoutMin;
+    public void Promise(TimeSpan since)
+    {
+        PromisedUntil = _heardUntil = since + Options.ElectionTimeoutMin;
+        LeaderLoss?.IsOver = true;
+    }
+
+    /// <summary>Only an <see cref="EarlyElection"/> may do this.</summary>
+    public void EndPromise() => PromisedUntil = null;
+
+    /// <summary>Like <see cref="LeaderIsAlive"/>, but a report that the leader is gone does not change it.</summary>
+    public bool LeaderWasHeard => Role == RaftRole.Leader || Now.Monotonic < _heardUntil;
 
     /// <summary>
     /// A leader was heard so recently that no node should replace it (Raft 6, thesis 4.2.3), perhaps before a restart.

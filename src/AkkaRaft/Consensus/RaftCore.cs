@@ -85,6 +85,9 @@ internal sealed class RaftCore
             case Campaign:
                 Election.OnElectionTimeout(_node, effects);
                 break;
+            case LeaderGone gone:
+                EarlyElection.OnLeaderGone(_node, gone, effects);
+                break;
             case ReadLocal read:
                 LocalReads.OnRead(_node, read, effects);
                 break;
@@ -121,6 +124,7 @@ internal sealed class RaftCore
                 throw new ArgumentOutOfRangeException(nameof(input), input, "The core does not know this input.");
         }
 
+        EarlyElection.AfterStep(_node, effects);
         Repairing.AfterStep(_node, effects);
         Quiescence.AfterStep(_node);
         if (_node.TermAndVote.NextWrite() is { } changed) effects.Add(changed);

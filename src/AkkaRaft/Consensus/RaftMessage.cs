@@ -82,6 +82,12 @@ internal sealed record AppendEntries(
 
     /// <summary>The leader's answer to a peer that reports lost entries; only in heartbeats.</summary>
     public RepairAnswer? Repair { get; init; }
+
+    /// <summary>
+    /// The receiver's turn in an <see cref="EarlyElection"/>, from 1; only in heartbeats. It is 0 unless the leader
+    /// guarantees that it holds no lease in this term.
+    /// </summary>
+    public int Rank { get; init; }
 }
 
 internal enum AppendOutcome

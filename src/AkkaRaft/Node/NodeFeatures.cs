@@ -66,6 +66,7 @@ internal sealed class NodeFeatures
             // Start: its handshakes carry the history that the two above have set.
             PeerTraffic,
             hints,
+            new LeaderWatch(context, node, peers),
             proposals,
             requests,
             members,
@@ -139,6 +140,7 @@ internal sealed class NodeFeatures
                 BeginsTransactional = ready.Admitted.Machine.TransactionsSince == 1,
                 TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
                 QuiesceAfter = options.Heartbeats is null ? null : settings.RestAfter,
+                ElectsEarly = options.Processes is not null,
                 MaxFormat = Math.Min(settings.MaxFormat, options.HighestFormat),
                 ClusterHash = System.IO.Hashing.XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(settings.ClusterId.Value)),
             },

@@ -12,5 +12,8 @@ internal sealed class NodeSetup : Setup
     /// <summary>The highest wire and log format version that the nodes advertise.</summary>
     public int HighestFormat { get; init; } = Formats.Newest;
 
+    /// <summary>Replaces <see cref="Transport.PortProbe"/>.</summary>
+    public Func<Address, Task<bool>>? IsRefused { get; init; }
+
     public static NodeSetup Of(ActorSystem system) => system.Settings.Setup.Get<NodeSetup>().GetOrElse(new());
 }

@@ -72,6 +72,9 @@ internal sealed record RaftNodeOptions
     /// <summary>Sends heartbeats for the process's idle groups; null if this node is never quiescent.</summary>
     public HeartbeatCoalescer? Heartbeats { get; init; }
 
+    /// <summary>Reports the end of a leader's process; null if this node always waits for the timeout.</summary>
+    public ProcessWatch? Processes { get; init; }
+
     /// <summary>The highest format that the node announces it can read.</summary>
     public int HighestFormat { get; init; } = Formats.Newest;
 

@@ -162,6 +162,8 @@ internal static class Messages
                 [new ConfigurationEntry(Id(6, 3), Time, Recovered)], new LogIndex(4))),
         ["append-entries-heartbeat-sent-at"] = Peer(new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [],
             new LogIndex(4)) { Clock = Micros(3_600_000_001), SentAt = Micros(7_200_000_002) }),
+        ["append-entries-heartbeat-rank"] = Peer(
+            new AppendEntries(Header.From, new Term(7), 41, Id(5, 2), [], new LogIndex(4)) { Rank = 2 }),
         ["pulse"] = new CoalescedHeartbeat("127.0.0.1:4051", 0x0123456789abcdef, Micros(7_200_000_002),
             [3, 0xfedcba9876543210]),
         ["message-bundle"] = new MessageBundle(

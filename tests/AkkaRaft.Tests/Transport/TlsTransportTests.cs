@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Transport;
 
@@ -106,6 +107,17 @@ public sealed class TlsTransportTests : IAsyncLifetime
         await Should.ThrowAsync<AskTimeoutException>(
             () => plain.ActorSelection(atGood.Replace("akka.tls.tcp", "akka.tcp"))
                 .Ask<string>("let me in", TimeSpan.FromMilliseconds(300)));
+    }
+
+    [Fact]
+    public async Task A_probe_of_the_port_causes_no_warning()
+    {
+        var (good, log) = _systems.Start($"{_systems.Hocon(_systems.Authority.Issue("good"))}\nakka.loglevel = DEBUG");
+
+        (await PortProbe.IsRefused(good.Provider.DefaultAddress, good.Settings.Config)).ShouldBeFalse();
+
+        await log.Has("No association with");
+        log.All.ShouldNotContain(line => line.StartsWith("Warning", StringComparison.Ordinal));
     }
 
     /// <summary>With Akka.Remote's own TLS such a peer ends the ActorSystem.</summary>

@@ -376,7 +376,13 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         if (remote is null) return;
         AttemptsLost(attempt => attempt.Address.IsOf(remote, NodesSystem), ClientErrors.NodeGone);
-        if (View.Address?.IsOf(remote, NodesSystem) == true) View.Lose();
+        if (View.Address is { } leader && leader.IsOf(remote, NodesSystem))
+        {
+            View.Lose();
+            // The next leader may be elected before the search has found a live node. One that is asked announces it.
+            foreach (var other in IsBusy ? Search.AllBut(leader) : []) AskWhoLeads(other);
+        }
+
         _nodeReads.OnNodeGone(address => address.IsOf(remote, NodesSystem), _open.Now);
     }
 

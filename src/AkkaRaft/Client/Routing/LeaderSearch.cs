@@ -63,6 +63,10 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
     /// <summary>The address that was learned last, else that of the settings.</summary>
     public NodeAddress? AddressOf(NodeId node) => _contacts.FindLast(contact => contact.Id == node).Address;
 
+    /// <summary>The addresses of all other known nodes.</summary>
+    public IEnumerable<NodeAddress> AllBut(NodeAddress node) =>
+        _contacts.Select(contact => contact.Address).Concat(_discovered).Except([node]);
+
     /// <summary>Whom to ask now: the leader itself, the address that others name, and the next contact point.</summary>
     public IReadOnlyList<NodeAddress> Ask(LeaderView view, TimeSpan now)
     {

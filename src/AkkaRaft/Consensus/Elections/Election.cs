@@ -4,7 +4,10 @@ namespace AkkaRaft.Consensus;
 internal static class Election
 {
     /// <summary>No leader was heard in time (Raft 5.2), or a <see cref="Campaign"/> came.</summary>
-    public static void OnElectionTimeout(NodeState node, Effects effects)
+    public static void OnElectionTimeout(NodeState node, Effects effects) =>
+        StartCampaign(node, $"no leader was heard in term {node.Term}", effects);
+
+    public static void StartCampaign(NodeState node, string reason, Effects effects)
     {
         // A request to campaign does not end the promise to a live leader to vote for no other node.
         if (node.LeaderIsAlive) return;
@@ -25,7 +28,7 @@ internal static class Election
         // A candidate's log must be durable (B12, B26). The next tick retries.
         if (node.Log.IsWriting || !node.TermAndVote.IsVoteDurable) return;
 
-        RoleChanges.BecomePreCandidate(node, $"no leader was heard in term {node.Term}", effects);
+        RoleChanges.BecomePreCandidate(node, reason, effects);
         Count(node, node.Self, granted: true);
         AskVoters(node, ElectionKind.PreVote, effects);
         Decide(node, effects);
@@ -42,6 +45,7 @@ internal static class Election
             if (!node.TermAndVote.IsVoteDurable) return;   // OnVoteDurable answers
         }
 
+        if (request.Kind == ElectionKind.PreVote) EarlyElection.OnAnswered(node, refusal);
         effects.Send(request.From, new VoteReply(node.Self, node.Term, request.Kind, request.Round, refusal)
         {
             CandidateIsRemoved = refusal != VoteRefusal.None && RemovedMembers.IsRemoved(node, request),
@@ -95,6 +99,7 @@ internal static class Election
 
         if (reply.Kind == ElectionKind.Vote && reply.Granted && reply.Term != node.Term) return;
         if (MemberStorages.IsOfAnother(node, reply)) return;
+        if (EarlyElection.WillAskAgain(node, reply)) return;
 
         Count(node, reply.From, reply.Granted);
         Decide(node, effects);
@@ -155,16 +160,16 @@ internal static class Election
             [.. node.Quorum.Voters.Where(voter => voter != node.Self)]);
         foreach (var voter in node.Quorum.Voters)
         {
-            if (voter != node.Self)
-            {
-                effects.Send(voter, new VoteRequest(node.Self, node.Term, kind, node.CampaignRound, node.Log.Last)
-                {
-                    IsTransfer = node.CampaignIsTransfer,
-                    VoterStorage = node.Configuration.Find(voter)?.Storage,
-                });
-            }
+            if (voter != node.Self) Ask(node, voter, kind, effects);
         }
     }
+
+    public static void Ask(NodeState node, NodeId voter, ElectionKind kind, Effects effects) =>
+        effects.Send(voter, new VoteRequest(node.Self, node.Term, kind, node.CampaignRound, node.Log.Last)
+        {
+            IsTransfer = node.CampaignIsTransfer,
+            VoterStorage = node.Configuration.Find(voter)?.Storage,
+        });
 
     static void Count(NodeState node, NodeId voter, bool granted) =>
         (granted ? node.VotesGranted : node.VotesRefused).Add(voter);

@@ -118,6 +118,7 @@ internal static class RoleChanges
         node.LeaderCommit = LogIndex.Zero;
         node.LastRound = 0;
         node.Quiescence.LeaderClock = null;
+        node.Rank = 0;
     }
 
     static void ChangeRole(NodeState node, RaftRole to, string reason, Effects effects)

@@ -31,6 +31,7 @@ internal static class Timeouts
             Election.OnElectionTimeout(node, effects);
         }
 
+        EarlyElection.OnTick(node, effects);
         SnapshotTaking.TakeIfDue(node, effects);
         ReadAnswers.OnTick(node, effects);
     }

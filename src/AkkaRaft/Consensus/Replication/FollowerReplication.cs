@@ -15,6 +15,7 @@ internal static class FollowerReplication
         CheckForm(request);
         HearLeader(node, request, effects);
         node.LastRound = Math.Max(node.LastRound, request.Round);
+        if (request.Rank > 0) node.Rank = request.Rank;
         Repairing.OnAnswer(node, request.Repair, effects);
         LocalReads.OnHeard(node, request.CommitIndex, effects);
         // As if the network had lost it. The reply to the next heartbeat makes the leader pause.

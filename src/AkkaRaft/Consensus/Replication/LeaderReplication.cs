@@ -50,6 +50,7 @@ internal static class LeaderReplication
     public static void SendHeartbeats(NodeState node, Effects effects)
     {
         node.Leadership!.NextHeartbeat = node.Now.Monotonic + node.Options.HeartbeatInterval;
+        EarlyElection.RankFollowers(node);
         // An idle (quiescent) group relies on one heartbeat per process, so only unreachable peers get one here. They
         // are a minority, so such a round confirms nothing.
         if (node.Quiescence.IsQuiescent)
@@ -82,8 +83,9 @@ internal static class LeaderReplication
                 previous = EntryId.Zero;
             }
 
-            effects.Send(peer.Node, new AppendEntries(node.Self, node.Term, leader.Round, previous, [],
-                node.CommitIndex) { Clock = clock, SentAt = node.Now.Monotonic, Repair = peer.RepairToTell });
+            var heartbeat = new AppendEntries(node.Self, node.Term, leader.Round, previous, [], node.CommitIndex)
+                { Clock = clock, SentAt = node.Now.Monotonic, Repair = peer.RepairToTell, Rank = peer.Rank };
+            effects.Send(peer.Node, heartbeat);
         }
     }
 

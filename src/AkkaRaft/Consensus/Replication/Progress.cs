@@ -59,6 +59,9 @@ internal sealed class Progress
 
     public int Priority { get; set; } = ElectionPriority.Default;
 
+    /// <inheritdoc cref="AppendEntries.Rank" />
+    public int Rank { get; set; }
+
     /// <summary>Whether the peer last reported lost entries (<see cref="Repairing"/>).</summary>
     public bool IsRepairing { get; set; }
 

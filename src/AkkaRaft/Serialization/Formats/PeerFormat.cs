@@ -91,6 +91,7 @@ internal static class PeerFormat
             Clock = WireChecks.Clock(m.Clock),
             SentAt = WireChecks.Clock(m.SentAt),
             Repair = m.Repair == 0 ? null : new RepairAnswer(m.Repair, EntryFormat.Read(m.RepairLast, "last entry")),
+            Rank = (int)Math.Min(m.Rank, byte.MaxValue),
         };
         CheckTerm(read);
         return new PeerMessage(header, read);
@@ -136,6 +137,7 @@ internal static class PeerFormat
             SentAt = m.SentAt.Ticks,
             Repair = m.Repair?.Id ?? 0,
             RepairLast = m.Repair is { Last: var last } ? EntryFormat.Write(last) : null,
+            Rank = (uint)m.Rank,
         };
     }
 

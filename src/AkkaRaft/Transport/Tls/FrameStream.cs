@@ -27,6 +27,9 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     /// <summary>Why the association ended, for error messages.</summary>
     public string? Why { get; private set; }
 
+    /// <summary>Whether the peer has closed the connection and sent nothing, as a probe of the port does.</summary>
+    public bool WasProbe => End is not null && Interlocked.Read(ref _receivedInHandshake) == 0;
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;

@@ -68,7 +68,7 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
             {
                 var length = BinaryPrimitives.ReadInt32BigEndian(head);
                 if (length < 0 || length > largestPayload) break;
-                var payload = new byte[length];
+                var payload = GC.AllocateUninitializedArray<byte>(length);
                 await tls.ReadExactlyAsync(payload).ConfigureAwait(false);
                 listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(payload)));
             }

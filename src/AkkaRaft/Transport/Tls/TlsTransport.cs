@@ -113,7 +113,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         }
         catch (Exception failed)
         {
-            // Already logged.
+            // Already logged, unless it was a probe.
             _log.Debug("No association with {0}: {1}", below.RemoteAddress, failed.Message);
         }
     }
@@ -154,7 +154,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         {
             await tls.DisposeAsync().ConfigureAwait(false);
             below.Disassociate("the TLS handshake failed", _log);
-            if (failed is InvalidAssociationException) throw;
+            if (failed is InvalidAssociationException || (calledHost is null && frames.WasProbe)) throw;
             throw Refused($"{peer} did not complete the TLS handshake: "
                 + $"{frames.Why ?? failed.GetBaseException().Message.TrimEnd('.')}. It was stopped meanwhile, or does "
                 + "not speak TLS as this one does: all nodes and clients need hocon/tls.conf.");

@@ -32,7 +32,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
     string? Waiting => IsMember ? null
         : _verdict is var (leader, text, round) && _round - round <= RoundsPerSilentProbe
             ? $"the leader, node {leader}, does not add it: {text}"
-        : node.State is { Leader: { } known, LeaderIsAlive: true } ? $"it gets the log from node {known}"
+        : node.State is { Leader: { } known, LeaderWasHeard: true } ? $"it gets the log from node {known}"
         : bootstrap.Waiting;
 
     // The first configuration has no storage ids (ids of disks). Then it suffices that this node is an initial member.
@@ -44,7 +44,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         get
         {
             var state = node.State;
-            if (state.IsRemoved || state is { Leader: not null, LeaderIsAlive: true }) return false;
+            if (state.IsRemoved || state is { Leader: not null, LeaderWasHeard: true }) return false;
             // Before format 5, configurations do not record removed members. So a current or former member with
             // data does not probe: it may have been removed on purpose.
             if (state.LastMoment.Format < Formats.AutoJoin && admission.HasData
@@ -146,7 +146,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         Send(asker.FromAddress, ProbeFor(asker.From) with
         {
             IsReply = true,
-            Leader = node.State.LeaderIsAlive ? hints.Current.Address : null,
+            Leader = node.State.LeaderWasHeard ? hints.Current.Address : null,
             Verdict = verdict,
         });
     }

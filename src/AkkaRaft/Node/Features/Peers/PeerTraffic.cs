@@ -110,7 +110,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
     }
 
     public RaftNodeException? WhyLeftBehind(PeerHeader header) =>
-        admission.WhyLeftBehind(header, isOfLivingMajority: node.State.LeaderIsAlive
+        admission.WhyLeftBehind(header, isOfLivingMajority: node.State.LeaderWasHeard
             || context.Now.Monotonic - node.State.LeaderContact
                 < ElectionsBeforeGivingUp * context.Settings.ElectionTimeoutMax);
 

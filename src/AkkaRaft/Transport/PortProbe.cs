@@ -1,0 +1,56 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Configuration;
+
+namespace AkkaRaft.Transport;
+
+/// <summary>Finds out whether a port refuses connections, as it does when its process has ended.</summary>
+internal static class PortProbe
+{
+    /// <summary>The pause before each attempt: a process that ends may close its listener last.</summary>
+    static readonly int[] PausesInMilliseconds = [0, 5, 25];
+
+    /// <summary>After this time, an election timeout is about as quick.</summary>
+    static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    /// <returns>True only if every address of the host refuses. The task never fails.</returns>
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "It times real sockets. The simulation replaces it.")]
+    public static async Task<bool> IsRefused(Address remote, Config config)
+    {
+        var family = config.GetBoolean($"{SocketSettings.Section}.dns-use-ipv6")
+            ? AddressFamily.InterNetworkV6
+            : AddressFamily.InterNetwork;
+        using var limit = new CancellationTokenSource(Timeout);
+        try
+        {
+            var endpoints = await SocketAddresses.Resolve(remote.Host!, remote.Port ?? 0,
+                name => Dns.GetHostAddressesAsync(name, family, limit.Token)).ConfigureAwait(false);
+            foreach (var pause in PausesInMilliseconds)
+            {
+                await Task.Delay(pause, limit.Token).ConfigureAwait(false);
+                var answers = await Task.WhenAll(endpoints.Select(endpoint => Connect(endpoint, limit.Token)))
+                    .ConfigureAwait(false);
+                if (Array.TrueForAll(answers, answer => answer == SocketError.ConnectionRefused)) return true;
+            }
+        }
+        catch (Exception failed) when (failed is SocketException or OperationCanceledException or ArgumentException)
+        {
+            // An unknown name, a silent host, or no descriptor for a socket: nothing is known.
+        }
+
+        return false;
+    }
+
+    // With event arguments, because the first exception of a process takes milliseconds.
+    static async Task<SocketError> Connect(IPEndPoint endpoint, CancellationToken limit)
+    {
+        using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        using var connect = new SocketAsyncEventArgs { RemoteEndPoint = SocketAddresses.ConnectTarget(endpoint) };
+        var completed = new TaskCompletionSource();
+        connect.Completed += (_, _) => completed.TrySetResult();
+        if (socket.ConnectAsync(connect)) await completed.Task.WaitAsync(limit).ConfigureAwait(false);
+        return connect.SocketError;
+    }
+}
