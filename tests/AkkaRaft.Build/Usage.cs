@@ -21,13 +21,13 @@ internal static class Usage
           bench one NAME [OPTIONS]
                                  load one of akkaraft, etcd, dotnext, dotnext-sync, kommander, nats, akka-singleton,
                                  akka-ddata
-          bench fail-over NAME [OPTIONS]
-                                 kill its leader repeatedly, and measure the time to the next acknowledged write
+          bench fail-over NAME... [OPTIONS]
+                                 kill each leader repeatedly, and measure the time to the next acknowledged write
           bench floors [OPTIONS] measure the baselines: disk, journal, Akka.Remote, idle CPU and allocations
           bench bar NAME [OPTIONS]
                                  measure recovery, snapshot, sizes, tls, tables, actions, coordination,
                                  leases, persistence, large-journal, idle, groups, allocations, kommander, delay,
-                                 large-values, template, transactions
+                                 large-values, template, transactions, failover, builds
           bench micro [OPTIONS]  micro-benchmarks; options go to BenchmarkDotNet, such as --job short
           soak [--hours H | --seeds N]
                                  simulate new seeds on all cores (default: one hour); failures stay in artifacts/soak

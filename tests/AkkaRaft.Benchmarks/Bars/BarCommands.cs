@@ -9,7 +9,7 @@ internal static class BarCommands
         new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(), Groups(),
             Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
-            Transactions(), Process() };
+            Transactions(), FailOver(), Process() };
 
     static Command Recovery()
     {
@@ -78,8 +78,11 @@ internal static class BarCommands
             [millions], (run, parsed) => LargeJournalBar.Measure(run, Math.Max(1, parsed.GetValue(millions))));
     }
 
-    static Command Kommander() => New(OwnBar.Kommander, "Writes beside Kommander's batched ones.", [],
+    static Command Kommander() => New(OwnBar.Kommander, "Writes and lease reads, beside Kommander.", [],
         (run, _) => PeerBars.Kommander(run));
+
+    static Command FailOver() => New(OwnBar.FailOver, "Kills leaders: with TLS, five nodes, leases or 100 groups.", [],
+        (run, _) => FailOverBar.Measure(run));
 
     static Command Delay() => New(OwnBar.Delay, "2 ms of round-trip delay, beside etcd, dotNext and Kommander.", [],
         (run, _) => PeerBars.Delay(run));
@@ -99,9 +102,14 @@ internal static class BarCommands
     {
         var other = new Option<FileInfo>("--other") { Description = "AkkaRaft.Benchmarks.dll of the other build." };
         var settings = Settings();
-        return New(OwnBar.Builds, "Plain writes of this build beside another one.",
-            [other.AcceptExistingOnly(), settings],
-            (run, parsed) => BuildsBar.Measure(run, parsed.GetValue(other), parsed.GetValue(settings)!));
+        var parts = new Option<BuildsPart[]>("--part")
+        {
+            DefaultValueFactory = _ => Enum.GetValues<BuildsPart>(), AllowMultipleArgumentsPerToken = true,
+            Description = "The parts to run.",
+        };
+        return New(OwnBar.Builds, "Writes and reads of this build beside another one.",
+            [other.AcceptExistingOnly(), settings, parts], (run, parsed) =>
+                BuildsBar.Measure(run, parsed.GetValue(other), parsed.GetValue(settings)!, parsed.GetValue(parts)!));
     }
 
     static Command Idle() => New(OwnBar.Idle, "The CPU use of three idle nodes.", [], (run, _) => IdleBar.Measure(run));

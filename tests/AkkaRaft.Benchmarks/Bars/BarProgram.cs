@@ -16,9 +16,6 @@ internal static class BarProgram
         LargeTable.Kind => LargeTable.Run(arguments[0]),
         Persisting.PersistingNode.Kind =>
             Persisting.PersistingNode.Run(arguments[0], arguments[1], arguments[2], arguments[3]),
-        GroupsProgram.Node => GroupsProgram.RunNode(arguments[0], arguments[1], arguments[2], arguments[3],
-            arguments[4]),
-        GroupsProgram.Client => GroupsProgram.RunClient(arguments[0], arguments[1]),
         _ => throw new ArgumentException($"There is no process \"{kind}\" of a bar."),
     };
 

@@ -17,8 +17,8 @@ internal sealed record BarResult(string Work, string Bar, string Seen, bool? Met
         var ratio = Spread.Of([.. rounds.Select(one => one.Ours / one.Peer)])!;
         return new BarResult($"{work}, versus {peer}",
             goal is null ? "none" : BarRun.Text($"at {(isLatency ? "most" : "least")} {goal} x {peer}"),
-            BarRun.Text($"{Spread.MedianOf(rounds.Select(one => one.Ours)):0.#} versus ")
-            + BarRun.Text($"{Spread.MedianOf(rounds.Select(one => one.Peer)):0.#}; {ratio.Times}"),
+            BarRun.Text($"{Spread.MedianOf(rounds.Select(one => one.Ours)):0.##} versus ")
+            + BarRun.Text($"{Spread.MedianOf(rounds.Select(one => one.Peer)):0.##}; {ratio.Times}"),
             goal is null ? null : isLatency ? ratio.Median <= goal : ratio.Median >= goal);
     }
 }

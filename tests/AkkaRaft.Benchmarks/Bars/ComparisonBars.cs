@@ -1,4 +1,3 @@
-using System.Globalization;
 using AkkaRaft.Benchmarks.Comparing;
 
 namespace AkkaRaft.Benchmarks.Bars;
@@ -9,10 +8,6 @@ internal static class ComparisonBars
     const string Etcd = "etcd";
     const string DotNextSync = "dotnext-sync";
     const string Kommander = "kommander";
-
-    const double MedianFailOver = 1.3;
-    const double LateFailOver = FailOverResult.Late;
-    const double LateShare = 1.0 / 50;
 
     public static IReadOnlyList<BarResult> Of(ComparisonResult result) => [.. Peers(result), .. FailOver(result)];
 
@@ -48,27 +43,16 @@ internal static class ComparisonBars
 
     static IEnumerable<BarResult> FailOver(ComparisonResult result)
     {
-        if (result.FailOvers.FirstOrDefault(one =>
-            one.Contender == result.Ours.Name) is not { Milliseconds.Count: > 0 } ours) return [];
-        var etcds = result.FailOvers.FirstOrDefault(one => one.Contender == Etcd);
-        var work = string.Create(CultureInfo.InvariantCulture,
-            $"kill -9 of the leader to the next acknowledged write, {ours.Milliseconds.Count} runs");
-        var median = ours.Median / ours.LowerTimeout;
-        return
-        [
-            new BarResult(work, string.Create(CultureInfo.InvariantCulture,
-                $"median at most {MedianFailOver:0.0} x the lower election timeout"),
-                Beside(median, etcds?.Median / etcds?.LowerTimeout, "0.00", " x"), median <= MedianFailOver),
-            new BarResult(work, string.Create(CultureInfo.InvariantCulture,
-                $"at most 1 of 50 above {LateFailOver:0.0} x"),
-                Beside(ours.Above(LateFailOver), etcds?.Above(LateFailOver), "0", ""),
-                ours.Above(LateFailOver) <= LateShare * ours.Milliseconds.Count),
-        ];
-    }
+        if (Of(result.Ours.Name) is not { } ours || Of(Etcd) is not { } etcds) return [];
+        return [Goal("median", 0.33, of => of.Median), Goal("p90", 0.4, of => of.Percentile(90))];
 
-    static string Beside(double ours, double? etcds, string format, string unit) =>
-        ours.ToString(format, CultureInfo.InvariantCulture) + unit
-            + (etcds is { } theirs ? $"; etcd: {theirs.ToString(format, CultureInfo.InvariantCulture)}{unit}" : "");
+        FailOverResult? Of(string contender) =>
+            result.FailOvers.FirstOrDefault(one => one.Contender == contender && one.Milliseconds.Count > 0);
+
+        BarResult Goal(string what, double times, Func<FailOverResult, double> figure) => new(
+            $"kill -9 of the leader to the next acknowledged write, {what}", BarRun.Text($"at most {times} x {Etcd}"),
+            BarRun.Text($"{figure(ours) / figure(etcds):0.00} x"), figure(ours) <= times * figure(etcds));
+    }
 
     static string Text(ComparisonResult result, Spread? ratio, string other)
     {

@@ -97,19 +97,17 @@ internal static class GroupsBar
             var port = FreePorts.InARow(3);
             var endpoints = string.Join(',',
                 Enumerable.Range(1, 3).Select(id => BarRun.Text($"{id}=127.0.0.1:{port + id - 1}")));
-            var nodes = await Task.WhenAll(
-                Enumerable.Range(1, 3).Select(id => Process(folder, BarRun.Text($"node-{id}"),
-                GroupsProgram.Node, BarRun.Text($"{id}"), endpoints, Path.Combine(folder, BarRun.Text($"node-{id}")),
-                BarRun.Text($"{groups}"), settings)));
+            settings += $"\nbench.groups = {groups}";
+            var nodes = await Task.WhenAll(Enumerable.Range(1, 3).Select(id => Process(folder, $"node-{id}",
+                "node", $"{id}", endpoints, Path.Combine(folder, $"node-{id}"), settings)));
             var started = await Task.WhenAll(nodes.Select(node => node.Cost()));
-            var client = await Process(folder, "client", GroupsProgram.Client, endpoints, BarRun.Text($"{groups}"));
+            var client = await Process(folder, "client", "client", "akkaraft", endpoints, settings);
             return new GroupsCluster(nodes, client)
                 { StartSeconds = [.. started.Select(cost => cost.CpuSeconds)], Threads = [.. nodes.Select(ThreadsOf)] };
         }
 
-        static Task<WorkerProcess> Process(string folder, string name, string kind,
-            params IEnumerable<string> arguments) =>
-            WorkerProcess.Start(Path.Combine(folder, name + ".log"), ["bar", BarProgram.Command, kind, .. arguments]);
+        static Task<WorkerProcess> Process(string folder, string name, params IEnumerable<string> arguments) =>
+            WorkerProcess.Start(Path.Combine(folder, name + ".log"), arguments);
 
         static int ThreadsOf(WorkerProcess node)
         {

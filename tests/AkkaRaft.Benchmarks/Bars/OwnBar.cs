@@ -27,7 +27,10 @@ internal sealed record OwnBar(
         new("transactions", "Transactions", 5, 1.25, run => TransactionsBar.Measure(run, [], TransactionsBar.Commands));
 
     /// <summary>Not in <see cref="All"/>: it needs another build.</summary>
-    public static OwnBar Builds { get; } = new("builds", "Two builds", 5, 3, run => BuildsBar.Measure(run, null, ""));
+    public static OwnBar Builds { get; } =
+        new("builds", "Two builds", 5, 3, run => BuildsBar.Measure(run, null, "", Enum.GetValues<BuildsPart>()));
+
+    public static OwnBar FailOver { get; } = new("failover", "Failover of other clusters", 20, 5, FailOverBar.Measure);
 
     public static OwnBar Actions { get; } = new("actions", "Timers and feeds", 5, 5, ActionsBar.Measure);
 
@@ -51,7 +54,6 @@ internal sealed record OwnBar(
     public static OwnBar Allocations { get; } =
         new("allocations", "Allocations", 1, 5, run => AllocationsBar.Measure(run, AllocationsInFlight));
 
-    /// <summary>Not in <see cref="All"/>: the comparison of all contenders has the same rows.</summary>
     public static OwnBar Kommander { get; } = new("kommander", "Kommander", 5, 3, PeerBars.Kommander);
 
     public static OwnBar Delay { get; } = new("delay", "Network delay", 5, 1.5, PeerBars.Delay);
@@ -62,7 +64,8 @@ internal sealed record OwnBar(
         new("template", "The service template", 5, 3, run => TemplateBar.Measure(run));
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Transactions, Actions,
-        Allocations, Coordination, Leases, Persistence, Idle, Groups, Delay, LargeValues, Template, LargeJournal];
+        Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
+        Template, LargeJournal];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

@@ -15,12 +15,24 @@ internal static class PeerBars
     const int RoundTripMilliseconds = 2;
     const int LargeKibibytes = 16;
 
+    public static SideBySide.Row LargeWrites { get; } =
+        new($"values of {LargeKibibytes} KiB: writes/s, 100 in flight", LoadKind.Write, 100)
+            { Bytes = LargeKibibytes * 1024 };
+
+    /// <summary>Each turn begins with small writes, so this must follow <see cref="LargeWrites"/>.</summary>
+    public static SideBySide.Row LargeReads { get; } =
+        new($"values of {LargeKibibytes} KiB: reads/s, 100 in flight", LoadKind.Read, 100);
+
+    /// <summary>Kommander's reads rely on clocks, so ours are lease reads here.</summary>
     public static async Task<IReadOnlyList<BarResult>> Kommander(BarRun run)
     {
-        await using var both = new SideBySide(run, new RaftContender(), new KommanderContender());
+        await using var both = new SideBySide(run, new RaftContender(settings: "akka.raft.lease-reads = on"),
+            new KommanderContender());
         return await both.Compare(
             new("writes/s, 1000 in flight", LoadKind.Write, 1000, KommanderGoal),
-            new("writes/s, 100 in flight", LoadKind.Write, 100, KommanderGoal));
+            new("writes/s, 100 in flight", LoadKind.Write, 100, KommanderGoal),
+            new("lease reads/s, 1000 in flight", LoadKind.Read, 1000),
+            new("lease reads/s, 100 in flight", LoadKind.Read, 100));
     }
 
     /// <summary>Clients' connections are delayed too, so a write takes two round trips.</summary>
@@ -39,12 +51,9 @@ internal static class PeerBars
     public static async Task<IReadOnlyList<BarResult>> LargeValues(BarRun run)
     {
         await using var all = new SideBySide(run, Durable(relay: null));
-        var (values, bytes) = ($"values of {LargeKibibytes} KiB", LargeKibibytes * 1024);
-        // Each turn begins with small writes, so the reads must follow the row that writes all keys.
-        return await all.Compare(
-            new($"{values}: writes/s, 100 in flight", LoadKind.Write, 100) { Bytes = bytes },
-            new($"{values}: p50 ms of one write", LoadKind.Write, 1) { Bytes = bytes, Percentile = 50 },
-            new($"{values}: reads/s, 100 in flight", LoadKind.Read, 100));
+        var single = LargeWrites with
+            { Name = $"values of {LargeKibibytes} KiB: p50 ms of one write", InFlight = 1, Percentile = 50 };
+        return await all.Compare(LargeWrites, single, LargeReads);
     }
 
     static IContender[] Durable(DelayRelay? relay) =>

@@ -13,12 +13,18 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
     readonly Dictionary<IContender, RunningContender> _running = [];
     readonly Dictionary<IContender, string> _missing = [];
 
+    /// <summary>
+    /// False for clusters that cost almost nothing while idle. A pause ends in an election, and the new leader's cold
+    /// code hides differences of a few percent.
+    /// </summary>
+    public bool Pauses { get; init; } = true;
+
     public async Task<IReadOnlyList<BarResult>> Compare(params Row[] rows)
     {
         foreach (var contender in contenders.Where(one => !_running.ContainsKey(one)))
             await Try(contender, () => Start(contender));
         var figures = contenders.ToDictionary(contender => contender, _ => new List<double[]>());
-        for (var round = 1; round <= run.Rounds; round++)
+        for (var round = 1; round <= run.Rounds && rows.Length > 0; round++)
         {
             for (var turn = 0; turn < contenders.Length; turn++)
             {
@@ -35,6 +41,10 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
                 [.. figures[contenders[0]].Zip(figures[peer], (ours, theirs) => (ours[place], theirs[place]))],
                 isLatency: row.Percentile is not null);
     }
+
+    /// <summary>The cluster of a contender, after <see cref="Compare"/>.</summary>
+    public RunningContender Running(IContender contender) => _running.GetValueOrDefault(contender)
+        ?? throw new InvalidOperationException($"{contender.Title} is missing: {_missing[contender]}");
 
     public async ValueTask DisposeAsync()
     {
@@ -54,7 +64,7 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
             _missing[contender] = problem.Message.Split('\n')[0].TrimEnd();
         }
 
-        _running.GetValueOrDefault(contender)?.Pause();
+        if (Pauses) _running.GetValueOrDefault(contender)?.Pause();
     }
 
     async Task Start(IContender contender)
@@ -67,7 +77,8 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
 
     async Task<double[]> Round(RunningContender running, Row[] rows, int round)
     {
-        await running.Resume();
+        // Either way all keys get small values.
+        await (Pauses ? running.Resume() : running.WarmUp(run.Measured / 4, inFlight: 100));
         var figures = new double[rows.Length];
         foreach (var (place, row) in rows.Index())
         {
@@ -83,7 +94,7 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
             figures[place] = row.Percentile is { } percent
                 ? Histograms.Decode(report.Histogram).Percentile(percent)
                 : report.PerSecond;
-            run.Say($"round {round}, {running.Contender.Title}, {row.Name}: {figures[place]:0.#}");
+            run.Say($"round {round}, {running.Contender.Title}, {row.Name}: {figures[place]:0.##}");
         }
 
         return figures;

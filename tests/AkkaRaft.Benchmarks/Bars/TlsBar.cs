@@ -49,7 +49,8 @@ internal static class TlsBar
                 $"{Spread.Of([.. ratios[work]])!.Times} the rate without TLS", Met: null))];
     }
 
-    static string Settings(string folder)
+    /// <summary>Creates certificates in the folder, and returns the HOCON that uses them.</summary>
+    public static string Settings(string folder)
     {
         using var authority = new TestAuthority(folder, "authority");
         var (certificate, key) = authority.Issue("node");

@@ -54,7 +54,7 @@ internal static class ComparingCommands
 
     public static Command FailOvers()
     {
-        var name = new Argument<string>("contender");
+        var names = new Argument<string[]>("contenders") { Arity = ArgumentArity.OneOrMore };
         var runs = new Option<int>("--runs")
             { DefaultValueFactory = _ => 50, Description = "How often the leader is killed." };
         var electionTimeout = new Option<int>("--election-timeout")
@@ -65,17 +65,23 @@ internal static class ComparingCommands
         var folder = FolderOption();
         var command = new Command("fail-over",
             "Kills the leader again and again, and says how long it took until the next acknowledged write.")
-            { name, runs, electionTimeout, warmUp, folder };
+            { names, runs, electionTimeout, warmUp, folder };
         command.SetAction(async (parsed, _) =>
         {
             var timeout = parsed.GetValue(electionTimeout);
-            var contender = FailOver.WithTimeout(AllContenders.Named(parsed.GetValue(name)!), timeout);
-            if (await contender.WhyMissing() is { } missing)
-                throw new ArgumentException($"{contender.Title} cannot be measured here: {missing}");
-            var results = await new FailOver([contender], OwnFolder(parsed.GetValue(folder)!), timeout,
+            IContender[] contenders =
+                [.. parsed.GetValue(names)!.Select(name => FailOver.WithTimeout(AllContenders.Named(name), timeout))];
+            foreach (var contender in contenders)
+            {
+                if (await contender.WhyMissing() is { } missing)
+                    throw new ArgumentException($"{contender.Title} cannot be measured here: {missing}");
+            }
+
+            var results = await new FailOver(contenders, OwnFolder(parsed.GetValue(folder)!), timeout,
                 Console.Error.WriteLine).Run(parsed.GetValue(runs), TimeSpan.FromSeconds(parsed.GetValue(warmUp)));
-            Console.WriteLine($"{contender.Title}, {results[0].Describe()}");
-            return results[0].Failure is null ? ExitCodes.Done : 1;
+            foreach (var (contender, result) in contenders.Zip(results))
+                Console.WriteLine($"{contender.Title}, {result.Describe()}");
+            return results.All(result => result.Failure is null) ? ExitCodes.Done : 1;
         });
         return command;
     }

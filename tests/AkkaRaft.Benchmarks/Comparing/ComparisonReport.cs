@@ -152,9 +152,12 @@ internal sealed class ComparisonReport
     {
         if (!_result.Plan.Full) return;
         Title("Latency by offered load (p50 / p99 in ms)");
+        var late = Spread.MedianOf(_result.Results.Where(one => one.Offered > 0)
+            .Select(one => 1d * one.LateMicroseconds));
         Paragraph($"""
             Open-loop load, as a percentage of each system's throughput with 1000 in flight in the same round. Latency
-            is measured from an operation's scheduled start.
+            is measured from an operation's scheduled start. The load generator starts one {late:0} µs late (median of
+            all runs' means).
             """);
         Picture("p50 and p99 by offered load", Plots.LatencyFile);
         NumbersHeader("offered", _result.Columns.Where(column => column != ComparisonResult.Inside));

@@ -19,11 +19,16 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
 
     const int Heartbeat = 100;
 
-    static readonly TimeSpan s_short = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan s_short = TimeSpan.FromMilliseconds(400);
     static readonly TimeSpan s_before = TimeSpan.FromSeconds(2);
     static readonly TimeSpan s_after = TimeSpan.FromSeconds(4);
     static readonly TimeSpan s_latest = TimeSpan.FromMilliseconds(2 * Heartbeat);
     static readonly TimeSpan s_slice = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>With many groups, one write for each: the slowest one then shows when the last group serves.</summary>
+    public int InFlight { get; init; } = 1;
+
+    public bool HasTimeline { get; init; } = true;
 
     /// <summary>The upper timeout is twice the lower one.</summary>
     public static IContender WithTimeout(IContender contender, int lower) => contender switch
@@ -56,7 +61,7 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
                 foreach (var victim in victims) await Try(victim, () => Kill(victim, $"{kill} of {kills}"));
             }
 
-            foreach (var victim in victims)
+            foreach (var victim in victims.Where(_ => HasTimeline))
                 await Try(victim, async () => victim.Timeline = await Timeline(victim.Running!));
             return [.. victims.Select(victim =>
                 new FailOverResult(victim.Contender.Name, lowerTimeout, victim.Times, victim.Timeline)
@@ -91,19 +96,16 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
             $"{victim.Contender.Title}, kill {number}: {victim.Times[^1]:0} ms"));
     }
 
+    // The slowest write is the one that waited for the next leader. The first answer after the kill may be a late one
+    // of the old leader. No run is discarded for being short.
     async Task<double> Gap(RunningContender contender)
     {
         while (true)
         {
-            var (killed, report) = await KillUnderLoad(contender, inFlight: 1, s_short, s_short);
-            var answers = report.AcknowledgedAt.Where(acknowledged => acknowledged > killed).ToList();
-            // The client has timed out on a write.
-            if (answers.Count == 0) return double.PositiveInfinity;
-            // Late answers of the killed leader do not count. No other node leads before half of the lower timeout.
-            var next = answers.FindIndex(acknowledged => acknowledged - killed >= lowerTimeout * 1000L / 2);
-            if (next >= 0 && answers[next] - (next == 0 ? killed : answers[next - 1]) >= lowerTimeout * 1000L / 2)
-                return (answers[next] - killed) / 1000d;
-            say($"{contender.Contender.Title} went on without a pause: the node that was killed did not lead any more. Once more");
+            var (killed, report) = await KillUnderLoad(contender, InFlight, s_short, 2 * s_short);
+            if (report.Failed > 0) return double.PositiveInfinity;
+            if (report.SlowestEndedAt > killed) return (report.SlowestEndedAt - killed) / 1000d;
+            say($"{contender.Contender.Title} stalled before the kill for longer than after it. Once more");
         }
     }
 
@@ -127,12 +129,12 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
     static async Task<(long Killed, LoadReport Report)> KillUnderLoad(RunningContender contender, int inFlight,
         TimeSpan before, TimeSpan after)
     {
-        var leader = await contender.Cluster.Leader();
         var writes = contender.Client.Run(
             new LoadRequest(LoadKind.Write, inFlight, 0, TimeSpan.Zero, before + after) { KeepTimes = true });
         // Kill at a random phase of the heartbeat interval.
         await Task.Delay(before + Random.Shared.NextDouble() * s_latest);
-        var killed = Stopwatch.GetTimestamp() * 1_000_000 / Stopwatch.Frequency;
+        var leader = await contender.Cluster.Leader();
+        var killed = LoadRunner.Microseconds(Stopwatch.GetTimestamp());
         contender.Cluster.Kill(leader);
         var report = await writes;
         await contender.Cluster.Restart(leader);

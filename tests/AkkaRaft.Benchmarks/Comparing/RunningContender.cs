@@ -26,15 +26,17 @@ internal sealed class RunningContender : IAsyncDisposable
 
     public WorkerProcess Client { get; }
 
-    public static async Task<RunningContender> Start(IContender contender, string folder, int nodes = 3)
+    public static async Task<RunningContender> Start(IContender contender, string folder, int? nodes = null)
     {
         Directory.CreateDirectory(folder);
-        var cluster = await contender.Start(folder, nodes);
+        var ours = contender as RaftContender;
+        ThisProgram.OtherBuild.Value = ours?.Build;
+        var cluster = await contender.Start(folder, nodes ?? ours?.Nodes ?? 3);
         try
         {
             return new RunningContender(contender, cluster,
                 await WorkerProcess.Start(Path.Combine(folder, "client.log"),
-                ["client", contender.Name, cluster.Endpoints, (contender as RaftContender)?.Settings ?? ""]));
+                ["client", ours is null ? contender.Name : "akkaraft", cluster.Endpoints, ours?.Settings ?? ""]));
         }
         catch
         {

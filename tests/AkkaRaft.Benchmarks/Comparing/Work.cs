@@ -53,11 +53,14 @@ internal sealed record Work(string Name, LoadKind Kind, int InFlight)
 internal sealed record Measured(string Contender, string Work, int Round, double Offered, double PerSecond, double P50,
     double P99, double P999, double Longest, long Failed, long Shed)
 {
+    /// <inheritdoc cref="LoadReport.LateMicroseconds" />
+    public long LateMicroseconds { get; init; }
+
     public static Measured Of(string contender, Work work, int round, LoadRequest load, LoadReport report)
     {
         var latencies = Histograms.Decode(report.Histogram);
         return new Measured(contender, work.Name, round, load.Rate, report.PerSecond, latencies.Percentile(50),
             latencies.Percentile(99), latencies.Percentile(99.9), latencies.Percentile(100), report.Failed,
-            report.Shed);
+            report.Shed) { LateMicroseconds = report.LateMicroseconds };
     }
 }

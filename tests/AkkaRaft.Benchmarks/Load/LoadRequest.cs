@@ -42,6 +42,12 @@ internal sealed record LoadReport(long Done, long Failed, long Shed, double Seco
     /// <summary>Microseconds of the machine's monotonic clock.</summary>
     public long[] AcknowledgedAt { get; init; } = [];
 
+    /// <summary>When the operation with the highest latency was acknowledged, by the same clock.</summary>
+    public long SlowestEndedAt { get; init; }
+
+    /// <summary>How late an open loop started its operations, on average. That is part of their latency.</summary>
+    public long LateMicroseconds { get; init; }
+
     public string? FirstFailure { get; init; }
 
     [JsonIgnore]

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using AkkaRaft.Benchmarks.Contenders;
 using HdrHistogram;
 
@@ -10,6 +11,9 @@ namespace AkkaRaft.Benchmarks.Load;
 /// </summary>
 internal sealed class LoadRunner
 {
+    /// <summary>Operations within this time start together: a wake-up for each would load the CPU.</summary>
+    const int ShortestSleepMicroseconds = 100;
+
     readonly IStoreClient _store;
     readonly LoadRequest _request;
     readonly LongConcurrentHistogram _latencies = Histograms.New();
@@ -21,6 +25,9 @@ internal sealed class LoadRunner
     long _done;
     long _failed;
     long _shed;
+    long _lateness;
+    long _started;
+    (long Time, long End) _slowest;
     int _inFlight;
     string? _firstFailure;
 
@@ -38,15 +45,22 @@ internal sealed class LoadRunner
         var begun = Stopwatch.GetTimestamp();
         runner._measureFrom = begun + Ticks(request.WarmUp);
         runner._measureUntil = runner._measureFrom + Ticks(request.Measured);
-        await (request.Rate > 0 ? runner.Open(begun)
+        await (request.Rate > 0
+            ? Task.Factory.StartNew(() => runner.Open(begun), CancellationToken.None, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default).Unwrap()
             : Task.WhenAll(Enumerable.Range(0, request.InFlight).Select(_ => Task.Run(runner.Closed))));
         return new LoadReport(runner._done, runner._failed, runner._shed, request.Measured.TotalSeconds,
             Histograms.Encode(runner._latencies))
         {
             AcknowledgedAt = [.. runner._times.Order()],
+            SlowestEndedAt = runner._slowest.End,
+            LateMicroseconds = Microseconds(runner._lateness / Math.Max(1, runner._started)),
             FirstFailure = runner._firstFailure,
         };
     }
+
+    /// <summary>Converts <see cref="Stopwatch"/> ticks, whose clock all processes of a machine share.</summary>
+    public static long Microseconds(long ticks) => ticks / (Stopwatch.Frequency / 1_000_000);
 
     static long Ticks(TimeSpan time) => (long)(time.TotalSeconds * Stopwatch.Frequency);
 
@@ -56,28 +70,29 @@ internal sealed class LoadRunner
             await One(begin);
     }
 
-    async Task Open(long begun)
+    // On its own thread: .NET's timers follow the kernel's coarse clock, whose steps of 4 ms would count as latency.
+    Task Open(long begun)
     {
         var interval = Stopwatch.Frequency / _request.Rate;
         var under = new List<Task>();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
-        for (var number = 0L; ;)
+        for (var (number, due) = (0L, begun); due < _measureUntil; due = begun + (long)(++number * interval))
         {
-            var now = Stopwatch.GetTimestamp();
-            for (var due = begun + (long)(number * interval); due <= now
-                && due < _measureUntil; due = begun + (long)(++number * interval))
+            while (due - Stopwatch.GetTimestamp() is > 0 and var early)
             {
-                if (Volatile.Read(ref _inFlight) < _request.InFlight) under.Add(One(due));
-                else if (due >= _measureFrom) _shed++;
+                under.RemoveAll(task => task.IsCompleted);
+                _ = Sleep((int)Math.Clamp(Microseconds(early), ShortestSleepMicroseconds, 100_000));
             }
 
-            if (now >= _measureUntil) break;
-            under.RemoveAll(task => task.IsCompleted);
-            await timer.WaitForNextTickAsync();
+            if (due >= _measureFrom) (_lateness, _started) = (_lateness + Stopwatch.GetTimestamp() - due, _started + 1);
+            if (Volatile.Read(ref _inFlight) < _request.InFlight) under.Add(One(due));
+            else if (due >= _measureFrom) _shed++;
         }
 
-        await Task.WhenAll(under);
+        return Task.WhenAll(under);
     }
+
+    [DllImport("libc", EntryPoint = "usleep")]
+    static extern int Sleep(int microseconds);
 
     async Task One(long begin)
     {
@@ -110,12 +125,16 @@ internal sealed class LoadRunner
     {
         if (_request.KeepTimes)
         {
-            lock (_times) _times.Add(end * 1_000_000 / Stopwatch.Frequency);
+            lock (_times)
+            {
+                _times.Add(Microseconds(end));
+                if (end - begin > _slowest.Time) _slowest = (end - begin, Microseconds(end));
+            }
         }
 
         // A closed loop counts what was acknowledged in the measured time, an open one all that were due in it.
         if (_request.Rate > 0 ? begin < _measureFrom : end < _measureFrom || end >= _measureUntil) return;
         Interlocked.Increment(ref _done);
-        _latencies.RecordValue(Math.Clamp((end - begin) * 1_000_000 / Stopwatch.Frequency, 1, Histograms.Highest));
+        _latencies.RecordValue(Math.Clamp(Microseconds(end - begin), 1, Histograms.Highest));
     }
 }

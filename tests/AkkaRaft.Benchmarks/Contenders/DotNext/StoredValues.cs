@@ -1,4 +1,5 @@
 using System.Buffers;
+using AkkaRaft.Benchmarks.Contenders.Libraries;
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 
@@ -7,9 +8,7 @@ namespace AkkaRaft.Benchmarks.Contenders.DotNext;
 /// <summary>A command is four bytes of key, then the value.</summary>
 internal sealed class StoredValues(DirectoryInfo location) : SimpleStateMachine(location)
 {
-    // As etcd.
-    const long EntriesPerSnapshot = 100_000;
-
+    readonly SnapshotSchedule _snapshots = new();
     readonly KeptValues _values = new();
 
     public KeptValues Values => _values;
@@ -25,7 +24,7 @@ internal sealed class StoredValues(DirectoryInfo location) : SimpleStateMachine(
             _values[key] = command.UnreadSequence.ToArray();
         }
 
-        return ValueTask.FromResult(entry.Index % EntriesPerSnapshot is 0);
+        return ValueTask.FromResult(_snapshots.IsDueAfter(payload.Length));
     }
 
     protected override ValueTask PersistAsync(IAsyncBinaryWriter writer, CancellationToken token) =>

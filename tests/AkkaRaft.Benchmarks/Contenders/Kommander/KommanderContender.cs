@@ -12,8 +12,8 @@ internal sealed class KommanderContender : IContender
     public string Title => $"Kommander {typeof(global::Kommander.RaftManager).Assembly.GetName().Version!.ToString(3)}";
 
     public string Durability => "synced (fdatasync) to the RocksDB WAL on a majority, but not always applied yet. Its "
-        + "server in this benchmark batches waiting writes with ReplicateEntries, and takes no snapshots. Reads rely "
-        + "on clocks: the leader reuses a confirmation of its leadership for a heartbeat interval";
+        + "server in this benchmark batches waiting writes with ReplicateEntries. Reads rely on clocks: "
+        + "the leader reuses a confirmation of its leadership for a heartbeat interval";
 
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 

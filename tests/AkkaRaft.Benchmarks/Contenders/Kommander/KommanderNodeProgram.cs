@@ -30,7 +30,8 @@ internal static class KommanderNodeProgram
         host.MapGrpcRaftRoutes();
 
         var node = host.Services.GetRequiredService<IRaft>();
-        using var server = new ValueServer(own.ClientPort, new KommanderReplica(node));
+        using var server = new ValueServer(own.ClientPort,
+            new KommanderReplica(node, Path.Combine(own.Folder, "snapshot")));
         await host.StartAsync();
         await node.JoinCluster();
         await WorkerProgram.Serve(null);

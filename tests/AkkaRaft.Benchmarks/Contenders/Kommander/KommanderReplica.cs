@@ -17,11 +17,14 @@ internal sealed class KommanderReplica : IReplica
     const int ProposalBytes = 1 << 20;
 
     readonly IRaft _node;
+    readonly string _snapshotFile;
+    readonly SnapshotSchedule _snapshots = new();
     readonly Channel<Write> _waiting = Channel.CreateUnbounded<Write>();
+    Task _snapshot = Task.CompletedTask;
 
-    public KommanderReplica(IRaft node)
+    public KommanderReplica(IRaft node, string snapshotFile)
     {
-        _node = node;
+        (_node, _snapshotFile) = (node, snapshotFile);
         node.OnLogRestored += Apply;
         node.OnReplicationReceived += Apply;
         for (var proposer = 0; proposer < ProposalsInFlight; proposer++) _ = Propose();
@@ -49,8 +52,20 @@ internal sealed class KommanderReplica : IReplica
     Task<bool> Apply(int partition, global::Kommander.Data.RaftLog entry)
     {
         if (partition == Partition && entry.LogData is { Length: >= sizeof(int) } command)
+        {
             Values[BinaryPrimitives.ReadInt32LittleEndian(command)] = command[sizeof(int)..];
+            if (_snapshots.IsDueAfter(command.Length) && _snapshot.IsCompleted) _snapshot = Task.Run(WriteSnapshot);
+        }
+
         return Task.FromResult(true);
+    }
+
+    // Kommander leaves snapshots to the application. This is their cost; no run is long enough to need one.
+    void WriteSnapshot()
+    {
+        using var file = File.Create(_snapshotFile);
+        file.Write(Values.ToBytes());
+        file.Flush(flushToDisk: true);
     }
 
     async Task Propose()

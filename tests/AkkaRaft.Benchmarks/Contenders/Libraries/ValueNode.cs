@@ -121,7 +121,7 @@ internal sealed class ValueNode : IDisposable
             {
                 if (Questions.TryRemove(id, out var question))
                     question.TrySetResult(new Reply((ValueAnswer)kind,
-                        body.Length == 1 ? (NodeStanding)body[0] : NodeStanding.Lost));
+                        body.Length == 1 ? (NodeStanding)body[0] : NodeStanding.Lost, body.ToArray()));
             });
             _ended = true;
             connection.Dispose();
@@ -130,4 +130,5 @@ internal sealed class ValueNode : IDisposable
     }
 }
 
-internal sealed record Reply(ValueAnswer Answer, NodeStanding Standing);
+/// <summary>The caller gets the value in memory of its own, as from every other client.</summary>
+internal sealed record Reply(ValueAnswer Answer, NodeStanding Standing, byte[] Value);

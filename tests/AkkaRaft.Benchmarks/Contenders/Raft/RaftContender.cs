@@ -11,11 +11,16 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 {
     public DelayRelay? Relay { get; init; }
 
+    /// <summary>The benchmark assembly of another build, which then runs the nodes and the client.</summary>
+    public string? Build { get; init; }
+
+    public int Nodes { get; init; } = 3;
+
     public string Name => name;
 
     public string Settings => settings;
 
-    public string Title => "AkkaRaft";
+    public string Title { get; init; } = "AkkaRaft";
 
     public string Durability => "synced (fdatasync) to the WAL on a majority, and applied by the leader";
 
@@ -28,16 +33,23 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
     {
         var system = ActorSystem.Create("bench-client",
             ConfigurationFactory.ParseString(settings).WithFallback(RaftHocon.OurClient));
-        var client = RaftClient.Create(system, RaftClientSettings.Default
-            .WithClusterId(RaftHocon.Cluster)
-            .WithSystemName(RaftHocon.SystemName)
-            .WithContactPoints(endpoints.Split(',').Select(RaftMember.Parse)));
-        var machine = system.Settings.Config.GetString("bench.machine");
+        var config = system.Settings.Config;
+        RaftClient[] clients = [.. RaftHocon.GroupsOf(config).Select(group => RaftClient.Create(system,
+            RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithGroupId(group)
+                .WithSystemName(RaftHocon.SystemName)
+                .WithContactPoints(endpoints.Split(',').Select(RaftMember.Parse))))];
+        var machine = config.GetString("bench.machine");
         return Task.FromResult<IStoreClient>(machine switch
         {
-            CoordinationClient.Machine => new CoordinationClient(client, system),
-            DeterministicLedger.Name or TransactionalLedger.Name => new LedgerClient(client, system),
-            _ => new RaftStoreClient(client, system) { ExpectsFailures = machine == TableMachine.Throwing },
+            _ when clients.Length > 1 => new GroupsClient(clients, system),
+            CoordinationClient.Machine => new CoordinationClient(clients[0], system),
+            DeterministicLedger.Name or TransactionalLedger.Name => new LedgerClient(clients[0], system),
+            _ => new RaftStoreClient(clients[0], system)
+            {
+                ExpectsFailures = machine == TableMachine.Throwing,
+                Reads = config.GetBoolean("akka.raft.lease-reads")
+                    ? ReadConsistency.Lease : ReadConsistency.Linearizable,
+            },
         });
     }
 }
@@ -89,11 +101,12 @@ internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : 
     /// <summary>A failed command counts as done, once its exception is caught as an application would.</summary>
     public bool ExpectsFailures { get; init; }
 
+    public ReadConsistency Reads { get; init; } = ReadConsistency.Linearizable;
+
     public virtual Task Write(int key, ReadOnlyMemory<byte> value) =>
         ExpectsFailures ? WriteOrFail(key, value) : client.Propose(new PutValue(key, value), Patience);
 
-    public virtual Task Read(int key) =>
-        client.Query<StoredBytes>(new GetValue(key), ReadConsistency.Linearizable, Patience);
+    public virtual Task Read(int key) => client.Query<StoredBytes>(new GetValue(key), Reads, Patience);
 
     public async ValueTask DisposeAsync()
     {
@@ -112,4 +125,14 @@ internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : 
             // The machine is made to throw for these.
         }
     }
+}
+
+/// <summary>Spreads the keys over many groups. Its clients end with their ActorSystem.</summary>
+internal sealed class GroupsClient(RaftClient[] groups, ActorSystem system) : RaftStoreClient(groups[0], system)
+{
+    public override Task Write(int key, ReadOnlyMemory<byte> value) =>
+        groups[key % groups.Length].Propose(new PutValue(key, value), Patience);
+
+    public override Task Read(int key) =>
+        groups[key % groups.Length].Query<StoredBytes>(new GetValue(key), Reads, Patience);
 }

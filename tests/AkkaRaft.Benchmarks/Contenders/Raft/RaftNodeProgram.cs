@@ -15,12 +15,11 @@ internal static class RaftNodeProgram
             .WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address));
         using var system = ActorSystem.Create(RaftHocon.SystemName, config);
         var own = RaftSettings.Create(system);
-        var group = AkkaRaft.Raft.Get(system).Start(MachineOf(config.GetString("bench.machine")), own
-            .WithClusterId(RaftHocon.Cluster)
-            .WithNodeId(NodeId.Parse(id))
-            .WithMembers(own.Join ? [] : members)
-            .WithDataDir(folder));
-        await group.WhenReady;
+        own = own.WithClusterId(RaftHocon.Cluster).WithNodeId(NodeId.Parse(id)).WithMembers(own.Join ? [] : members)
+            .WithDataDir(folder);
+        var machine = MachineOf(config.GetString("bench.machine"));
+        await Task.WhenAll(RaftHocon.GroupsOf(config)
+            .Select(group => AkkaRaft.Raft.Get(system).Start(machine, own.WithGroupId(group)).WhenReady));
         await using var client = RaftClient.Create(system,
             RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithContactPoints(members));
         await WorkerProgram.Serve(new RaftStoreClient(client));
@@ -56,6 +55,10 @@ internal static class RaftHocon
     public static Config OurClient { get; } = Ours(Client);
 
     public static Config OurNode(string address) => Ours(Node(address));
+
+    /// <summary>The default group, and further ones up to the number in <c>bench.groups</c>.</summary>
+    public static IEnumerable<GroupId> GroupsOf(Config config) => Enumerable.Range(1, config.GetInt("bench.groups", 1))
+        .Select(number => number == 1 ? RaftClientSettings.Default.GroupId : GroupId.Parse($"group-{number}"));
 
     static Config Ours(Config remoting) =>
         AkkaRaft.Raft.RemotingConfig().WithFallback(remoting).WithFallback(AkkaRaft.Raft.DefaultConfig());

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Akka.Actor;
 using Akka.Serialization;
 using AkkaRaft.Benchmarks.Load;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Benchmarks.Contenders.Raft;
 
@@ -37,7 +38,8 @@ internal sealed class ValueMachine : RaftStateMachine
 }
 
 /// <summary>As an application that cares for speed would write it.</summary>
-internal sealed class ValueSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+internal sealed class ValueSerializer(ExtendedActorSystem system)
+    : SerializerWithStringManifest(system), IZeroCopySerializer
 {
     public const int Id = 7_900;
 
@@ -67,13 +69,19 @@ internal sealed class ValueSerializer(ExtendedActorSystem system) : SerializerWi
         _ => throw new ArgumentException($"{obj.GetType()} is not for this serializer."),
     };
 
-    public override object FromBinary(byte[] bytes, string manifest) => manifest switch
+    public ReadOnlyMemory<byte> ToMemory(object value) =>
+        value switch { StoredBytes stored => stored.Value, AllValues all => all.Values, _ => BytesOf(value) };
+
+    public override object FromBinary(byte[] bytes, string manifest) => FromMemory(bytes, manifest);
+
+    public object FromMemory(ReadOnlyMemory<byte> bytes, string manifest) => manifest switch
     {
-        "put" => new PutValue(BinaryPrimitives.ReadInt32LittleEndian(bytes), bytes.AsMemory(4)),
-        "get" => new GetValue(BinaryPrimitives.ReadInt32LittleEndian(bytes)),
+        "put" => new PutValue(BinaryPrimitives.ReadInt32LittleEndian(bytes.Span), bytes[sizeof(int)..]),
+        "get" => new GetValue(BinaryPrimitives.ReadInt32LittleEndian(bytes.Span)),
         "value" => new StoredBytes(bytes),
         "all" => new AllValues(bytes),
-        "bulk" => new AddBulk(BinaryPrimitives.ReadInt32LittleEndian(bytes), BitConverter.ToInt32(bytes, sizeof(int))),
+        "bulk" => new AddBulk(BinaryPrimitives.ReadInt32LittleEndian(bytes.Span),
+            BitConverter.ToInt32(bytes.Span[sizeof(int)..])),
         _ => throw new ArgumentException($"\"{manifest}\" is no manifest of this serializer."),
     };
 
