@@ -36,8 +36,13 @@ internal static class OneContender
                 var before = workers is null ? null : await Costs(workers, client);
                 var report = await worker.Run(load with { WarmUp = TimeSpan.Zero });
                 var latencies = Histograms.Decode(report.Histogram);
+                var offered = load.Rate > 0
+                    ? $", {load.Rate}/s offered, {report.Shed} shed, started {report.LateMicroseconds} us late"
+                    : "";
                 Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                    $"{contender.Title}, {load.Kind} {load.InFlight} in flight{(load.Rate > 0 ? $", {load.Rate}/s offered, {report.Shed} shed, started {report.LateMicroseconds} us late" : "")}: {report.PerSecond:0}/s, p50 {latencies.Percentile(50):0.00} ms, p99 {latencies.Percentile(99):0.00} ms, longest {latencies.Percentile(100):0.0} ms, {report.Failed} failed {report.FirstFailure}"));
+                    $"{contender.Title}, {load.Kind} {load.InFlight} in flight{offered}: {report.PerSecond:0}/s, "
+                    + $"p50 {latencies.Percentile(50):0.00} ms, p99 {latencies.Percentile(99):0.00} ms, "
+                    + $"longest {latencies.Percentile(100):0.0} ms, {report.Failed} failed {report.FirstFailure}"));
                 if (before is null) continue;
                 foreach (var (name, used) in (await Costs(workers!, client))
                     .Zip(before, (now, then) => (now.Name, now.Cost.Since(then.Cost))))

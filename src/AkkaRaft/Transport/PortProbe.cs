@@ -19,9 +19,7 @@ internal static class PortProbe
     [SuppressMessage("ApiDesign", "RS0030", Justification = "It times real sockets. The simulation replaces it.")]
     public static async Task<bool> IsRefused(Address remote, Config config)
     {
-        var family = config.GetBoolean($"{SocketSettings.Section}.dns-use-ipv6")
-            ? AddressFamily.InterNetworkV6
-            : AddressFamily.InterNetwork;
+        var family = SocketSettings.FamilyOf(config);
         using var limit = new CancellationTokenSource(Timeout);
         try
         {

@@ -58,7 +58,12 @@ public sealed class ClusterStories
         {
             // On a busy machine the leader can lose its term while it has a single follower.
             var now = await story.Leader();
-            if (now == mover) await Record.ExceptionAsync(() => story[mover].Group!.TransferLeadership());
+            if (now == mover)
+            {
+                (await Record.ExceptionAsync(() => story[mover].Group!.TransferLeadership()))
+                    ?.ShouldBeAssignableTo<RaftException>();
+            }
+
             var status = await story[now].Group!.GetStatus(Clustered.Patience);
             return (status.Role, Peer: status.Peers.SingleOrDefault(peer => peer.Node == new NodeId($"{mover}")));
         }, seen => seen is { Role: RaftRole.Leader, Peer: { State: RaftPeerState.Replicate, Lag: 0 } peer }

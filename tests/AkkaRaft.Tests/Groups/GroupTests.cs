@@ -70,7 +70,11 @@ public sealed class GroupTests
         var first = int.Parse((await cluster.Groups[1].Client.FindLeader(Patience)).Node.Value);
         var next = first % 3 + 1;
 
-        await cluster.Lead(next);
+        // On a busy machine the transfer may exceed the election timeout, so it is retried.
+        await Eventually.Holds($"node {next} leads",
+            async () =>
+            (await Tried(() => cluster.Groups[1]
+            .TransferLeadership(new NodeId($"{next}"), Patience)))?.Node.Value == $"{next}", Patience);
         (await Should.ThrowAsync<LeadershipTransferException>(
             cluster.Groups[1].TransferLeadership(new NodeId("9"), Patience)))
             .Failure.ShouldBe(LeadershipTransferFailure.NotAVoter);
@@ -82,6 +86,18 @@ public sealed class GroupTests
             .Run(Akka.Actor.CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(Patience);
         var survivor = cluster.Groups.First(group => group.Key != stopping).Value;
         (await survivor.Propose<long>(new Increase(5), Patience)).ShouldBe(5);
+    }
+
+    static async Task<LeaderInfo?> Tried(Func<Task<LeaderInfo>> transfer)
+    {
+        try
+        {
+            return await transfer();
+        }
+        catch (LeadershipTransferException)
+        {
+            return null;
+        }
     }
 
     [Fact]

@@ -5,6 +5,19 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace AkkaRaft.Serialization;
 
+/// <summary>What becomes of an encoded value, which decides whether it may share the application's memory.</summary>
+internal enum PayloadUse
+{
+    /// <summary>A log, a session or a snapshot may keep it.</summary>
+    Kept,
+
+    /// <summary>It is sent to the caller of a query.</summary>
+    Answer,
+
+    /// <summary>The caller copies it at once.</summary>
+    Borrowed,
+}
+
 /// <summary>
 /// Calls the application's serializers. Their bytes are copied in both directions, because the application may keep an
 /// array and change it, as with Akka's serializer for <c>byte[]</c>. An <see cref="IZeroCopySerializer"/> saves some.
@@ -18,11 +31,11 @@ internal static class BoundSerializers
     /// What a log, a session or a snapshot may keep is always copied. Otherwise a caller in the leader's process could
     /// change a committed entry by refilling its buffer, and no follower would accept that entry.
     /// </summary>
-    public static Payload Write(ExtendedActorSystem system, Serializer serializer, object value, bool borrows,
-        bool isAnswer) => AkkaSerialization.WithTransport(system, (serializer, value, borrows, isAnswer),
-        static asked => new Payload(asked.serializer.Identifier,
+    public static Payload Write(ExtendedActorSystem system, Serializer serializer, object value, PayloadUse use) =>
+        AkkaSerialization.WithTransport(system, (serializer, value, use), static asked => new Payload(
+            asked.serializer.Identifier,
             AkkaSerialization.ManifestFor(asked.serializer, asked.value),
-            BytesOf(asked.serializer, asked.value, asked.borrows, asked.isAnswer)));
+            BytesOf(asked.serializer, asked.value, asked.use)));
 
     public static object? Read(ExtendedActorSystem system, Serializer serializer, Payload payload) =>
         serializer is IZeroCopySerializer shared
@@ -30,11 +43,16 @@ internal static class BoundSerializers
                 static asked => asked.shared.FromMemory(Trimmed(asked.payload.Bytes), asked.payload.Manifest))
             : system.Serialization.Deserialize(payload.Bytes.ToArray(), payload.SerializerId, payload.Manifest);
 
-    static ReadOnlyMemory<byte> BytesOf(Serializer serializer, object value, bool borrows, bool isAnswer)
+    static ReadOnlyMemory<byte> BytesOf(Serializer serializer, object value, PayloadUse use)
     {
         var shared = serializer as IZeroCopySerializer;
         var bytes = shared is null ? serializer.ToBinary(value).AsMemory() : shared.ToMemory(value);
-        return borrows ? bytes : shared is not null && isAnswer ? Trimmed(bytes) : bytes.ToArray();
+        return use switch
+        {
+            PayloadUse.Borrowed => bytes,
+            PayloadUse.Answer when shared is not null => Trimmed(bytes),
+            _ => bytes.ToArray(),
+        };
     }
 
     // Memory that is not an array's may be freed by its owner.

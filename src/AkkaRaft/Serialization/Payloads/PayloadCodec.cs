@@ -50,10 +50,11 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public Payload Encode(object value, int format) => Write(value, new(format), readers: null);
 
-    public Payload EncodeAnswer(object value, int format) => Write(value, new(format), readers: null, isAnswer: true);
+    public Payload EncodeAnswer(object value, int format) =>
+        Write(value, new(format), readers: null, use: PayloadUse.Answer);
 
     public Payload EncodeStored(object value, int format, bool borrows) =>
-        Write(value, new(format), readers: null, borrows: borrows, isStored: true);
+        Write(value, new(format), readers: null, use: borrows ? PayloadUse.Borrowed : PayloadUse.Kept, isStored: true);
 
     public bool PassesThrough(object value) => value.GetType() == typeof(byte[]) && _plainBytesId.Value is not null;
 
@@ -69,11 +70,11 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     }
 
     Payload Write(object value, PayloadFormat format, Capabilities? readers, bool keepsIdentity = false,
-        bool borrows = false, bool isStored = false, bool isAnswer = false)
+        PayloadUse use = PayloadUse.Kept, bool isStored = false)
     {
         ArgumentNullException.ThrowIfNull(value);
         if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id)
-            return new Payload(id, "", borrows ? (byte[])value : ((byte[])value).AsSpan().ToArray());
+            return new Payload(id, "", use == PayloadUse.Borrowed ? (byte[])value : ((byte[])value).AsSpan().ToArray());
         var type = AdmittedTypeOf(value);
         // Akka's string serializer replaces an unpaired surrogate by U+FFFD.
         var needsJson = value is string text && format.IsLossless && !StringForm.IsWellFormed(text);
@@ -94,7 +95,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
             if (own is null && !types.Admits(type)) throw ExtendedJson.TooEarly(type);
 
-            return BoundSerializers.Write(system, serializer, value, borrows, isAnswer);
+            return BoundSerializers.Write(system, serializer, value, use);
         }
         catch (Exception e)
         {

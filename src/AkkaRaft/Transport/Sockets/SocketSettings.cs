@@ -84,6 +84,10 @@ internal sealed record SocketSettings
     public static TimeSpan StalledAfterOf(Config system) =>
         ReaderOf(system.GetConfig(Section) ?? Config.Empty).Time(StalledKey);
 
+    /// <summary><see cref="Family"/> of an ActorSystem, whichever transport it has.</summary>
+    public static AddressFamily FamilyOf(Config system) =>
+        FamilyOf(ReaderOf(system.GetConfig(Section) ?? Config.Empty));
+
     /// <exception cref="RaftSettingsException">Lists all errors.</exception>
     public static SocketSettings Create(Config config)
     {
@@ -95,7 +99,7 @@ internal sealed record SocketSettings
             Port = reader.Count("port"),
             PublicHost = reader.Text("public-hostname") is { Length: > 0 } known ? known : host,
             PublicPort = reader.Count("public-port"),
-            Family = reader.Switch("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork,
+            Family = FamilyOf(reader),
             EnforcesFamily = reader.Switch("enforce-ip-family"),
             IsBigEndian = Choice(reader, "byte-order", "big-endian", "little-endian"),
             ConnectTimeout = reader.Time("connection-timeout"),
@@ -126,6 +130,9 @@ internal sealed record SocketSettings
 
     static SettingsReader ReaderOf(Config config) =>
         new(config, Defaults.Value, key => $"{Section}.{key}", "Akka.Remote's reference configuration");
+
+    static AddressFamily FamilyOf(SettingsReader reader) =>
+        reader.Switch("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
 
     static bool IsReused(string text) => text switch
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.IO.Hashing;
 using System.Reflection;
 
@@ -12,9 +13,9 @@ internal sealed class MachineBuild(Type machine, MachineTypes types)
     /// <summary>A state of up to this many rows is hashed in about a tenth of a second.</summary>
     public const int SmallState = 10_000;
 
-    ulong? _id;
+    static readonly ConcurrentDictionary<Type, ulong> Known = [];
 
-    ulong Id => _id ??= Identify(machine);
+    ulong Id => Identify(machine);
 
     public StateDigest DigestOf(DigestReply all) =>
         new(ContractsOf(all.Contracts), all.Rows, all.Hashes[0], all.Rows > SmallState ? Id : 0);
@@ -34,7 +35,9 @@ internal sealed class MachineBuild(Type machine, MachineTypes types)
     /// A value that changes with the machine, its host and their libraries: a handler may call any of them. The
     /// compiler derives a module's version id from its contents.
     /// </summary>
-    public static ulong Identify(Type machine)
+    public static ulong Identify(Type machine) => Known.GetOrAdd(machine, HashOfModules);
+
+    static ulong HashOfModules(Type machine)
     {
         SortedDictionary<string, Guid> modules = new(StringComparer.Ordinal);
         Add(machine.Assembly);
