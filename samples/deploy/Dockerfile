@@ -20,7 +20,7 @@ RUN version="$(grep --only-matching --max-count 1 --perl-regexp '"AkkaRaft/\K[^"
     && chmod --recursive a+rX /app /opt/akkaraft
 
 FROM runtime
-RUN install --directory --owner 1654 --group 1654 /var/lib/orders /var/backups/orders
+RUN install --directory --owner 1654 --group 1654 /var/lib/orders /var/backups/orders /etc/orders/tls
 COPY --from=build /opt/akkaraft /opt/akkaraft
 COPY --from=build /app /app
 # The tool reads appsettings.json in the working directory, and the container's environment.

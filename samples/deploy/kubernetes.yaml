@@ -1,4 +1,4 @@
-# kubectl apply -f kubernetes.yaml. docs/deployment.md explains it.
+# kubectl apply -f kubernetes.yaml. docs/deployment.md explains it, and how to create the secret orders-tls.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -29,6 +29,26 @@ spec:
   selector: { app: orders }
   ports:
     - { name: http, port: 80, targetPort: http }
+---
+# Only the nodes, and pods of this namespace with the label orders-client, reach the Raft port. This needs a network
+# plug-in that enforces policies.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: orders
+  namespace: orders
+spec:
+  podSelector:
+    matchLabels: { app: orders }
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{ port: 8080 }]
+    - ports: [{ port: 4051 }]
+      from:
+        - podSelector:
+            matchLabels: { app: orders }
+        - podSelector:
+            matchLabels: { orders-client: "true" }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -87,6 +107,13 @@ spec:
             - name: Raft__BindHost
               valueFrom:
                 fieldRef: { fieldPath: status.podIP }
+            - { name: Raft__Tls__Certificate, value: /etc/orders/tls/node.crt }
+            - { name: Raft__Tls__PrivateKey, value: /etc/orders/tls/node.key }
+            - { name: Raft__Tls__Authority, value: /etc/orders/tls/ca.crt }
+            - { name: Raft__Tls__DenyList, value: /etc/orders/tls/denied.txt }
+            - { name: Raft__Tls__Roles, value: Enforce }
+            # The pods share a wildcard certificate, and their addresses change. The NetworkPolicy limits the sources.
+            - { name: Raft__Tls__CheckClientHost, value: "false" }
             - name: Raft__Backup__Schedule
               value: "@hourly"
             - name: Raft__Backup__Keep
@@ -115,6 +142,12 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/orders }
             - { name: backups, mountPath: /var/backups/orders }
+            # The whole folder, so that a changed secret arrives without a restart.
+            - { name: tls, mountPath: /etc/orders/tls, readOnly: true }
+      volumes:
+        # 288 is 0440: only root and the fsGroup can read the key.
+        - name: tls
+          secret: { secretName: orders-tls, defaultMode: 288 }
   volumeClaimTemplates:
     - metadata:
         name: data

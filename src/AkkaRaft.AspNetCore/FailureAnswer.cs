@@ -36,7 +36,7 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
         QueryFailedException { AwaitsUpgrade: true } => NotNow(ShortestWait),
         CommandFailedException { Outcome: RaftOutcome.Unknown } => new(StatusCodes.Status500InternalServerError,
             "The request failed, and may have been partly applied. Check the state before you retry."),
-        CommandRejectedException or CommandFailedException or QueryFailedException =>
+        CommandRejectedException or CommandFailedException or QueryFailedException or AccessDeniedException =>
             new(StatusCodes.Status500InternalServerError, "The service cannot do this. Nothing was changed."),
         OverloadedException { RetryAfter: { } wait } => NotNow(wait),
         IRaftFailure { Outcome: RaftOutcome.NotApplied } or OutcomeUnknownException { IsQuery: true } =>

@@ -1,3 +1,5 @@
+using AkkaRaft.Tls;
+
 namespace AkkaRaft.Hosting;
 
 /// <summary>Mutual TLS for all remoting of the process. hocon/tls.conf explains each setting.</summary>
@@ -23,4 +25,13 @@ public sealed class RaftTlsOptions
 
     /// <summary>How long before its expiry the certificate causes a warning. Default 14 days.</summary>
     public TimeSpan? WarnBeforeExpiry { get; set; }
+
+    /// <summary>Whether a peer may do only what the role of its certificate allows. Default off.</summary>
+    public TlsRoleMode? Roles { get; set; }
+
+    /// <summary>The roles of certificates that carry none, each as <c>ROLE=SUBJECT</c>.</summary>
+    public IList<string>? SubjectRoles { get; set; }
+
+    /// <summary>A file of certificates that may not connect. It is read again every second.</summary>
+    public string? DenyList { get; set; }
 }

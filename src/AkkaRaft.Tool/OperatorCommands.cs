@@ -19,6 +19,7 @@ public static class OperatorCommands
         RecoverCommand.Create(app),
         BackupCommands.Create(app),
         TransferCommand.Create(app),
+        CertsCommands.Create(),
         .. CoordinationGroup.Commands(app),
     ];
 }

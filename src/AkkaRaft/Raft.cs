@@ -192,6 +192,14 @@ public sealed class Raft : IExtension
         return heartbeats;
     }
 
+    MachineCodec NewCodec()
+    {
+        var types = PayloadTypes.Get(_system);
+        if (AccessControl.Of(_system) is not { Mode: not Tls.TlsRoleMode.Off } access) return new MachineCodec(types);
+        if (access.IsEnforced) types.Codec.ReadOnlyWithSafeSerializers();
+        return new MachineCodec(types) { ToleratesUnsafe = why => access.Tolerates($"a node would not start: {why}") };
+    }
+
     string Address => $"{_system.Provider.DefaultAddress.Host}:{_system.Provider.DefaultAddress.Port}";
 
     RaftGroup Start(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox, NodeStores stores)
@@ -202,6 +210,8 @@ public sealed class Raft : IExtension
         {
             trace = OpenTrace(settings);
             var (activity, hooks) = (new NodeActivity(), NodeSetup.Of(_system));
+            var connections = AccessControl.Of(_system)?.Connections;
+            connections?.SetMembers(settings.GroupId, settings.NodeId, settings.Members.Select(one => one.Address));
             var node = RaftNode.Props(new RaftNodeOptions
             {
                 Settings = settings,
@@ -212,11 +222,12 @@ public sealed class Raft : IExtension
                 SnapshotStore = stores.SnapshotStore is { } snapshots ? RaftDispatcher.Run(snapshots) : null,
                 SnapshotPath = stores.SnapshotPath,
                 HasSnapshotFiles = stores.HasSnapshotFiles,
-                Codec = new MachineCodec(PayloadTypes.Get(_system)),
+                Codec = NewCodec(),
                 Outbox = outbox,
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),
                 Reconnect = address => NodePath.Reconnect(_system, address),
                 ReconnectAfter = SocketSettings.StalledAfterOf(_system.Settings.Config),
+                OnMembers = addresses => connections?.SetMembers(settings.GroupId, settings.NodeId, addresses),
                 Time = _setup.TimeProvider,
                 Entropy = _setup.Entropy,
                 Observer = NodeObservers.Of(hooks.Observer, trace is null ? null : new ProtocolTrace(trace)),

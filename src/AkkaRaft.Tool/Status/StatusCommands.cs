@@ -50,7 +50,16 @@ public static class StatusCommands
         if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
         await using var session = ClientSession.Open(app, options);
-        var diagnosis = await session.Diagnose(options.Timeout);
+        RaftDiagnosis diagnosis;
+        try
+        {
+            diagnosis = await session.Diagnose(options.Timeout);
+        }
+        catch (AccessDeniedException denied)
+        {
+            return ExitCodes.Report(ExitCodes.NotApplied, denied.Message);
+        }
+
         if (app.ServesAnyGroup && diagnosis.Explanations.Count == 0) StderrLogger.Say(WhyNobodyAnswers(options));
         var (text, code) = show(diagnosis);
         return StandardOutput.WriteLine(text, diagnosis.Explanations.Count == 0 ? ExitCodes.NotApplied : code);

@@ -39,6 +39,10 @@ internal static class RaftMeter
     public static readonly Counter<long> Refused = Meter.CreateCounter<long>("akkaraft.proposals.refused",
         "{proposal}", "Commands that a leader has refused.");
 
+    public static readonly ObservableCounter<long> Denials = Meter.CreateObservableCounter("akkaraft.access.denials",
+        () => Authorization.DenialCounts.All, "{denial}",
+        "Messages and connections that a certificate's role or the deny list does not allow.");
+
     // Observable: it starts at zero, so that an alert sees the first failure.
     public static readonly ObservableCounter<long> Failed = Meter.CreateObservableCounter<long>(
         "akkaraft.commands.failed", () => OfAll(node => node.FailedCommands), "{command}",

@@ -69,6 +69,7 @@ internal static class WireMessages
         Of<OutcomeReply, Proto.OutcomeReply>("WR", MessageWriter.Write, MessageReader.Read),
         Of<ResyncRequest, Proto.ResyncRequest>("YQ", MessageWriter.Write, MessageReader.Read),
         Of<ResyncReply, Proto.ResyncReply>("YR", MessageWriter.Write, MessageReader.Read),
+        Of<RequestDenied, Proto.RequestDenied>("ND", MessageWriter.Write, MessageReader.Read),
         Of<MessageBundle, Proto.MessageBundle>(BundleFormat.Manifest, BundleFormat.Write, BundleFormat.Read),
         Of<UnreadableMessage, Proto.Unreadable>("XX", UnreadableFormat.Write, UnreadableFormat.Read),
     ];

@@ -8,6 +8,9 @@ internal static class NodePath
 {
     public const string NodeName = "node";
 
+    /// <summary>What precedes the group's name in a node's local path.</summary>
+    public const string GroupPrefix = "/system/raft-";
+
     /// <summary>The actor that exchanges coalesced heartbeats. No <see cref="GroupName"/> can equal it.</summary>
     public const string HeartbeatsName = "akkaraft-pulses";
 

@@ -28,7 +28,7 @@ internal static class RemotingChecks
     public static IReadOnlyList<string> Check(ExtendedActorSystem system, RaftSettings settings)
     {
         var hasPeers = settings.Members.Count > 1 || settings.Join || settings.AutoJoin;
-        if (hasPeers && TlsTransport.FilesOf(system)?.RequireBothUsages() is { } problem)
+        if (TlsTransport.FilesOf(system)?.RequireForNode(hasPeers) is { } problem)
             throw new RaftSettingsException(
                 $"{settings.Refusal} its peers would reject its certificate. Nothing was started.", [problem]);
         return Check(
@@ -55,6 +55,7 @@ internal static class RemotingChecks
                 (settings.PathOf(SettingKeys.MaxCommandSize), settings.MaxCommandSize),
                 (settings.PathOf(SettingKeys.AppendMaxBytes), settings.AppendMaxBytes),
                 (settings.PathOf(SettingKeys.SnapshotChunkBytes), settings.SnapshotChunkBytes)),
+            .. TlsSettings.ErrorsWithoutTls(config),
         ];
         if (errors.Count > 0)
             throw new RaftSettingsException($"{settings.Refusal} the remoting of its ActorSystem does not fit its "

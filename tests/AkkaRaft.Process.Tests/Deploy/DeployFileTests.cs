@@ -25,30 +25,24 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
     public Task The_environment_of_the_compose_file_forms_a_cluster() => WithFolder(async folder =>
     {
         await using var containers = new Machines(folder, DeployFiles.OfCompose(), "");
+        // Twice, as at each start.
+        var script = DeployFiles.CertificatesOfCompose.Replace("/var/lib/orders", "ca", StringComparison.Ordinal)
+            .Replace(Machines.TlsFolder, "orders-tls", StringComparison.Ordinal);
+        await ToolProgram.RunScript(folder, script + script);
         await FormsACluster(containers);
     });
 
     [FactWith(Needs.Mounts)]
-    public Task The_environment_of_the_unit_forms_a_cluster_with_TLS_and_is_restored() => WithFolder(async folder =>
+    public Task The_environment_of_the_unit_forms_a_cluster_and_is_restored() => WithFolder(async folder =>
     {
         await using var hosts = new Machines(folder, DeployFiles.OfUnit(), ".example.internal");
         var settings = Path.Combine(folder, "app", "appsettings.Production.json");
         File.Copy(DeployFiles.PathOf("appsettings.Production.json"), settings);
         hosts.Environment["Raft__BindHost"] = DeployFiles.AnyAddress;
-        using var authority = new TestAuthority(folder, "authority");
-        var certificate = authority.Issue("nodes", "*.example.internal");
-        hosts.Environment["Raft__Tls__Certificate"] = certificate.Certificate;
-        hosts.Environment["Raft__Tls__PrivateKey"] = certificate.Key;
-        hosts.Environment["Raft__Tls__Authority"] = authority.File;
-        // All connections come from 127.0.0.1.
-        hosts.Environment["Raft__Tls__CheckClientHost"] = "false";
+        await ToolProgram.RunScript(folder, new ManualPage("docs/deployment.md")["hosts"]);
+        hosts.TlsOf = host => $"orders-{host}";
 
         await FormsACluster(hosts);
-
-        foreach (var name in hosts.Environment.Keys.Where(name => name.Contains("Tls", StringComparison.Ordinal))
-            .ToList())
-            hosts.Environment.Remove(name);
-        (await hosts.Tool(0, "status")).ExitCode.ShouldBe(3, "the nodes answer only with TLS");
 
         await hosts.LoseVolume(1);
         File.WriteAllText(settings, File.ReadAllText(settings).Replace("\"orders\"", "\"restored\""));
@@ -59,6 +53,8 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
 
     static async Task FormsACluster(Machines machines)
     {
+        // All connections come from 127.0.0.1.
+        machines.Environment["Raft__Tls__CheckClientHost"] = "false";
         machines.Start(0, 1, 2);
         await machines.WhenReady(0, 1, 2);
         (await machines.Ask(1, HttpMethod.Put, "default/A1")).ShouldBe("true");
@@ -66,6 +62,14 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         var status = await Eventually.Holds("a status", () => machines.Tool(0, "status"), run => run.ExitCode == 0);
         status.Output.ShouldContain("Leader");
         await Eventually.Holds("the first backup", () => Directory.GetFiles(machines.Backups, "*.backup").Length > 0);
+
+        var issued = await machines.Tool(0, "certs", "issue", "shop", "--role", "client", "--group", "default",
+            "--ca", "../ca", "--dir", "../shop");
+        issued.ExitCode.ShouldBe(0, $"{issued}");
+        machines.Environment["AKKARAFT_TLS_CERTIFICATE"] = "../shop/shop.crt";
+        machines.Environment["AKKARAFT_TLS_PRIVATE_KEY"] = "../shop/shop.key";
+        (await machines.Tool(0, "transfer", "--timeout", "30s")).Errors
+            .ShouldContain(line => line.Contains("needs the role operator", StringComparison.Ordinal));
     }
 
     static async Task<string> Complaints(string file)

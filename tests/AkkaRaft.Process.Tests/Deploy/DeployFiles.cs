@@ -35,6 +35,9 @@ internal static class DeployFiles
         return environment;
     }
 
+    /// <summary>The script with which the compose file creates its certificates.</summary>
+    public static string CertificatesOfCompose => $"{Yaml("compose.yaml").Single()["services"]["certs"]["command"][0]}";
+
     public static Dictionary<string, string> OfUnit() => Assignments("orders.service", "Environment=");
 
     static Dictionary<string, string> OfImage() => Assignments("Dockerfile", "ENV ")

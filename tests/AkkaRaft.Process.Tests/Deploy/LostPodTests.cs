@@ -52,7 +52,7 @@ public sealed class LostPodTests(ITestOutputHelper output) : ClusterTest(output)
 
     Task WithPods(Func<Machines, int, Task> test) => WithFolder(async folder =>
     {
-        await using var pods = new Machines(folder, DeployFiles.OfStatefulSet(), ".nodes.orders.svc");
+        await using var pods = await Machines.OfStatefulSet(folder);
         pods.Environment["DrainTime"] = "00:00:00";
         pods.Environment["Raft__PeerUnreachableWarningAfter"] = "4s";
         pods.Start(0, 1, 2);

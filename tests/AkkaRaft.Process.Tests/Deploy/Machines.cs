@@ -9,6 +9,8 @@ namespace AkkaRaft.Process.Tests.Deploy;
 /// </summary>
 internal sealed class Machines : IAsyncDisposable
 {
+    public const string TlsFolder = "/etc/orders/tls";
+
     const int Count = 5;
 
     readonly string _folder;
@@ -36,9 +38,19 @@ internal sealed class Machines : IAsyncDisposable
     /// <summary>What is /var/backups/orders on each host.</summary>
     public string Backups => Directory.CreateDirectory(Path.Combine(_folder, "backups")).FullName;
 
+    /// <summary>Each host's folder for <see cref="TlsFolder"/>, relative to that of the test.</summary>
+    public Func<int, string> TlsOf { get; set; } = _ => "orders-tls";
+
     public IEnumerable<int> Running => _running.Keys;
 
     public OutputLog LogOf(int host) => _running[host].Errors;
+
+    /// <summary>Pods with the manifest's environment, and the secret of the manual.</summary>
+    public static async Task<Machines> OfStatefulSet(string folder)
+    {
+        await ToolProgram.RunScript(folder, new ManualPage("docs/deployment.md")["pods"]);
+        return new Machines(folder, DeployFiles.OfStatefulSet(), ".nodes.orders.svc");
+    }
 
     /// <summary>Gives a stopped host a new address. Its name resolves to the old one, which is returned.</summary>
     public string Move(int host)
@@ -125,6 +137,10 @@ internal sealed class Machines : IAsyncDisposable
     {
         var script = $"""
             hostname orders-{host}
+            # A private /etc, in which the mount point can be created.
+            mount -t tmpfs none /var/backups && mkdir /var/backups/upper /var/backups/work
+            mount -t overlay none -o lowerdir=/etc,upperdir=/var/backups/upper,workdir=/var/backups/work /etc
+            mkdir -p {TlsFolder} && mount --bind '{Path.Combine(_folder, TlsOf(host))}' {TlsFolder}
             mount --bind '{_folder}/hosts' /etc/hosts
             for top in /var/lib /var/backups; do mount -t tmpfs none $top; mkdir $top/orders; done
             mount --bind '{VolumeOf(host)}' /var/lib/orders

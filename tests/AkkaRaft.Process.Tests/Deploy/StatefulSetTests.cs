@@ -1,4 +1,5 @@
 using System.Text.Json;
+using YamlDotNet.RepresentationModel;
 
 namespace AkkaRaft.Process.Tests.Deploy;
 
@@ -8,7 +9,7 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
     [FactWith(Needs.Mounts)]
     public Task One_configuration_serves_from_the_first_start_to_a_restore() => WithFolder(async folder =>
     {
-        await using var pods = new Machines(folder, DeployFiles.OfStatefulSet(), ".nodes.orders.svc");
+        await using var pods = await Machines.OfStatefulSet(folder);
         // Only times are shorter.
         pods.Environment["DrainTime"] = "00:00:00";
         pods.Environment["Raft__Backup__Schedule"] = "*/10 * * * * *";
@@ -39,6 +40,18 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
         await load.VerifyAt(2);
         (await pods.Ask(1, HttpMethod.Put, "default/new")).ShouldBe("true");
     });
+
+    [Fact]
+    public void The_pods_enforce_roles_and_only_labeled_pods_reach_their_Raft_port()
+    {
+        var policy = DeployFiles.Yaml("kubernetes.yaml").Single(document => $"{document["kind"]}" == "NetworkPolicy");
+        var rules = ((YamlSequenceNode)policy["spec"]["ingress"]).Cast<YamlMappingNode>().ToList();
+
+        DeployFiles.OfStatefulSet()["Raft__Tls__Roles"].ShouldBe("Enforce");
+        policy["spec"]["podSelector"].ShouldBe(DeployFiles.StatefulSet["spec"]["selector"]);
+        rules.Select(rule => ($"{rule["ports"][0]["port"]}", rule.Children.ContainsKey("from")))
+            .ShouldBe([("8080", false), ("4051", true)]);
+    }
 
     static async Task StartWithTheFirstMemberLast(Machines pods)
     {

@@ -16,7 +16,7 @@ public sealed partial class ArchitectureTests
     static readonly string[][] Layers =
     [
         ["Consensus", "Model"],
-        ["Dispatch", "Settings", "Serialization"],
+        ["Dispatch", "Settings", "Serialization", "Authorization"],
         ["Transport", "Storage", "Journals", "Backups"],
         ["StateMachine"],
         ["Metrics", "Client"],

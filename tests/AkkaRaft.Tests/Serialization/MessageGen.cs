@@ -107,6 +107,7 @@ internal static class MessageGen
             RetryAfter = o == ClientOutcome.Overloaded ? TimeSpan.FromMilliseconds(1 + (i.Value % 5000)) : null,
             IsRefusal = o == ClientOutcome.QueryFailed && id % 2 == 0,
             IsKeyUnsupported = o == ClientOutcome.Rejected && id % 2 == 0,
+            IsDenied = o == ClientOutcome.Rejected && id % 3 == 0,
         });
 
     static readonly Gen<StoredSnapshot> Stored =

@@ -44,7 +44,9 @@ internal sealed class BackupChunkOperation(NodeId node, NodeAddress address, lon
 internal sealed class ResyncOperation(NodeId node, NodeAddress address, NodeId source, long requestId)
     : NodeOperation<ResyncReply>(node, address)
 {
-    string _last = "It never answered.";
+    string? _last;
+
+    protected override bool MayBeDone => _last is not null;
 
     public override Exception ClosedError => Unknown("before the client was closed");
 
@@ -60,6 +62,6 @@ internal sealed class ResyncOperation(NodeId node, NodeAddress address, NodeId s
         return resync.Outcome == ResyncOutcome.Working ? null : resync;
     }
 
-    OutcomeUnknownException Unknown(string when) => new($"Node {Node} did not finish its resync {when}. {_last} It "
-        + "may still replace its state. Verify the replicas before you retry.");
+    OutcomeUnknownException Unknown(string when) => new($"Node {Node} did not finish its resync {when}. "
+        + $"{_last ?? "It never answered."} It may still replace its state. Verify the replicas before you retry.");
 }

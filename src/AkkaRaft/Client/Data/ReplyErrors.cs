@@ -9,6 +9,7 @@ internal static class ReplyErrors
         {
             ClientOutcome.Overloaded => new OverloadedException(
                 Text("It is overloaded. Definitely not applied. Retry later."), reply.RetryAfter),
+            ClientOutcome.Rejected when reply.IsDenied => Denied(from, reply.Error),
             ClientOutcome.Rejected when KnowsNoKeys(operation, reply) => new CommandNotAgreedException(
                 $"Node \"{from}\" runs a release of AkkaRaft without idempotency keys. The command was definitely not "
                 + "applied. Retry when all nodes are upgraded and run a TransactionalStateMachine."),
@@ -35,6 +36,10 @@ internal static class ReplyErrors
 
         string Text(string otherwise) => ClientErrors.FromNode(from, reply.Error ?? otherwise);
     }
+
+    public static AccessDeniedException Denied(NodeId from, string? why) => new(
+        $"{ClientErrors.Quoted(from, why ?? "Access is denied.")} Nothing was changed. Use a certificate with that "
+        + "role (docs/security.md).");
 
     // A release before 0.4 says only that it has no serializer with the id that marks a key.
     static bool KnowsNoKeys(CommandOrQuery operation, ClientReply reply) => operation.HasKey

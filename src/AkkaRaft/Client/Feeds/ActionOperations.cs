@@ -10,6 +10,9 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
     : RequestOperation<ActionsReply>
 {
     bool _wasSent;
+    bool _wasLost;
+
+    protected override bool MayBeDone => _wasLost && order is not null;
 
     public override Exception ClosedError => Unknown("before the client was closed") ?? base.ClosedError;
 
@@ -26,6 +29,8 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
         if (message is ActionsReply reply && IsAwaiting(reply.RequestId))
             AnswerOrRetry(reply.IsRefused ? null : reply, client);
     }
+
+    public override void OnAttemptLost() => (Attempt, _wasLost) = (null, true);
 
     Exception? Unknown(string when) => !_wasSent ? null : new OutcomeUnknownException(
         $"No leader answered {when}; a leader of release 0.2 does not support this request. "

@@ -89,7 +89,8 @@ internal sealed class MembershipClient(RequestChannel channel, StatusClient stat
             await WaitUntilVoter(by.Id, progress, channel.Left(deadline), cancellation).NoContext();
             return await RemoveMember(old, force: false, channel.Left(deadline), cancellation).NoContext();
         }
-        catch (Exception cause) when (cause is NotLeaderException or NodeUnreachableException or ClientClosedException)
+        catch (Exception cause) when (cause is NotLeaderException or NodeUnreachableException or ClientClosedException
+            or AccessDeniedException)
         {
             throw MembershipErrors.HalfReplaced(old, by.Id, cause);   // "not applied" is true of the last step only
         }
@@ -158,6 +159,10 @@ internal sealed class MembershipClient(RequestChannel channel, StatusClient stat
                     when (changed.Failure == MembershipChangeFailure.ConfigurationChanged && channel.Now < deadline)
                 {
                     continue;
+                }
+                catch (AccessDeniedException denied) when (earlier is not null)
+                {
+                    throw new OutcomeUnknownException(earlier.Message, denied);
                 }
                 catch (OutcomeUnknownException unknown) when (channel.Now < deadline)
                 {

@@ -12,6 +12,8 @@ internal sealed class MembershipOperation(RaftMembershipChange change) : Request
 
     public override bool GoesLast => true;
 
+    protected override bool MayBeDone => _mayBeDone;
+
     public override Exception ClosedError =>
         _mayBeDone || Attempt is not null ? new OutcomeUnknownException(
             "The client was closed while the change was in progress. Any leader completes a change that has started. "

@@ -10,6 +10,8 @@ internal sealed class TransferOperation(NodeId? to) : RequestOperation<LeaderInf
     /// <summary>The last leader that may have started the transfer.</summary>
     Attempt? Asked => Attempt ?? _lost;
 
+    protected override bool MayBeDone => _lost is not null;
+
     public override Exception ClosedError => Asked is null ? ClientErrors.ClosedUnsent() : new OutcomeUnknownException(
         $"The client was closed during the transfer. Leadership may still change. {FindLeaderFirst}");
 

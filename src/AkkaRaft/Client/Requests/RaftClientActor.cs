@@ -129,6 +129,10 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
                 Sender.Tell(request.AnswerFrom(InFlight(request.Id)?.Body.Large));
                 OnHeard(request.Node);
                 break;
+            case RequestDenied denial:
+                foreach (var request in _requests.ToArray()) request.OnDenied(denial, this);
+                OnHeard(denial.From);
+                break;
             case INodeReply reply:
                 // Before the reply's leader hint is applied, which may cause requests in flight to be retried.
                 foreach (var request in _requests.ToArray()) request.OnReply(reply, this);
@@ -244,7 +248,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         foreach (var request in _requests.Where(each => each.MayGoToLeader(now)).OrderBy(each => each.GoesLast))
         {
             request.RequestId = _table.NextRequestId();
-            request.Attempt = _router.NewAttempt(request.MessageTo(_settings.ClusterId, _settings.GroupId), now);
+            request.Attempt = _router.NewAttempt(request.NextMessage(_settings), now);
             _router.SendToLeader(request.Attempt.Message, now);
         }
     }
@@ -274,8 +278,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     void SendToNode(RequestOperation request)
     {
         request.SendAt = _open.Now + (request.RetryInterval ?? _settings.LeaderPollInterval);
-        if (_router.AddressOf(request) is { } node)
-            _router.Send(node, request.MessageTo(_settings.ClusterId, _settings.GroupId));
+        if (_router.AddressOf(request) is { } node) _router.Send(node, request.NextMessage(_settings));
     }
 
     CommandOrQuery? InFlight(long requestId) => _nodeReads.InFlight(requestId) ?? _table.InFlight(requestId);
@@ -284,8 +287,9 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         // Before the reply's leader hint is applied, which may end commands in flight with an unknown outcome.
         var refused = false;
-        foreach (var reply in batch.Replies)
+        foreach (var each in batch.Replies)
         {
+            var reply = each.IsDenied ? each with { Error = batch.Replies[0].Error } : each;
             if (_session.OnSessionReply(reply, batch.From, ref refused)) continue;
             if (InFlight(reply.RequestId) is not { } operation) continue;
             if (operation.From != ReadFrom.Leader) OnNodeReply(operation, reply, batch.From);

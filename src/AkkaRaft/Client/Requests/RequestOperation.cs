@@ -6,6 +6,8 @@ namespace AkkaRaft.Client;
 /// </summary>
 internal abstract class RequestOperation : Operation<object>
 {
+    string? _manifest;
+
     /// <summary>The id that the reply repeats. Each message to a leader gets a new one.</summary>
     public long RequestId { get; set; }
 
@@ -24,11 +26,30 @@ internal abstract class RequestOperation : Operation<object>
     /// <summary>True if a busy leader refuses the request, which is then retried. Others are sent before it.</summary>
     public virtual bool GoesLast => false;
 
+    /// <summary>Whether a copy that was sent before the last one may have changed something.</summary>
+    protected virtual bool MayBeDone => false;
+
     public override Exception ClosedError => ClientErrors.ClosedUnanswered();
 
     public bool MayGoToLeader(TimeSpan now) => Node is null && Attempt is null && !AwaitsLeader && SendAt <= now;
 
     public abstract IGroupRequest MessageTo(ClusterId cluster, GroupId group);
+
+    public IGroupRequest NextMessage(RaftClientSettings settings)
+    {
+        var message = MessageTo(settings.ClusterId, settings.GroupId);
+        _manifest = Serialization.WireMessages.Of(message).Manifest;
+        return message;
+    }
+
+    /// <summary>A role is denied all requests of a kind, so the denial of one ends the others to that node.</summary>
+    public void OnDenied(RequestDenied denial, RaftClientActor client)
+    {
+        if (denial.Manifest != _manifest || denial.From != (Node ?? Attempt?.Node)) return;
+        client.Fail(this, MayBeDone
+            ? ReplyErrors.RetryRejected(denial.From, denial.Why)
+            : ReplyErrors.Denied(denial.From, denial.Why));
+    }
 
     /// <summary>Called for every reply, including those to other operations.</summary>
     public abstract void OnReply(INodeReply message, RaftClientActor client);

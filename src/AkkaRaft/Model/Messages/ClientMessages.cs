@@ -106,6 +106,13 @@ internal sealed record ClientReplyBatch(NodeId From, LeaderHint Leader, IReadOnl
         string why) => new(
         from, leader, [.. batch.RequestIds.Select((id, place) =>
             new ClientReply(id, outcome, LogIndex.Zero, null, place == 0 ? QuotedError.Short(why) : null))]);
+
+    /// <summary>Rejects a batch that the client's certificate does not allow.</summary>
+    public static ClientReplyBatch Denial(NodeId from, IClientBatch batch, string why)
+    {
+        var refusal = Refusal(from, LeaderHint.Nobody(), batch, ClientOutcome.Rejected, why);
+        return refusal with { Replies = [.. refusal.Replies.Select(reply => reply with { IsDenied = true })] };
+    }
 }
 
 /// <summary>The leader that a node knows, if any.</summary>
@@ -142,6 +149,9 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
 
     /// <summary>Whether the command was rejected because the state machine cannot store idempotency keys.</summary>
     public bool IsKeyUnsupported { get; init; }
+
+    /// <summary>Whether the request was rejected because the client's certificate does not allow it.</summary>
+    public bool IsDenied { get; init; }
 }
 
 /// <summary>

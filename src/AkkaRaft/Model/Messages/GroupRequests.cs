@@ -26,6 +26,9 @@ internal interface INodeReply : IRaftWireMessage
     LeaderHint? Leader => null;
 }
 
+/// <summary>Node to client: its certificate allows no request with this manifest in the group.</summary>
+internal sealed record RequestDenied(NodeId From, string Manifest, string Why) : INodeReply;
+
 /// <summary>A request for another cluster or group: the client has a wrong address or cluster id.</summary>
 internal static class StrayRequest
 {

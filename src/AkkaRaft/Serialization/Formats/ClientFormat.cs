@@ -17,6 +17,7 @@ internal static class ClientFormat
     const uint ReplyRefusal = (Proto.ClientReply.RefusalFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyKeyUnsupported =
         (Proto.ClientReply.KeyUnsupportedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint ReplyDenied = (Proto.ClientReply.DeniedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyOutcome = (Proto.ClientReply.OutcomeFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyIndex = (Proto.ClientReply.IndexFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyValue = (Proto.ClientReply.ValueFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
@@ -156,6 +157,7 @@ internal static class ClientFormat
 
     public static void Write(ref BackwardWriter writer, ClientReply reply)
     {
+        if (reply.IsDenied) writer.Int64(ReplyDenied, 1);
         if (reply.IsKeyUnsupported) writer.Int64(ReplyKeyUnsupported, 1);
         if (reply.IsRefusal) writer.Int64(ReplyRefusal, 1);
         if (reply.IsTooLarge) writer.Int64(ReplyTooLarge, 1);
@@ -248,6 +250,7 @@ internal static class ClientFormat
         IsTooLarge = reply.TooLarge,
         IsRefusal = reply.Refusal,
         IsKeyUnsupported = reply.KeyUnsupported,
+        IsDenied = reply.Denied,
         RetryAfter = reply.RetryAfterMs > 0 ? TimeSpan.FromMilliseconds(reply.RetryAfterMs) : null,
     };
 

@@ -14,8 +14,8 @@ internal static class UnreadableFormat
 
     public static UnreadableMessage Read(Proto.Unreadable m) => Of(m.Manifest, m.Reason);
 
-    // The text is logged, so it is truncated and its control characters are replaced.
-    static string Printable(string? text, int maxLength)
+    /// <summary>A peer's text for the log: truncated, and without control characters.</summary>
+    public static string Printable(string? text, int maxLength)
     {
         if (text is null) return "(none)";
         return string.Create(Math.Min(text.Length, maxLength), text, static (shown, source) =>

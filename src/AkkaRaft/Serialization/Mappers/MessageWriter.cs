@@ -27,6 +27,7 @@ internal static partial class MessageWriter
     public static partial Proto.DigestReply Write(DigestReply m);
     public static partial Proto.ResyncRequest Write(ResyncRequest m);
     public static partial Proto.ResyncReply Write(ResyncReply m);
+    public static partial Proto.RequestDenied Write(RequestDenied m);
     public static partial Proto.OutcomeRequest Write(OutcomeRequest m);
     public static partial Proto.ActionsRequest Write(ActionsRequest m);
     public static partial Proto.ActionsReply Write(ActionsReply m);

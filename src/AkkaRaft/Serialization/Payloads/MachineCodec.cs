@@ -21,6 +21,9 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     volatile Type[] _declared = [];
     volatile AgreedCodec? _agreed;
 
+    /// <summary>Decides whether the node may start with a serializer that is unsafe for the given reason.</summary>
+    public Predicate<string>? ToleratesUnsafe { get; init; }
+
     PayloadTypes Own => _own.Value;
 
     /// <summary>Registers all types of the machine, before its first entry is applied.</summary>
@@ -29,6 +32,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
         _declared = [.. types];
         Own.Codec.Admit(_declared);
         _process.Admit(_declared);
+        if (ToleratesUnsafe is { } tolerates && _process.WhyUnsafe(_ => true) is { } why && !tolerates(why))
+            throw new ArgumentException(why);
     }
 
     /// <remarks>A type that follows from the machine's declarations is part of its build, like the handlers. Any other

@@ -9,6 +9,12 @@ namespace AkkaRaft.Serialization;
 /// explicitly.</remarks>
 internal sealed class PayloadBindings(ExtendedActorSystem system)
 {
+    /// <summary>
+    /// Whether only the <see cref="SafeSerializers"/> get bytes. A check when a node starts is not enough, because a
+    /// client in its process may register a type later.
+    /// </summary>
+    public bool ReadsOnlySafe { get; set; }
+
     /// <summary>The serializer that the application binds to the type, or null.</summary>
     public Serializer? BoundTo(Type type)
     {

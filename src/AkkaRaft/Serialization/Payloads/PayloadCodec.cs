@@ -31,6 +31,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public static PayloadCodec Get(ActorSystem system) => PayloadTypes.Get(system).Codec;
 
+    /// <inheritdoc cref="PayloadBindings.ReadsOnlySafe" />
+    public void ReadOnlyWithSafeSerializers() => bindings.ReadsOnlySafe = true;
+
     public void Admit(IEnumerable<Type> admitted)
     {
         List<Type>? unknown = null;
@@ -255,8 +258,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             return new(_hyperion.Read(payload.Bytes, payload.Manifest));
         if (!AllowedSerializers().TryGetValue(payload.SerializerId, out var serializer))
         {
-            throw new SerializationException(
-                $"no registered type is bound to a serializer of id {payload.SerializerId} here. Bind it in "
+            throw new SerializationException(WhyUnsafe(bound => bound.Identifier == payload.SerializerId)
+                ?? $"no registered type is bound to a serializer of id {payload.SerializerId} here. Bind it in "
                 + "akka.actor.serialization-bindings as on the node that wrote it. "
                 + $"{PayloadTypes.HowToRegister("the type")}");
         }
@@ -274,20 +277,31 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     Serializer? BoundTo(Type type) => _bound.GetOrAdd(type, static (type, by) => by.BoundTo(type), bindings);
 
+    /// <summary>Why one of these serializers of registered types is not among the <see cref="SafeSerializers"/>.</summary>
+    public string? WhyUnsafe(Func<Serializer, bool> which) => Bindings(types.All)
+        .Where(bound => which(bound.To) && !SafeSerializers.Include(bound.To))
+        .Select(bound => SafeSerializers.WhyNot(bound.Type, bound.To)).FirstOrDefault();
+
+    IEnumerable<(Type Type, Serializer To)> Bindings(PayloadTypeSet registered) =>
+        from type in registered.Types.Append(typeof(byte[])).Concat(PlainTypes.Values)
+        let serializer = BoundTo(type)
+        where serializer is not null
+        select (type, serializer);
+
     // Only the serializers of registered types are allowed. Any other could instantiate whatever type the bytes name.
     FrozenDictionary<int, Serializer> AllowedSerializers()
     {
         var admitted = Volatile.Read(ref _admitted);
-        var registered = types.All;
-        if (!ReferenceEquals(admitted.For, registered))
+        var (registered, onlySafe) = (types.All, bindings.ReadsOnlySafe);
+        if (!ReferenceEquals(admitted.For, registered) || admitted.OnlySafe != onlySafe)
         {
             var byId = new Dictionary<int, Serializer>();
-            foreach (var type in PlainTypes.Values.Append(typeof(byte[])).Concat(registered.Types))
+            foreach (var (_, serializer) in Bindings(registered))
             {
-                if (BoundTo(type) is { } serializer) byId.TryAdd(serializer.Identifier, serializer);
+                if (!onlySafe || SafeSerializers.Include(serializer)) byId.TryAdd(serializer.Identifier, serializer);
             }
 
-            admitted = new AdmittedSerializers(registered, byId.ToFrozenDictionary());
+            admitted = new AdmittedSerializers(registered, byId.ToFrozenDictionary(), onlySafe);
             Volatile.Write(ref _admitted, admitted);
         }
 
@@ -299,5 +313,6 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     sealed record Alike(Type Type, Capabilities Readers);
 
-    sealed record AdmittedSerializers(PayloadTypeSet? For, FrozenDictionary<int, Serializer> ById);
+    sealed record AdmittedSerializers(PayloadTypeSet? For, FrozenDictionary<int, Serializer> ById,
+        bool OnlySafe = false);
 }

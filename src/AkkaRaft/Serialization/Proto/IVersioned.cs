@@ -49,6 +49,7 @@ partial class Piece : IVersioned;
 partial class PieceRequest : IVersioned;
 partial class ReadIndexReply : IRaftProto;
 partial class ReadIndexRequest : IRaftProto;
+partial class RequestDenied : IVersioned;
 partial class ResyncReply : IVersioned;
 partial class ResyncRequest : IVersioned;
 partial class StatusReply : IVersioned;

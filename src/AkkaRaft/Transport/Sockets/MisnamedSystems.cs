@@ -21,31 +21,8 @@ internal sealed class MisnamedSystems : ExtensionIdProvider<MisnamedSystems>, IE
     public string? NameAt(Func<Address, bool> isDialed) =>
         _open.FirstOrDefault(found => isDialed(found.Value.Dialed)).Value.Name;
 
-    // WireFormats.proto: AkkaProtocolMessage { instruction { handshakeInfo { origin { system } } } }.
-    static string? NameIn(ByteString handshake)
-    {
-        try
-        {
-            return Field(Field(Field(Field(handshake, 2), 2), 1), 1)?.ToStringUtf8();
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            // Akka.Remote reports it.
-            return null;
-        }
-    }
-
-    static ByteString? Field(ByteString? message, int number)
-    {
-        using var input = (message ?? ByteString.Empty).CreateCodedInput();
-        while (input.ReadTag() is not 0 and var tag)
-        {
-            if (tag == WireFormat.MakeTag(number, WireFormat.WireType.LengthDelimited)) return input.ReadBytes();
-            input.SkipLastField();
-        }
-
-        return null;
-    }
+    static string? NameIn(ByteString handshake) =>
+        AkkaFrames.TryRead<Pdu.Frame>(handshake)?.Control?.Greeting?.Origin?.System;
 
     /// <summary>Wraps Akka's listener of an outbound connection.</summary>
     public sealed class Listener(MisnamedSystems all, Address dialed, IHandleEventListener inner) : IHandleEventListener

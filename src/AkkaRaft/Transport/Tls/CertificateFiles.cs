@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Akka.Event;
 using AkkaRaft.Settings;
+using AkkaRaft.Tls;
 
 namespace AkkaRaft.Transport;
 
@@ -11,6 +12,7 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
 
     string _hash = HashOf(settings);
     TlsCertificates _current = TlsCertificates.Load(settings);
+    bool _hasNode;
     bool _hasPeers;
 
     public TlsSettings Settings => settings;
@@ -36,25 +38,41 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
         if (problems.Count > 0) throw new RaftSettingsException(TlsSettings.Refusal, problems);
         files.WarnOfExpiry();
         files.WarnOfUsage();
+        files.WarnOfRole();
         return files;
     }
 
     /// <summary>
-    /// Returns why a node with peers cannot use the certificate. If null, renewed certificates must also have both
-    /// usages. A client or a single node needs only one, because replies use the connection that the client opened.
+    /// Returns why a node cannot use the certificate. If null, renewed certificates must also suit it. Only one with
+    /// peers needs both usages, because replies use the connection that a client opened.
     /// </summary>
-    public string? RequireBothUsages()
+    public string? RequireForNode(bool hasPeers)
     {
         lock (_lock)
         {
-            var problem = _hasPeers ? null : MissingForPeers(_current);
-            _hasPeers = problem is null;
+            var problem = WhyNotForNode(_current, hasPeers && !_hasPeers);
+            if (problem is null) (_hasNode, _hasPeers) = (true, _hasPeers || hasPeers);
             return problem;
         }
     }
 
-    string? MissingForPeers(TlsCertificates certificates) =>
-        certificates.MissingUsage(Settings, time.GetUtcNow(), CertificateUsage.Client, CertificateUsage.Server);
+    string? WhyNotForNode(TlsCertificates certificates, bool hasPeers) =>
+        Settings.Roles != TlsRoleMode.Off && certificates.Identity.IsRestricted
+            ? $"{TlsSettings.CertificateKey} = {SettingText.Of(Settings.Certificate)}: the certificate "
+                + $"{certificates.Identity} is not a node's. Issue one with akkaraft certs issue --role node."
+        : hasPeers
+            ? certificates.MissingUsage(Settings, time.GetUtcNow(), CertificateUsage.Client, CertificateUsage.Server)
+        : null;
+
+    void WarnOfRole()
+    {
+        if (Settings.Roles == TlsRoleMode.Audit && _current.Identity.WhyNoRole is { } why)
+            log.Warning("With {0} = enforce, this system would not start: {1}", TlsSettings.RolesKey, why);
+        if (Settings.Roles == TlsRoleMode.Off && _current.Identity.Role is not null)
+            log.Warning("This system has the certificate {0}, but {1} = off: it accepts everything from every "
+                + "certificate of the CA. Set it to audit, then to enforce (docs/security.md).", _current.Identity,
+                TlsSettings.RolesKey);
+    }
 
     void WarnOfUsage()
     {
@@ -73,7 +91,7 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
         {
             var renewed = TlsCertificates.Load(Settings);
             var problem = renewed.Problems(Settings, host, time.GetUtcNow()).FirstOrDefault()
-                ?? (_hasPeers ? MissingForPeers(renewed) : null);
+                ?? (_hasNode ? WhyNotForNode(renewed, _hasPeers) : null);
             if (problem is not null)
             {
                 log.Warning("The changed certificate is not used; the previous one stays in use. {0}", problem);

@@ -68,7 +68,7 @@ internal static class CertificateProblem
 
     public static string OfName(X509Certificate2 certificate, string host)
     {
-        List<string> names = [.. DnsNames(certificate), .. Addresses(certificate).Select(a => a.ToString())];
+        var names = Hosts(certificate);
         var shown = names.Count == 0
             ? "no host"
             : string.Join(", ", names.Take(ShownNames)) + (names.Count > ShownNames ? ", ..." : "");
@@ -92,6 +92,9 @@ internal static class CertificateProblem
 
     /// <summary>The host as a subjectAltName, in the syntax of OpenSSL's configuration.</summary>
     public static string AltNameOf(string host) => AsAddress(host) is { } address ? $"IP:{address}" : $"DNS:{host}";
+
+    public static IReadOnlyList<string> Hosts(X509Certificate2 certificate) =>
+        [.. DnsNames(certificate), .. Addresses(certificate).Select(address => address.ToString())];
 
     public static IEnumerable<string> DnsNames(X509Certificate2 certificate) =>
         AltNames(certificate).SelectMany(names => names.EnumerateDnsNames());

@@ -2,16 +2,21 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using AkkaRaft.Authorization;
 using AkkaRaft.Settings;
+using AkkaRaft.Tls;
 
 namespace AkkaRaft.Transport;
 
 /// <summary>This system's certificate, and the trusted authority.</summary>
 internal sealed class TlsCertificates(
-    X509Certificate2 own, X509Certificate2Collection intermediates, X509Certificate2Collection authorities)
+    X509Certificate2 own, X509Certificate2Collection intermediates, X509Certificate2Collection authorities,
+    PeerIdentity identity)
 {
     /// <summary>This system's certificate, with its private key.</summary>
     public X509Certificate2 Own => own;
+
+    public PeerIdentity Identity => identity;
 
     public SslStreamCertificateContext Context { get; } =
         SslStreamCertificateContext.Create(own, intermediates, offline: true);
@@ -23,17 +28,19 @@ internal sealed class TlsCertificates(
         var chain = Read(TlsSettings.CertificateKey, settings.Certificate, () => AllIn(settings.Certificate));
         var own = Read(TlsSettings.PrivateKeyKey, settings.PrivateKey, () => WithKey(settings));
         chain.RemoveAt(0);
-        return new TlsCertificates(own, chain, authorities);
+        return new TlsCertificates(own, chain, authorities, PeerIdentity.Of(own, settings.SubjectRoles));
     }
 
     /// <summary>Trusts only the configured authority, not the machine's.</summary>
-    public X509ChainPolicy Policy(DateTimeOffset now)
+    public X509ChainPolicy Policy(DateTimeOffset now) => Policy(authorities, now);
+
+    /// <inheritdoc cref="Policy(DateTimeOffset)" />
+    public static X509ChainPolicy Policy(X509Certificate2Collection authorities, DateTimeOffset now)
     {
         var policy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
-            // A private CA seldom publishes revocations. After a theft, replace the CA or wait for the certificate to
-            // expire.
+            // A private CA seldom publishes revocations. The deny list takes their place.
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
             VerificationTime = now.UtcDateTime,
@@ -53,6 +60,8 @@ internal sealed class TlsCertificates(
                 ?? CertificateProblem.OfChain(Own, chain, now, settings.Authority)
                 + " Every peer would refuse it. Make a new one, as docs/security.md says.");
 
+        if (settings.Roles == TlsRoleMode.Enforce && identity.WhyNoRole is { } noRole) yield return where + noRole;
+
         if (host.Length == 0
             || CertificateProblem.AsAddress(host) is { } any
             && (any.Equals(IPAddress.Any) || any.Equals(IPAddress.IPv6Any)))
@@ -61,7 +70,7 @@ internal sealed class TlsCertificates(
                 + "is not an address at which other systems find this one. Set it to the host that the others use, and "
                 + "that its certificate names.";
         }
-        else if (settings.CheckClientHost && !CertificateProblem.Names(Own, host))
+        else if (settings.CheckClientHost && !identity.IsRestricted && !CertificateProblem.Names(Own, host))
         {
             yield return where
                 + $"{CertificateProblem.OfName(Own, host)} That is this system's own address. Make one whose "

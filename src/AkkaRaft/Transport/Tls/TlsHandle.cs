@@ -9,16 +9,30 @@ namespace AkkaRaft.Transport;
 
 /// <summary>An authenticated TLS association. Each payload is prefixed with its length.</summary>
 internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, SslStream tls, long largestPayload,
-    ILoggingAdapter log, ShutdownNotice shutdownNotice) : AbstractTransportAdapterHandle(below, TlsTransport.Scheme)
+    ILoggingAdapter log, ShutdownNotice shutdownNotice)
+    : AbstractTransportAdapterHandle(below, TlsTransport.Scheme), IGuardedConnection
 {
     const int LengthBytes = sizeof(int);
 
     readonly Lock _writing = new();
     bool _broken;
+    ConnectionGuard? _guard;
 
-    public override bool Write(ByteString payload)
+    bool IsFull => WrappedHandle is SocketHandle { IsFull: true };
+
+    // A denied frame counts as sent, or Akka.Remote would retry it.
+    public override bool Write(ByteString payload) =>
+        !IsFull && (_guard!.Outbound(payload) is not { } admitted || Send(admitted));
+
+    public void Reply(ByteString frame)
     {
-        if (WrappedHandle is SocketHandle { IsFull: true }) return false;
+        if (!IsFull && frame.Length <= largestPayload) Send(frame);
+    }
+
+    public void Close(string why) => frames.Abort(why);
+
+    bool Send(ByteString payload)
+    {
         shutdownNotice.Observe(payload);
         var length = payload.Length + LengthBytes;
         var buffer = ArrayPool<byte>.Shared.Rent(length);
@@ -55,9 +69,10 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
         WrappedHandle.Disassociate("the association over it was ended", log);
     }
 
-    /// <summary>Delivers inbound payloads to the listener until the stream ends. Call it once.</summary>
-    public async Task Pump(MisnamedSystems? ofOutbound)
+    /// <summary>Delivers inbound payloads to the listener until the stream ends. Call it once, first.</summary>
+    public async Task Pump(ConnectionGuard guard, MisnamedSystems? ofOutbound)
     {
+        _guard = guard;
         var listener = await ReadHandlerSource.Task.ConfigureAwait(false);
         if (ofOutbound is not null) listener = new MisnamedSystems.Listener(ofOutbound, RemoteAddress, listener);
         var head = new byte[LengthBytes];
@@ -70,7 +85,8 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
                 if (length < 0 || length > largestPayload) break;
                 var payload = GC.AllocateUninitializedArray<byte>(length);
                 await tls.ReadExactlyAsync(payload).ConfigureAwait(false);
-                listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(payload)));
+                if (guard.Inbound(UnsafeByteOperations.UnsafeWrap(payload)) is { } admitted)
+                    listener.Notify(new InboundPayload(admitted));
             }
         }
         catch (Exception ended) when (ended is IOException or ObjectDisposedException)
@@ -78,6 +94,7 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
         }
         finally
         {
+            guard.OnEnded();
             lock (_writing) _broken = true;
             WrappedHandle.Disassociate("its TLS stream has ended", log);
             listener.Notify(frames.End ?? new Disassociated(DisassociateInfo.Unknown));

@@ -1,5 +1,7 @@
 using Akka.Configuration;
+using AkkaRaft.Authorization;
 using AkkaRaft.Settings;
+using AkkaRaft.Tls;
 
 namespace AkkaRaft.Transport;
 
@@ -16,10 +18,13 @@ internal sealed record TlsSettings(
     public const string CheckClientHostKey = Section + ".check-client-host";
     public const string HandshakeTimeoutKey = Section + ".handshake-timeout";
     public const string WarnBeforeExpiryKey = Section + ".warn-before-expiry";
+    public const string RolesKey = Section + ".roles";
+    public const string SubjectRolesKey = Section + ".subject-roles";
+    public const string DenyListKey = Section + ".deny-list";
 
     public static readonly IReadOnlyList<string> Keys =
         [CertificateKey, PrivateKeyKey, PasswordKey, AuthorityKey, CheckClientHostKey, HandshakeTimeoutKey,
-            WarnBeforeExpiryKey];
+            WarnBeforeExpiryKey, RolesKey, SubjectRolesKey, DenyListKey];
 
     public const string Refusal = "The remoting of this ActorSystem refuses to start: its TLS is not in order. "
         + "Nothing was started.";
@@ -27,7 +32,15 @@ internal sealed record TlsSettings(
     static readonly Lazy<Config> Defaults = new(() => ConfigurationFactory.ParseString("""
         certificate = "", private-key = "", private-key-password = "", authority = ""
         check-client-host = on, handshake-timeout = 10s, warn-before-expiry = 14d
+        roles = off, subject-roles = [], deny-list = ""
         """));
+
+    public TlsRoleMode Roles { get; init; }
+
+    public IReadOnlyList<SubjectRole> SubjectRoles { get; init; } = [];
+
+    /// <summary>The deny list's file; empty if there is none.</summary>
+    public string DenyList { get; init; } = "";
 
     /// <exception cref="RaftSettingsException">Lists all errors.</exception>
     public static TlsSettings Create(Config config)
@@ -41,7 +54,14 @@ internal sealed record TlsSettings(
             Text(reader, AuthorityKey),
             reader.Switch(NameOf(CheckClientHostKey)),
             reader.Time(NameOf(HandshakeTimeoutKey), allowInfinite: true),
-            reader.Time(NameOf(WarnBeforeExpiryKey), allowInfinite: true));
+            reader.Time(NameOf(WarnBeforeExpiryKey), allowInfinite: true))
+        {
+            Roles = reader.Parsed(NameOf(RolesKey), ParseMode, TlsRoleMode.Off),
+            SubjectRoles = reader.ParsedList(NameOf(SubjectRolesKey), SubjectRole.Parse),
+            DenyList = Text(reader, DenyListKey),
+        };
+        if (read.SubjectRoles.GroupBy(one => one.Subject).FirstOrDefault(same => same.Count() > 1) is { } twice)
+            reader.Add(NameOf(SubjectRolesKey), $"it names \"{twice.Key}\" twice. Give each subject one role.");
         List<string> errors =
         [
             .. reader.Errors.Values.Order(StringComparer.Ordinal),
@@ -50,6 +70,8 @@ internal sealed record TlsSettings(
             .. FileErrors(reader, AuthorityKey, read.Authority,
                 "the PEM file of the certificate authority (CA) that issued all node and client certificates"),
         ];
+        if (read.DenyList.Length > 0)
+            errors.AddRange(FileErrors(reader, DenyListKey, read.DenyList, "a file, which may be empty"));
         errors.AddRange(UnknownKeys(config));
         if (read.HandshakeTimeout <= TimeSpan.Zero)
             errors.Add($"{HandshakeTimeoutKey} = {SettingText.Of(read.HandshakeTimeout)}: it must be positive, such "
@@ -59,6 +81,23 @@ internal sealed record TlsSettings(
 
     /// <summary>The environment variable that overrides a key, so that a shared file needs no password.</summary>
     public static string VariableOf(string key) => "AKKARAFT_TLS_" + NameOf(key).Replace('-', '_').ToUpperInvariant();
+
+    /// <summary>The error if roles or a deny list are set without TLS, and so would protect nothing.</summary>
+    public static IEnumerable<string> ErrorsWithoutTls(Config config) =>
+        from key in new[] { RolesKey, DenyListKey }
+        let value = config.GetString(key, "") ?? ""
+        where value.Length > 0 && !value.Equals("off", StringComparison.OrdinalIgnoreCase)
+            && !OpenPortWarning.IsMutual(config)
+        select $"{key} = {SettingText.Of(value)}: it has no effect, because TLS is off. Include hocon/tls.conf on all "
+            + "nodes and clients alike (docs/security.md), or remove it.";
+
+    static TlsRoleMode ParseMode(string text) => text.ToUpperInvariant() switch
+    {
+        "OFF" => TlsRoleMode.Off,
+        "AUDIT" => TlsRoleMode.Audit,
+        "ENFORCE" => TlsRoleMode.Enforce,
+        _ => throw new FormatException("it must be off, audit or enforce."),
+    };
 
     static string NameOf(string key) => key[(Section.Length + 1)..];
 

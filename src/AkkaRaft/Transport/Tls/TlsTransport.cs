@@ -7,6 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
+using AkkaRaft.Authorization;
 using AkkaRaft.Settings;
 using AkkaTransport = Akka.Remote.Transport.Transport;
 
@@ -24,6 +25,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     /// <summary>The most DNS lookups for one certificate.</summary>
     const int MaxLookups = 8;
 
+    static readonly TimeSpan DenyListInterval = TimeSpan.FromSeconds(1);
     static readonly SchemeAugmenter Augmenter = new(Scheme);
     static readonly ConditionalWeakTable<ActorSystem, CertificateFiles> Opened = [];
 
@@ -33,6 +35,8 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     readonly RefusalLog _refusals;
 
     CertificateFiles? _files;
+    AccessControl? _access;
+    ITimer? _denyListTimer;
     Task<IAssociationEventListener>? _upstream;
 
     public TlsTransport(AkkaTransport below, ExtendedActorSystem system)
@@ -50,6 +54,8 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
     CertificateFiles Files => _files ?? throw new InvalidOperationException("The transport does not listen yet.");
 
+    AccessControl Access => _access ?? throw new InvalidOperationException("The transport does not listen yet.");
+
     /// <summary>The system's certificate files; null for a system without TLS.</summary>
     public static CertificateFiles? FilesOf(ActorSystem system) =>
         Opened.TryGetValue(system, out var files) ? files : null;
@@ -58,8 +64,14 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     {
         try
         {
-            _files = CertificateFiles.Open(TlsSettings.Create(_system.Settings.Config), OwnHost(), _log, _time);
+            var settings = TlsSettings.Create(_system.Settings.Config);
+            _files = CertificateFiles.Open(settings, OwnHost(), _log, _time);
             Opened.AddOrUpdate(_system, _files);
+            var log = Logging.GetLogger(_system, typeof(AccessControl));
+            _access = new AccessControl(settings, DenyListFile.Open(settings.DenyList, _files.Current.Identity, log),
+                () => _system.Provider.DefaultAddress, log, _time);
+            _access.Register(_system);
+            if (settings.DenyList.Length > 0) WatchDenyList();
             return base.Listen();
         }
         catch (RaftSettingsException refusal)
@@ -67,6 +79,12 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
             // If this threw, Akka.Remote would wait for its timeout.
             return Task.FromException<(Address, TaskCompletionSource<IAssociationEventListener>)>(refusal);
         }
+    }
+
+    public override Task<bool> Shutdown()
+    {
+        _denyListTimer?.Dispose();
+        return base.Shutdown();
     }
 
     public void Notify(IAssociationEvent ev)
@@ -84,12 +102,23 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     protected override void InterceptAssociate(Address remoteAddress,
         TaskCompletionSource<AssociationHandle> statusPromise) => _ = Connect(remoteAddress, statusPromise);
 
+    // Set again after each read, so that reads of a stalled disk do not pile up.
+    void WatchDenyList()
+    {
+        _denyListTimer = _time.CreateTimer(_ =>
+        {
+            Access.ApplyDenyList();
+            _denyListTimer!.Change(DenyListInterval, Timeout.InfiniteTimeSpan);
+        }, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _denyListTimer.Change(DenyListInterval, Timeout.InfiniteTimeSpan);
+    }
+
     async Task Connect(Address remote, TaskCompletionSource<AssociationHandle> promise)
     {
         try
         {
             var below = await WrappedTransport.Associate(remote).ConfigureAwait(false);
-            promise.TrySetResult(await Secure(below, $"The system at {remote.Host}:{remote.Port}", remote.Host)
+            promise.TrySetResult(await Secure(below, $"The system at {remote.Host}:{remote.Port}", remote)
                 .ConfigureAwait(false));
         }
         catch (InvalidAssociationException failed)
@@ -108,7 +137,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         try
         {
             var peer = CertificateProblem.AsAddress(below.RemoteAddress.Host)?.ToString() ?? below.RemoteAddress.Host;
-            var handle = await Secure(below, $"A connection from {peer}", calledHost: null).ConfigureAwait(false);
+            var handle = await Secure(below, $"A connection from {peer}", dialed: null).ConfigureAwait(false);
             (await _upstream!.ConfigureAwait(false)).Notify(new InboundAssociation(handle));
         }
         catch (Exception failed)
@@ -118,10 +147,10 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         }
     }
 
-    /// <summary>Runs the handshake. <paramref name="calledHost"/> is null for an incoming connection.</summary>
+    /// <summary>Runs the handshake. <paramref name="dialed"/> is null for an incoming connection.</summary>
     /// <exception cref="InvalidAssociationException">One side refuses the other, or the connection has
     /// ended.</exception>
-    async Task<TlsHandle> Secure(AssociationHandle below, string peer, string? calledHost)
+    async Task<TlsHandle> Secure(AssociationHandle below, string peer, Address? dialed)
     {
         var settings = Files.Settings;
         var frames = new FrameStream(below, _log);
@@ -133,8 +162,8 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         below.ReadHandlerSource.TrySetResult(frames);
         try
         {
-            var problem = await Authenticate(tls, calledHost).ConfigureAwait(false);
-            problem ??= calledHost is null && settings.CheckClientHost
+            var (identity, problem) = await Authenticate(tls, dialed?.Host).ConfigureAwait(false);
+            problem ??= dialed is null && settings.CheckClientHost && Access.ChecksHostOf(identity!)
                 ? await HostProblem(tls, below.RemoteAddress.Host).ConfigureAwait(false)
                 : null;
             var theirs = await HandshakeResult.Exchange(tls, problem).ConfigureAwait(false);
@@ -147,14 +176,14 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
             frames.Trust();
             var handle = new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new ShutdownNotice(_system));
-            _ = handle.Pump(calledHost is null ? null : MisnamedSystems.Of(_system));
+            _ = handle.Pump(Access.Guard(identity!, dialed, handle), dialed is null ? null : MisnamedSystems.Of(_system));
             return handle;
         }
         catch (Exception failed)
         {
             await tls.DisposeAsync().ConfigureAwait(false);
             below.Disassociate("the TLS handshake failed", _log);
-            if (failed is InvalidAssociationException || (calledHost is null && frames.WasProbe)) throw;
+            if (failed is InvalidAssociationException || (dialed is null && frames.WasProbe)) throw;
             throw Refused($"{peer} did not complete the TLS handshake: "
                 + $"{frames.Why ?? failed.GetBaseException().Message.TrimEnd('.')}. It was stopped meanwhile, or does "
                 + "not speak TLS as this one does: all nodes and clients need hocon/tls.conf.");
@@ -171,16 +200,20 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         return new InvalidAssociationException(why);
     }
 
-    // Returns why the peer's certificate is refused, or null.
-    async Task<string?> Authenticate(SslStream tls, string? calledHost)
+    // Returns who the peer is, and why it is refused. Without a problem, there is an identity.
+    async Task<(PeerIdentity? Identity, string? Problem)> Authenticate(SslStream tls, string? calledHost)
     {
         var (own, now, authority) = (Files.Current, _time.GetUtcNow(), Files.Settings.Authority);
-        var problem = (string?)"its certificate was not validated.";
+        (PeerIdentity? Identity, string? Problem) peer = (null, "its certificate was not validated.");
 
         // Always accepts, because a rejection inside the handshake would not give the peer a reason. Secure rejects it.
         bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
         {
-            problem = CertificateProblem.Of(certificate as X509Certificate2, chain, errors, calledHost, now, authority);
+            var shown = certificate as X509Certificate2;
+            var identity = shown is null ? null : PeerIdentity.Of(shown, Files.Settings.SubjectRoles);
+            var host = identity is null || Access.ChecksHostOf(identity) ? calledHost : null;
+            if (host != calledHost) errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
+            peer = (identity, CertificateProblem.Of(shown, chain, errors, host, now, authority));
             return true;
         }
 
@@ -210,7 +243,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
             }).ConfigureAwait(false);
         }
 
-        return problem;
+        return peer with { Problem = peer.Problem ?? Access.WhyRefused(peer.Identity!, own.Identity) };
     }
 
     // An incoming connection names no host: the certificate must match its address.

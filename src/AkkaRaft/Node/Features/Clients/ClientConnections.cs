@@ -23,7 +23,7 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
     /// <summary>After this long without an acknowledgment, a client's delayed queries are abandoned.</summary>
     public static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(10);
 
-    const string ProbePrefix = "akka-raft-";
+    const string ProbePrefix = Authorization.AccessPolicy.ProbePrefix;
 
     readonly Dictionary<Address, ClientConnection> _remote = [];
     readonly Dictionary<string, ClientConnection> _byProbe = [];

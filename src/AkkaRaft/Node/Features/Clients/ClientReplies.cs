@@ -63,7 +63,8 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
     {
         if (ResultLimit.WhyNotSent(ref value, request.HighestFormat, _settings, context.Options.Codec) is { } why)
             Fail(request, ClientOutcome.ResultUnavailable, why, index);
-        else if (value is { } large && large.Size > _settings.AppendMaxBytes && (value = Lent.Lend(large)) is null)
+        else if (value is { } large && large.Size > _settings.AppendMaxBytes
+            && (value = Lent.Lend(large, request.Client)) is null)
         {
             if (!request.IsQuery) WithholdResult(request, index);
             else RefuseOverload(request.Client, request.RequestId, SettingKeys.MaxInflightAnswerBytes, isQuery: true);

@@ -42,7 +42,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         switch (message)
         {
             case PieceRequest request:
-                sender.Tell(replies.Lent.Read(request));
+                sender.Tell(replies.Lent.Read(request, sender));
                 return true;
             case ActorIdentity { MessageId: string probe } when ClientConnections.IsProbe(probe):
                 connections.OnAcknowledged(probe, context.Now.Monotonic);

@@ -1,0 +1,131 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using AkkaRaft.Authorization;
+using AkkaRaft.Transport;
+
+namespace AkkaRaft.Tool;
+
+/// <summary>What a certificate says of its holder.</summary>
+internal sealed record CertificateHolder(X500DistinguishedName Subject, CertificateRole Role, IReadOnlyList<string> Hosts);
+
+/// <summary>A certificate and its private key, as PEM.</summary>
+internal sealed record IssuedCertificate(string Certificate, string Key);
+
+/// <summary>A certificate authority (CA) in a folder: <c>ca.crt</c> and <c>ca.key</c>.</summary>
+internal sealed class CertificateAuthority : IDisposable
+{
+    public const string Name = "ca";
+
+    /// <summary>A new certificate is valid at once on a machine whose clock is this far behind.</summary>
+    static readonly TimeSpan ClockSkew = TimeSpan.FromHours(1);
+
+    readonly X509Certificate2 _own;
+
+    CertificateAuthority(X509Certificate2 own, string trusted) => (_own, Trusted) = (own, trusted);
+
+    /// <summary>The text of <c>ca.crt</c>, which has several CAs during a rotation.</summary>
+    public string Trusted { get; }
+
+    public static X500DistinguishedName SubjectOf(string name)
+    {
+        var subject = new X500DistinguishedNameBuilder();
+        subject.AddCommonName(name);
+        return subject.Build();
+    }
+
+    public static IssuedCertificate Create(string name, DateTimeOffset now, TimeSpan lifetime)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = Request(SubjectOf(name), key, isAuthority: true);
+        using var created = request.CreateSelfSigned(now - ClockSkew, now + lifetime);
+        return Pem(created, key);
+    }
+
+    /// <exception cref="FormatException">The folder has no usable CA.</exception>
+    public static CertificateAuthority Open(string folder, DateTimeOffset now)
+    {
+        var (path, keyPath) = CertificateFolder.PathsOf(folder, Name);
+        if (!File.Exists(path) || !File.Exists(keyPath))
+            throw new FormatException($"There is no CA in {folder}: it needs ca.crt and ca.key. Create one with "
+                + "akkaraft certs ca, or name its folder with --ca.");
+        var (trusted, key) = (CertificateFolder.ReadText(path), CertificateFolder.ReadText(keyPath));
+        var own = CertificateFolder.Read(path).Select(one => WithKey(one, key)).OfType<X509Certificate2>()
+            .FirstOrDefault() ?? throw new FormatException(
+                $"{keyPath} is not the key of a certificate in {path}. It must be an unencrypted PEM key.");
+        if (!own.Extensions.OfType<X509BasicConstraintsExtension>().Any(basic => basic.CertificateAuthority))
+            throw new FormatException($"{path} is not a CA's certificate. Create one with akkaraft certs ca.");
+        return now < own.NotAfter && now >= own.NotBefore ? new CertificateAuthority(own, trusted)
+            : throw new FormatException($"The CA {path} is valid only from {own.NotBefore.ToUniversalTime():u} to "
+                + $"{own.NotAfter.ToUniversalTime():u}. Check the clock, or create a new CA (docs/security.md).");
+    }
+
+    /// <summary>Whether this CA has signed the certificate, which may have expired.</summary>
+    public bool HasIssued(X509Certificate2 certificate)
+    {
+        using var chain = new X509Chain { ChainPolicy = TlsCertificates.Policy([_own], certificate.NotAfter) };
+        chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+        chain.ChainPolicy.CustomTrustStore.ImportFromPem(Trusted);
+        return chain.Build(certificate) && chain.ChainElements is [_, var issuer, ..] && issuer.Certificate.Equals(_own);
+    }
+
+    /// <summary>Issues a certificate with a new key. It expires with the CA at the latest.</summary>
+    public IssuedCertificate Issue(CertificateHolder holder, DateTimeOffset now, TimeSpan lifetime)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = Request(holder.Subject, key, isAuthority: false);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddUri(new Uri($"{CertificateRole.UriPrefix}{holder.Role}"));
+        foreach (var host in holder.Hosts)
+        {
+            if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
+            else names.AddDnsName(host);
+        }
+
+        request.CertificateExtensions.Add(names.Build());
+        // Also for clients: a node reconnects to one for which it has a reply.
+        request.CertificateExtensions.Add(
+            new X509EnhancedKeyUsageExtension([CertificateUsage.Server, CertificateUsage.Client], critical: false));
+        // It tells two CAs of one name apart.
+        if (_own.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault() is { } issuer)
+            request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(issuer));
+
+        using var ecdsa = _own.GetECDsaPrivateKey();
+        using var rsa = _own.GetRSAPrivateKey();
+        var signer = ecdsa is not null ? X509SignatureGenerator.CreateForECDsa(ecdsa)
+            : X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1);
+        var end = now + lifetime < _own.NotAfter ? now + lifetime : _own.NotAfter;
+        using var issued = request.Create(
+            _own.SubjectName, signer, now - ClockSkew, end, RandomNumberGenerator.GetBytes(16));
+        return Pem(issued, key);
+    }
+
+    public void Dispose() => _own.Dispose();
+
+    static CertificateRequest Request(X500DistinguishedName subject, ECDsa key, bool isAuthority)
+    {
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isAuthority, isAuthority, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(isAuthority
+            ? X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign
+            : X509KeyUsageFlags.DigitalSignature, critical: true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        return request;
+    }
+
+    static X509Certificate2? WithKey(X509Certificate2 certificate, string key)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), key);
+        }
+        catch (Exception other) when (other is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    // With final line breaks, so that the files can be concatenated.
+    static IssuedCertificate Pem(X509Certificate2 certificate, ECDsa key) =>
+        new(certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem() + "\n");
+}

@@ -1,0 +1,34 @@
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.Authorization;
+
+/// <summary>Describes an operator's request for the log. All retries and polls of one request read the same.</summary>
+internal static class OperatorActions
+{
+    const int MaxLength = 2000;
+
+    /// <returns>Null if the node will not act on the message.</returns>
+    public static string? Describe(object message) => message is IGroupRequest request && What(request) is var (what, id)
+        ? UnreadableFormat.Printable($"{what} in group \"{request.Group}\" (request {id})", MaxLength)
+        : null;
+
+    static (string What, long Id)? What(IGroupRequest request) => request switch
+    {
+        TransferRequest m => ($"a leadership transfer to {(m.To is { } to ? $"node {to}" : "any voter")}", m.RequestId),
+        MembershipRequest m => ($"a {(m.Force ? "forced " : "")}membership change to voters [{List(m.Voters)}] and "
+            + $"learners [{List(m.Learners)}]", m.RequestId),
+        BackupRequest m => ("a backup", m.RequestId),
+        BackupChunkRequest m => ($"the download of the snapshot at {m.Snapshot.Last}", m.RequestId),
+        VerifyRequest m => ("a comparison of the replicas", m.RequestId),
+        ResyncRequest m => ($"a resync from node {m.Source}", m.RequestId),
+        ActionsRequest { Order: { } order } m =>
+            ($"to {(order.Drops ? "drop" : "resume")} {Kind(order.OfOutbox)}: {order.Selection}", m.RequestId),
+        ActionsRequest m => ($"a list of {Kind(m.OfOutbox)}", m.RequestId),
+        _ => null,
+    };
+
+    static string Kind(bool ofOutbox) => ofOutbox ? "outbox messages" : "timers";
+
+    static string List(IEnumerable<Member> members) =>
+        string.Join(", ", members.Select(member => $"{member.Id}={member.Address}"));
+}
