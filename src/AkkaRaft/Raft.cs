@@ -210,8 +210,7 @@ public sealed class Raft : IExtension
         {
             trace = OpenTrace(settings);
             var (activity, hooks) = (new NodeActivity(), NodeSetup.Of(_system));
-            var connections = AccessControl.Of(_system)?.Connections;
-            connections?.SetMembers(settings.GroupId, settings.NodeId, settings.Members.Select(one => one.Address));
+            AccessControl.Of(_system)?.AddNode(settings.GroupId, settings.NodeId);
             var node = RaftNode.Props(new RaftNodeOptions
             {
                 Settings = settings,
@@ -227,7 +226,6 @@ public sealed class Raft : IExtension
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),
                 Reconnect = address => NodePath.Reconnect(_system, address),
                 ReconnectAfter = SocketSettings.StalledAfterOf(_system.Settings.Config),
-                OnMembers = addresses => connections?.SetMembers(settings.GroupId, settings.NodeId, addresses),
                 Time = _setup.TimeProvider,
                 Entropy = _setup.Entropy,
                 Observer = NodeObservers.Of(hooks.Observer, trace is null ? null : new ProtocolTrace(trace)),

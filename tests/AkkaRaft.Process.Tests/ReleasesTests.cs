@@ -156,7 +156,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         await load.MakesProgress();
     }
 
-    static async Task<string> Build(Release release)
+    internal static async Task<string> Build(Release release)
     {
         var folder = RepositoryRoot.PathOf("artifacts", "released", release.Number);
         var program = Path.Combine(folder, "hashmap.dll");

@@ -36,6 +36,8 @@ internal sealed class TestAuthority : IDisposable
 
     public string Pem => _certificate.ExportCertificatePem();
 
+    public string KeyPem => _certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
+
     /// <summary>Writes <c>name.crt</c> and <c>name.key</c>. The default <paramref name="end"/> is in a month.</summary>
     public TestCertificate Issue(string name, string host = "127.0.0.1", DateTimeOffset? end = null,
         string? password = null, string? onlyFor = null, string[]? roles = null)

@@ -33,6 +33,14 @@ internal static class GroupReport
         };
     }
 
+    /// <summary>The view if the dashboard's certificate may not read the group.</summary>
+    public static GroupData OfDenial(ClusterId cluster, GroupId group, string why) =>
+        new(GroupClients.NameOf(cluster, group), cluster.Value, group.Value)
+        {
+            Verdict = "The dashboard may not read this group. Its state is unknown.",
+            Findings = [new FindingData(why, "Give the dashboard a certificate whose role includes the group.", [])],
+        };
+
     /// <summary>The page's headline is the first sentence, so the worst finding comes first.</summary>
     static string VerdictOf(RaftStatus leader, RaftDiagnosis report)
     {

@@ -23,6 +23,18 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
 
     public async Task<GroupData> Poll()
     {
+        try
+        {
+            return await PollNodes().NoContext();
+        }
+        catch (AccessDeniedException denied)
+        {
+            return GroupReport.OfDenial(client.Settings.ClusterId, client.Settings.GroupId, denied.Message);
+        }
+    }
+
+    async Task<GroupData> PollNodes()
+    {
         var reading = Task.WhenAll(_tables.Select(table => table.Poll(PollTimeout)));
         var answers = await Task.WhenAll(_roster.ToAsk.Select(Ask)).NoContext();
         var reports = answers.Select(answer => answer.Explanation).OfType<RaftExplanation>().ToList();
@@ -50,7 +62,7 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
             var left = TimeSpan.FromTicks(Math.Max((PollTimeout - time.GetElapsedTime(began)).Ticks, MinTimeout.Ticks));
             return (report, await client.Status.GetActivity(node.Id, node.Address, left, default).NoContext());
         }
-        catch (Exception cause) when (cause is IRaftFailure)
+        catch (Exception cause) when (cause is IRaftFailure and not AccessDeniedException)
         {
             return (report, null);
         }

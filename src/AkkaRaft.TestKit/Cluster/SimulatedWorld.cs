@@ -39,7 +39,12 @@ internal sealed class SimulatedWorld : IDisposable
         History = CheckedHistory.Of(Nodes.Select(node => node.View));
         History.View.Clock = () => Now;
         Network = new SimulatedNetwork(Kernel, Counters, HostConfig.MaxFrameSize)
-            { OnOversize = OnOversize, OnDuplicated = OnDuplicated, Arrivals = History.View.Arrivals };
+        {
+            OnOversize = OnOversize,
+            OnDuplicated = OnDuplicated,
+            Arrivals = History.View.Arrivals,
+            Roles = new RolesSuffice(GroupId, why => Fail("roles", why)),
+        };
         Settings = options.Settings(BaseSettings());
         foreach (var node in Nodes)
             (node.History, node.Disk.Owner) = (History, LogMarker.OwnerOf(Settings.ClusterId, GroupId, node.Id));
@@ -368,6 +373,7 @@ internal sealed class SimulatedWorld : IDisposable
     {
         var clock = new HostClock(() => Kernel.Now, TimeSpan.FromHours(100 + number));
         var host = NewHost(new Address("akka.tcp", HostConfig.SystemName, $"c{number}", 2551), clock);
+        Network.Roles!.AddClient(host.Address);
         var entropy = Random.For($"entropy of client host {number}");
         var system = host.Boot(RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(entropy.Bits));
         PayloadTypes.Get(system).Register([.. Options.PayloadTypes,

@@ -32,6 +32,8 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
     /// </summary>
     public Action<ProposeBatch>? OnDuplicated { get; set; }
 
+    public RolesSuffice? Roles { get; init; }
+
     public IClusterObserver? Observer { get; set; }
 
     /// <summary>The links that are cut, in the same order in each process.</summary>
@@ -127,6 +129,7 @@ internal sealed class SimulatedNetwork(SimulationKernel kernel, RunCounters coun
         var senderPath = sender is null || sender.IsNobody()
             ? null
             : sender.Path.ToSerializationFormatWithAddress(from.Address);
+        Roles?.OnSent(from.Address, senderPath, to, message);
         var link = LinkOf(from.Name, to.Address.Host!);
         // The wait to be bundled with other messages counts as transit: the receiver cannot measure either.
         var packet = new Packet(++_packets, link, senderPath is null ? null : sender!.Path, to, message, bytes,

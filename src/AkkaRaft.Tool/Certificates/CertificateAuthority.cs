@@ -24,8 +24,10 @@ internal sealed class CertificateAuthority : IDisposable
 
     CertificateAuthority(X509Certificate2 own, string trusted) => (_own, Trusted) = (own, trusted);
 
-    /// <summary>The text of <c>ca.crt</c>, which has several CAs during a rotation.</summary>
+    /// <summary>The certificates of <c>ca.crt</c>, as PEM. There are several during a rotation.</summary>
     public string Trusted { get; }
+
+    public DateTime Expiry => _own.NotAfter;
 
     public static X500DistinguishedName SubjectOf(string name)
     {
@@ -47,13 +49,15 @@ internal sealed class CertificateAuthority : IDisposable
     {
         var (path, keyPath) = CertificateFolder.PathsOf(folder, Name);
         if (!File.Exists(path) || !File.Exists(keyPath))
-            throw new FormatException($"There is no CA in {folder}: it needs ca.crt and ca.key. Create one with "
-                + "akkaraft certs ca, or name its folder with --ca.");
-        var (trusted, key) = (CertificateFolder.ReadText(path), CertificateFolder.ReadText(keyPath));
-        var own = CertificateFolder.Read(path).Select(one => WithKey(one, key)).OfType<X509Certificate2>()
-            .FirstOrDefault() ?? throw new FormatException(
+            throw new FormatException($"There is no CA in {folder}: it needs ca.crt and ca.key. Name the CA's folder "
+                + "with --ca. If there is none yet, create one with akkaraft certs ca.");
+        var (all, key) = (CertificateFolder.Read(path), CertificateFolder.ReadText(keyPath));
+        // Not the file's text, which may include the key.
+        var trusted = all.ExportCertificatePems() + "\n";
+        var own = all.Select(one => WithKey(one, key)).OfType<X509Certificate2>().FirstOrDefault()
+            ?? throw new FormatException(
                 $"{keyPath} is not the key of a certificate in {path}. It must be an unencrypted PEM key.");
-        if (!own.Extensions.OfType<X509BasicConstraintsExtension>().Any(basic => basic.CertificateAuthority))
+        if (!PeerIdentity.IsAuthority(own))
             throw new FormatException($"{path} is not a CA's certificate. Create one with akkaraft certs ca.");
         return now < own.NotAfter && now >= own.NotBefore ? new CertificateAuthority(own, trusted)
             : throw new FormatException($"The CA {path} is valid only from {own.NotBefore.ToUniversalTime():u} to "
@@ -97,7 +101,10 @@ internal sealed class CertificateAuthority : IDisposable
         var end = now + lifetime < _own.NotAfter ? now + lifetime : _own.NotAfter;
         using var issued = request.Create(
             _own.SubjectName, signer, now - ClockSkew, end, RandomNumberGenerator.GetBytes(16));
-        return Pem(issued, key);
+        var pem = Pem(issued, key);
+        // Peers trust only the root, and need the way to it.
+        return _own.Subject == _own.Issuer ? pem
+            : pem with { Certificate = $"{pem.Certificate}{_own.ExportCertificatePem()}\n" };
     }
 
     public void Dispose() => _own.Dispose();

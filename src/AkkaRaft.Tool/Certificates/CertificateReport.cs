@@ -15,7 +15,7 @@ internal sealed record CertificateReport(string Text, IReadOnlyList<string> Prob
     public static CertificateReport Of(X509Certificate2Collection chain, string? authority, DateTimeOffset now)
     {
         var (own, identity) = (chain[0], PeerIdentity.Of(chain[0], []));
-        var isAuthority = own.Extensions.OfType<X509BasicConstraintsExtension>().Any(one => one.CertificateAuthority);
+        var isAuthority = PeerIdentity.IsAuthority(own);
         var hosts = CertificateProblem.Hosts(own);
         string?[] problems =
         [

@@ -21,8 +21,7 @@ internal static class CertsCommands
     {
         var name = new Option<string>("--name")
         {
-            Description = "The CA's name.",
-            DefaultValueFactory = _ => "akkaraft-ca",
+            Description = "The CA's name. [default: akkaraft-ca, and a number that tells it from other CAs]",
             CustomParser = Parsed.As(text => text is { Length: > 0 and <= 64 } && !text.Any(char.IsControl)
                 ? text : throw new FormatException("The CA's name must have 1 to 64 printable characters.")),
         };
@@ -30,7 +29,9 @@ internal static class CertsCommands
         var command = new Command("ca", "Creates a CA for one cluster. Keep ca.key where no node or client can read "
             + "it: its holder can issue any role.") { name, folder, days, force };
         command.SetAction(result => Run(() => Store(
-            CertificateAuthority.Create(result.GetRequiredValue(name), DateTimeOffset.UtcNow, Lifetime(result, days)),
+            CertificateAuthority.Create(
+                result.GetValue(name) ?? $"akkaraft-ca-{RandomNumberGenerator.GetHexString(6, lowercase: true)}",
+                DateTimeOffset.UtcNow, Lifetime(result, days)),
             CertificateFolder.PathsOf(result.GetRequiredValue(folder), CertificateAuthority.Name), null,
             result.GetValue(force))));
         return command;
@@ -88,6 +89,8 @@ internal static class CertsCommands
             var (path, now) = (result.GetRequiredValue(file), DateTimeOffset.UtcNow);
             var (old, beside) = (CertificateFolder.Read(path)[0], FolderOf(path));
             using var issuer = CertificateAuthority.Open(result.GetValue(authority) ?? beside, now);
+            if (CertificateFolder.ReadText(path).Contains("PRIVATE KEY", StringComparison.Ordinal))
+                throw new FormatException($"{path} also has a key, which a renewal would remove. Split it first.");
             // Otherwise anyone could have a role of their own choice renewed.
             if (!issuer.HasIssued(old))
                 throw new FormatException($"This CA has not issued {path}. Name its own CA with --ca, or issue a new "
@@ -111,7 +114,7 @@ internal static class CertsCommands
             { Description = "The CA's folder or certificate. [default: ca.crt beside the file]", HelpName = "PATH" };
         var command = new Command("explain", "Shows a certificate's role, hosts, validity and key. Exit code 1 if "
             + "nodes that enforce roles would refuse it.") { file, authority };
-        command.SetAction(result => Run(() =>
+        command.SetAction(result => Run(outcome: "", command: () =>
         {
             var (path, named) = (result.GetRequiredValue(file), result.GetValue(authority));
             var chain = CertificateFolder.Read(path);
@@ -135,15 +138,23 @@ internal static class CertsCommands
         // One that exists may have two CAs, during a rotation.
         if (issuer is not null && !File.Exists(trusted)) files.Add((trusted, issuer.Trusted, false));
         CertificateFolder.Write(files, force);
-        using var certificate = X509Certificate2.CreateFromPem(issued.Certificate);
-        var report = CertificateReport.Of([certificate], trusted, DateTimeOffset.UtcNow);
+        var chain = CertificateFolder.Read(to.Certificate);
+        var report = CertificateReport.Of(chain, trusted, DateTimeOffset.UtcNow);
         Console.WriteLine($"wrote    {string.Join(", ", files.Select(file => file.Path))}");
         Console.WriteLine(report.Text);
         foreach (var problem in report.Problems) StderrLogger.Say($"Warning: {problem}");
+        if (issuer is null) return ExitCodes.Done;
+        StderrLogger.Say($"Only the user {Environment.UserName} can read {to.Key}. If its process runs as another "
+            + "user, change the file's owner.");
+        if (chain[0].NotAfter == issuer.Expiry) StderrLogger.Say("It expires with its CA, which you must rotate then.");
+        if (CertificateProblem.Hosts(chain[0]).Count == 0)
+            StderrLogger.Say("Without --host, only nodes with roles = enforce or check-client-host = off accept it.");
+        if (File.Exists(Path.ChangeExtension(trusted, ".key")))
+            StderrLogger.Say("The CA's key is in the same folder. Do not copy ca.key to a node or client.");
         return ExitCodes.Done;
     }
 
-    static int Run(Func<int> command)
+    static int Run(Func<int> command, string outcome = " Nothing was written.")
     {
         try
         {
@@ -151,7 +162,7 @@ internal static class CertsCommands
         }
         catch (Exception refused) when (refused is FormatException or CryptographicException)
         {
-            return ExitCodes.Report(ExitCodes.NotApplied, $"{refused.Message} Nothing was written.");
+            return ExitCodes.Report(ExitCodes.NotApplied, refused.Message + outcome);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -179,8 +190,11 @@ internal static class CertsCommands
 
     static string Host(string text) =>
         Uri.CheckHostName(text.StartsWith("*.", StringComparison.Ordinal) ? text[2..] : text) != UriHostNameType.Unknown
-        && !text.Contains("]:", StringComparison.Ordinal) ? text
-            : throw new FormatException($"\"{text}\" is not a host name or an IP address. Write one, without a port.");
+        && !text.Contains("]:", StringComparison.Ordinal) && text is not ("0.0.0.0" or "::")
+        // .NET would read 10.0.1 as 10.0.0.1.
+        && (text.Contains(':') || (CertificateProblem.AsAddress(text)?.ToString() ?? text) == text) ? text
+            : throw new FormatException($"\"{text}\" is not a host. Write the name or IP address that others call, "
+                + "without a port.");
 
     static bool IsGiven(CommandResult result, Option<bool> option) => result.GetResult(option) is { Implicit: false };
 

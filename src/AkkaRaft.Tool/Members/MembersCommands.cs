@@ -186,10 +186,12 @@ public static class MembersCommands
         {
             return await client.RemoveMember(old, force: false, timeout);
         }
-        catch (RaftException cause) when (cause is NotLeaderException or NodeUnreachableException)
+        catch (RaftException cause) when (cause is NotLeaderException or NodeUnreachableException
+            or AccessDeniedException)
         {
-            throw new OutcomeUnknownException($"Node {by.Id} was added and votes, but no leader answered in time to "
-                + $"remove node {old}. Run the same command again: it continues where it stopped.", cause);
+            throw new OutcomeUnknownException($"Node {by.Id} was added and votes, but "
+                + (cause is AccessDeniedException ? "access was denied" : "no leader answered in time")
+                + $" to remove node {old}. Run the same command again: it continues where it stopped.", cause);
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
 {
     public static readonly DenyList Empty = new([]);
 
+    /// <summary>Whether a CA is listed, which its author may expect to deny more than one key.</summary>
+    public bool HasAuthority { get; init; }
+
     public static string KeyOf(X509Certificate2 certificate) =>
         $"key-sha256:{Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()))}";
 
@@ -32,25 +35,31 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
 
     static DenyList Parse(string text)
     {
-        var (keys, problem) = (ImmutableHashSet.CreateBuilder<string>(), (string?)null);
-        foreach (Match entry in Entries().Matches(text))
+        var list = Empty;
+        foreach (var entry in Entries().Matches(text).Where(entry => entry.Value[0] != '#'))
         {
-            if (entry.Value[0] == '#') continue;
-            if (KeyIn(entry) is { } key) keys.Add(key);
-            else problem ??= $"Line {text.AsSpan(0, entry.Index).Count('\n') + 1} is neither a PEM certificate nor "
-                + "key-sha256:HEX, as akkaraft certs explain prints it.";
+            using var certificate = entry.Value[0] == '-' ? CertificateIn(entry.Value) : null;
+            var key = entry.Groups["key"].Success ? $"key-sha256:{entry.Groups["key"].Value.ToLowerInvariant()}"
+                : certificate is null ? null : KeyOf(certificate);
+            if (certificate is not null && PeerIdentity.IsAuthority(certificate))
+                list = list with { HasAuthority = true };
+            if (key is not null) list = list with { Keys = list.Keys.Add(key) };
+            else if (list.Problem is null)
+                list = list with
+                {
+                    Problem = $"Line {text.AsSpan(0, entry.Index).Count('\n') + 1} is neither a PEM certificate nor "
+                        + "key-sha256:HEX, as akkaraft certs explain prints it.",
+                };
         }
 
-        return new DenyList(keys.ToImmutable(), problem);
+        return list;
     }
 
-    static string? KeyIn(Match entry)
+    static X509Certificate2? CertificateIn(string pem)
     {
-        if (entry.Groups["key"].Success) return $"key-sha256:{entry.Groups["key"].Value.ToLowerInvariant()}";
         try
         {
-            using var certificate = X509Certificate2.CreateFromPem(entry.Value);
-            return KeyOf(certificate);
+            return X509Certificate2.CreateFromPem(pem);
         }
         catch (CryptographicException)
         {
@@ -59,6 +68,6 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
     }
 
     [GeneratedRegex(@"#[^\r\n]*|-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----"
-        + @"|key-sha256:(?<key>[0-9a-fA-F]{64})(?![0-9a-fA-F])|[^\s#]+")]
+        + @"|(key +)?key-sha256:(?<key>[0-9a-fA-F]{64})(?![0-9a-fA-F])|[^\s#]+")]
     private static partial Regex Entries();
 }

@@ -2,15 +2,20 @@ using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Authorization;
 
-/// <summary>Describes an operator's request for the log. All retries and polls of one request read the same.</summary>
+/// <summary>Describes an operator's request for the log.</summary>
 internal static class OperatorActions
 {
     const int MaxLength = 2000;
 
     /// <returns>Null if the node will not act on the message.</returns>
-    public static string? Describe(object message) => message is IGroupRequest request && What(request) is var (what, id)
-        ? UnreadableFormat.Printable($"{what} in group \"{request.Group}\" (request {id})", MaxLength)
-        : null;
+    public static string? Describe(object message) =>
+        message is IGroupRequest request && What(request) is var (what, id)
+            ? UnreadableFormat.Printable($"{what} in group \"{request.Group}\" (request {id})", MaxLength)
+            : null;
+
+    /// <summary>Whether one action consists of many such requests, all with the same description.</summary>
+    public static bool IsPolled(object message) =>
+        message is BackupRequest or BackupChunkRequest or ResyncRequest or VerifyRequest;
 
     static (string What, long Id)? What(IGroupRequest request) => request switch
     {

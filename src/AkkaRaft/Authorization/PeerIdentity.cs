@@ -14,7 +14,8 @@ internal sealed record SubjectRole(CertificateRole Role, string Subject)
         try
         {
             if (text.Split('=', 2, StringSplitOptions.TrimEntries) is [var role, { Length: > 0 } subject])
-                return new(CertificateRole.Parse(role), new X500DistinguishedName(subject).Name);
+                return new(CertificateRole.Parse(role),
+                    new X500DistinguishedName(subject.Replace(" = ", "=", StringComparison.Ordinal)).Name);
         }
         catch (CryptographicException)
         {
@@ -23,6 +24,10 @@ internal sealed record SubjectRole(CertificateRole Role, string Subject)
 
         throw new FormatException($"\"{text}\" is not ROLE=SUBJECT, such as \"node=CN=node1, O=Example\".");
     }
+
+    /// <summary>OpenSSL prints the parts of a subject in the reverse of .NET's order; both are accepted.</summary>
+    public bool Names(X509Certificate2 certificate) =>
+        Subject == certificate.Subject || Subject == certificate.SubjectName.Decode(X500DistinguishedNameFlags.None);
 }
 
 /// <summary>Who holds a certificate, and what it may do.</summary>
@@ -50,7 +55,7 @@ internal sealed record PeerIdentity(string Subject, string Key, CertificateRole?
         try
         {
             var role = subjects.Count == 0 ? RoleIn(certificate)
-                : subjects.FirstOrDefault(known => known.Subject == certificate.Subject)?.Role
+                : subjects.FirstOrDefault(known => known.Names(certificate))?.Role
                     ?? throw new FormatException("Its subject is not in akka.raft.tls.subject-roles, and with that "
                         + "setting a role in the certificate is ignored.");
             return new(subject, key, role, null);
@@ -62,8 +67,8 @@ internal sealed record PeerIdentity(string Subject, string Key, CertificateRole?
         }
     }
 
-    /// <summary>Whether both are of one holder, whose certificate may have been renewed.</summary>
-    public bool IsSameHolder(PeerIdentity other) => Subject == other.Subject && $"{Role}" == $"{other.Role}";
+    public static bool IsAuthority(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(basic => basic.CertificateAuthority);
 
     public override string ToString() => $"\"{Subject}\" ({(Role is null ? "no role" : $"role {Role}")})";
 

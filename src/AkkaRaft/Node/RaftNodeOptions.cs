@@ -38,9 +38,6 @@ internal sealed record RaftNodeOptions
     /// <inheritdoc cref="PeerLinks.ReconnectAfter" />
     public TimeSpan ReconnectAfter { get; init; }
 
-    /// <summary>Gets the members' addresses whenever they change.</summary>
-    public Action<IEnumerable<string>> OnMembers { get; init; } = _ => { };
-
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>64 random bits.</summary>

@@ -7,8 +7,8 @@ internal static class BarCommands
 {
     public static Command Bar() =>
         new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
-            Snapshot(), Sizes(), Tls(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(), Groups(),
-            Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
+            Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
+            Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
             Transactions(), FailOver(), Process() };
 
     static Command Recovery()
@@ -42,6 +42,9 @@ internal static class BarCommands
 
     static Command Tls() => New(OwnBar.Tls, "A cluster with raft-tls beside one without.", [],
         (run, _) => TlsBar.Measure(run));
+
+    static Command Roles() => New(OwnBar.Roles, "A cluster that enforces roles beside one with TLS alone.", [],
+        (run, _) => TlsBar.MeasureRoles(run));
 
     static Command Tables() => New(OwnBar.Tables, "A machine with tables beside one with fields; a million rows.", [],
         (run, _) => TablesBar.Measure(run));

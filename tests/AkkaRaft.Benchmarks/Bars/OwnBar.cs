@@ -21,6 +21,8 @@ internal sealed record OwnBar(
 
     public static OwnBar Tls { get; } = new("tls", "TLS", 5, 2, TlsBar.Measure);
 
+    public static OwnBar Roles { get; } = new("roles", "Roles", 9, 1, TlsBar.MeasureRoles);
+
     public static OwnBar Tables { get; } = new("tables", "Tables", 7, 3, TablesBar.Measure);
 
     public static OwnBar Transactions { get; } =
@@ -63,8 +65,8 @@ internal sealed record OwnBar(
     public static OwnBar Template { get; } =
         new("template", "The service template", 5, 3, run => TemplateBar.Measure(run));
 
-    public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Tables, Transactions, Actions,
-        Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
+    public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
+        Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
         Template, LargeJournal];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>

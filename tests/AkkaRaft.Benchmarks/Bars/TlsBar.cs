@@ -49,11 +49,33 @@ internal static class TlsBar
                 $"{Spread.Of([.. ratios[work]])!.Times} the rate without TLS", Met: null))];
     }
 
+    /// <summary>Compares a cluster that enforces roles, and whose client has the role client, with TLS alone.</summary>
+    public static async Task<IReadOnlyList<BarResult>> MeasureRoles(BarRun run)
+    {
+        using var authority = new TestAuthority(run.Folder, "authority");
+        const string Enforce = "\nakka.raft.tls.roles = enforce";
+        var enforcing = new RaftContender(settings: Settings(authority, "node", "node") + Enforce)
+            { ClientSettings = Settings(authority, "client", $"client:{RaftClientSettings.Default.GroupId}") };
+        await using var roles = await RunningContender.Start(enforcing, Path.Combine(run.Folder, "roles"));
+        await using var tls = await RunningContender.Start(new RaftContender(settings: Settings(authority, "plain")),
+            Path.Combine(run.Folder, "tls"));
+        await Task.WhenAll(roles.WarmUp(s_firstWarmUp), tls.WarmUp(s_firstWarmUp));
+
+        var ratios = await CpuComparison.Measure(run, roles, tls);
+        return [new BarResult("writes per CPU second, 1000 in flight, with roles", "at least 0.95 x",
+            $"{Spread.Of(ratios)!.Times} those with TLS alone", Spread.MedianOf(ratios) >= 0.95)];
+    }
+
     /// <summary>Creates certificates in the folder, and returns the HOCON that uses them.</summary>
     public static string Settings(string folder)
     {
         using var authority = new TestAuthority(folder, "authority");
-        var (certificate, key) = authority.Issue("node");
+        return Settings(authority, "node");
+    }
+
+    static string Settings(TestAuthority authority, string name, params string[] roles)
+    {
+        var (certificate, key) = authority.Issue(name, roles: roles);
         return $"""
             akka.remote.adapters.raft-tls = "AkkaRaft.Tls.TlsAdapterProvider,AkkaRaft"
             akka.remote.dot-netty.tcp.applied-adapters = ["raft-tls"]

@@ -36,7 +36,8 @@ internal sealed class RunningContender : IAsyncDisposable
         {
             return new RunningContender(contender, cluster,
                 await WorkerProcess.Start(Path.Combine(folder, "client.log"),
-                ["client", ours is null ? contender.Name : "akkaraft", cluster.Endpoints, ours?.Settings ?? ""]));
+                ["client", ours is null ? contender.Name : "akkaraft", cluster.Endpoints,
+                    $"{ours?.Settings}\n{ours?.ClientSettings}"]));
         }
         catch
         {

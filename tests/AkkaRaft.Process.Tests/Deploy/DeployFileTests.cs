@@ -28,7 +28,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         // Twice, as at each start.
         var script = DeployFiles.CertificatesOfCompose.Replace("/var/lib/orders", "ca", StringComparison.Ordinal)
             .Replace(Machines.TlsFolder, "orders-tls", StringComparison.Ordinal);
-        await ToolProgram.RunScript(folder, script + script);
+        await Bash.Succeeds(folder, script + script);
         await FormsACluster(containers);
     });
 
@@ -39,7 +39,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         var settings = Path.Combine(folder, "app", "appsettings.Production.json");
         File.Copy(DeployFiles.PathOf("appsettings.Production.json"), settings);
         hosts.Environment["Raft__BindHost"] = DeployFiles.AnyAddress;
-        await ToolProgram.RunScript(folder, new ManualPage("docs/deployment.md")["hosts"]);
+        await Bash.Succeeds(folder, new ManualPage("docs/deployment.md")["hosts"]);
         hosts.TlsOf = host => $"orders-{host}";
 
         await FormsACluster(hosts);

@@ -48,7 +48,7 @@ internal sealed class Machines : IAsyncDisposable
     /// <summary>Pods with the manifest's environment, and the secret of the manual.</summary>
     public static async Task<Machines> OfStatefulSet(string folder)
     {
-        await ToolProgram.RunScript(folder, new ManualPage("docs/deployment.md")["pods"]);
+        await Bash.Succeeds(folder, new ManualPage("docs/deployment.md")["pods"]);
         return new Machines(folder, DeployFiles.OfStatefulSet(), ".nodes.orders.svc");
     }
 
@@ -141,7 +141,7 @@ internal sealed class Machines : IAsyncDisposable
             mount -t tmpfs none /var/backups && mkdir /var/backups/upper /var/backups/work
             mount -t overlay none -o lowerdir=/etc,upperdir=/var/backups/upper,workdir=/var/backups/work /etc
             mkdir -p {TlsFolder} && mount --bind '{Path.Combine(_folder, TlsOf(host))}' {TlsFolder}
-            mount --bind '{_folder}/hosts' /etc/hosts
+            touch /etc/hosts && mount --bind '{_folder}/hosts' /etc/hosts
             for top in /var/lib /var/backups; do mount -t tmpfs none $top; mkdir $top/orders; done
             mount --bind '{VolumeOf(host)}' /var/lib/orders
             mount --bind '{Backups}' /var/backups/orders

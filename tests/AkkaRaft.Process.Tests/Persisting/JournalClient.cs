@@ -6,7 +6,8 @@ using AkkaRaft.Samples.Hashmap;
 namespace AkkaRaft.Process.Tests.Persisting;
 
 /// <summary>An ActorSystem in the test's process whose journal is a cluster of <see cref="JournalNode"/>.</summary>
-internal sealed class JournalClient(HashmapCluster cluster, string requestTimeout = "20s") : IAsyncDisposable
+internal sealed class JournalClient(HashmapCluster cluster, string requestTimeout = "20s", string more = "")
+    : IAsyncDisposable
 {
     public ActorSystem System { get; } = ActorSystem.Create("writers", ConfigurationFactory.ParseString($$"""
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
@@ -17,6 +18,7 @@ internal sealed class JournalClient(HashmapCluster cluster, string requestTimeou
           system-name = {{HashmapApp.App.Name}}
           contact-points = [{{string.Join(',', cluster.Nodes.Select(node => $"\"{node}\""))}}]
         }
+        {{more}}
         """).WithFallback(RaftPersistence.DefaultConfig()));
 
     public RaftReadJournal Queries => System.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier);

@@ -35,9 +35,10 @@ internal sealed class DriveSession : IAsyncDisposable
 
     public ChildProcess Process => _process;
 
-    public static DriveSession Start(HashmapCluster cluster, int clients, string? peers = null, string timeout = "5s")
+    public static DriveSession Start(HashmapCluster cluster, int clients, string? peers = null, string timeout = "5s",
+        string? program = null)
     {
-        var start = HashmapProgram.WithArguments([
+        var start = HashmapProgram.StartedBy([], program, [
             "drive", "--peers", peers ?? cluster.Peers, "--clients", $"{clients}", "--timeout", timeout,
             .. cluster.ConfigFile is { } file ? (string[])["--config", file.FullName] : []]);
         var errors = new OutputLog(Path.Combine(cluster.DataFolder, $"drive-{Guid.NewGuid():N}.log"));

@@ -366,6 +366,9 @@ internal static class Messages
                 Key = [21, 1] },
         ["resync-request"] = new ResyncRequest(Header.Cluster, Header.Group, 9, Header.From),
         ["resync-reply"] = new ResyncReply(Header.From, 9, ResyncOutcome.Failed, "another resync is running"),
+        ["request-denied"] = new RequestDenied(Header.From, "MQ", "it needs the role operator"),
+        ["client-reply-batch-denied"] = ClientReplyBatch.Denial(Header.From,
+            new QueryBatch(Header.Cluster, Header.Group, [new(7, Command), new(8, Command)]), "it is denied"),
         ["unreadable"] = new UnreadableMessage("AE", "it has no header"),
     };
 

@@ -45,12 +45,13 @@ internal sealed class TlsSystems : IAsyncDisposable
         akka.remote.dot-netty.tcp.transport-class = "AkkaRaft.Sockets.SocketTransport, AkkaRaft"
         """;
 
-    public (ExtendedActorSystem System, Lines Lines) Start(string hocon, TimeProvider? time = null)
+    public (ExtendedActorSystem System, Lines Lines) Start(string hocon, TimeProvider? time = null,
+        string name = "tls")
     {
         var lines = new Lines();
         var setup = BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(hocon)).And(lines);
         if (time is not null) setup = setup.And(RaftSetup.Create().WithTimeProvider(time));
-        var system = ActorSystem.Create("tls", setup);
+        var system = ActorSystem.Create(name, setup);
         _systems.Add(system);
         return ((ExtendedActorSystem)system, lines);
     }

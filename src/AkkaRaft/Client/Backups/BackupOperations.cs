@@ -44,9 +44,10 @@ internal sealed class BackupChunkOperation(NodeId node, NodeAddress address, lon
 internal sealed class ResyncOperation(NodeId node, NodeAddress address, NodeId source, long requestId)
     : NodeOperation<ResyncReply>(node, address)
 {
-    string? _last;
+    string _last = "It never answered.";
 
-    protected override bool MayBeDone => _last is not null;
+    // The request is repeated, and an earlier copy may have been allowed.
+    protected override bool MayBeDone => true;
 
     public override Exception ClosedError => Unknown("before the client was closed");
 
@@ -62,6 +63,6 @@ internal sealed class ResyncOperation(NodeId node, NodeAddress address, NodeId s
         return resync.Outcome == ResyncOutcome.Working ? null : resync;
     }
 
-    OutcomeUnknownException Unknown(string when) => new($"Node {Node} did not finish its resync {when}. "
-        + $"{_last ?? "It never answered."} It may still replace its state. Verify the replicas before you retry.");
+    OutcomeUnknownException Unknown(string when) => new($"Node {Node} did not finish its resync {when}. {_last} It "
+        + "may still replace its state. Verify the replicas before you retry.");
 }

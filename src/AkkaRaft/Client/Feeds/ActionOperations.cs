@@ -26,8 +26,10 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
 
     public override void OnReply(INodeReply message, RaftClientActor client)
     {
-        if (message is ActionsReply reply && IsAwaiting(reply.RequestId))
-            AnswerOrRetry(reply.IsRefused ? null : reply, client);
+        if (message is not ActionsReply reply || !IsAwaiting(reply.RequestId)) return;
+        // A leader that steps down also refuses an order that it has appended.
+        _wasLost |= reply.IsRefused;
+        AnswerOrRetry(reply.IsRefused ? null : reply, client);
     }
 
     public override void OnAttemptLost() => (Attempt, _wasLost) = (null, true);

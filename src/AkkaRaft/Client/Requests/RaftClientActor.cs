@@ -24,7 +24,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     readonly NodeReads _nodeReads;
     readonly OperationMetrics _metrics;
     readonly SystemClients _clients = SystemClients.Of(Context.System);
-    readonly ForeignNodes _foreign = new();
+    readonly ForeignNodes _foreign = new(AccessControl.Of(Context.System));
     readonly OperationTable _table = new();
     readonly List<RequestOperation> _requests = [];
     readonly DeadlineQueue _deadlines = new();

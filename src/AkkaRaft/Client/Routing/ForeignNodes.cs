@@ -1,7 +1,12 @@
+using AkkaRaft.Transport;
+
 namespace AkkaRaft.Client;
 
-/// <summary>Nodes of another cluster that answer at the addresses of the client's own, as after a restore.</summary>
-internal sealed class ForeignNodes
+/// <summary>
+/// Nodes at the client's addresses that will not serve it: those of another cluster, as after a restore, and those with
+/// which a TLS handshake is refused.
+/// </summary>
+internal sealed class ForeignNodes(AccessControl? access)
 {
     // By NodeId, or by NodeAddress if no message reaches the node.
     readonly Dictionary<object, TimeSpan> _seenAt = [];
@@ -22,5 +27,8 @@ internal sealed class ForeignNodes
         _seenAt.Values.Count(at => at >= since) is > 0 and var count
             ? new NotLeaderException($"{error.Message} Another cluster answers at {count} of its addresses. {_detail}",
                 error.Leader) { IsOtherCluster = 2 * count > members }
-            : error;
+        : access?.LastRefusal is { } refusal
+            ? new NotLeaderException($"{error.Message} The last TLS handshake with {refusal.At.Host}:{refusal.At.Port} "
+                + $"was refused, which a retry does not change: {refusal.Why}", error.Leader)
+        : error;
 }

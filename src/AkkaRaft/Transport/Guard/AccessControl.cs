@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using AkkaRaft.Authorization;
+using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
 using AkkaRaft.Tls;
 
@@ -11,9 +13,14 @@ namespace AkkaRaft.Transport;
 internal sealed class AccessControl(
     TlsSettings settings, DenyListFile denied, Func<Address?> ownAddress, ILoggingAdapter log, TimeProvider time)
 {
+    const int MaxShown = 200;
+
     static readonly ConditionalWeakTable<ActorSystem, AccessControl> BySystem = [];
 
     readonly RefusalLog _denials = new(log, time);
+    readonly ConcurrentDictionary<ConnectionGuard, bool> _open = [];
+    readonly ConcurrentDictionary<ConnectionGuard, bool> _dialed = [];
+    readonly ConcurrentDictionary<string, NodeId> _nodes = [];
 
     public TlsRoleMode Mode => settings.Roles;
 
@@ -22,7 +29,13 @@ internal sealed class AccessControl(
     /// <summary>Null until remoting has started.</summary>
     public Address? OwnAddress => ownAddress();
 
-    public OpenConnections Connections { get; } = new();
+    public TimeProvider Time => time;
+
+    /// <summary>The connections that this system has opened to peers that are not nodes. There are few.</summary>
+    public IEnumerable<ConnectionGuard> Dialed => _dialed.Select(one => one.Key);
+
+    /// <summary>For a client's error, which would otherwise say only that no node answers.</summary>
+    public Refusal? LastRefusal { get; private set; }
 
     /// <summary>Null for a system without TLS.</summary>
     public static AccessControl? Of(ActorSystem system) => BySystem.TryGetValue(system, out var found) ? found : null;
@@ -33,6 +46,11 @@ internal sealed class AccessControl(
         if (Mode != TlsRoleMode.Off) DenialCounts.Start(Mode);
     }
 
+    public void AddNode(GroupId group, NodeId node) => _nodes[group.Value] = node;
+
+    /// <summary>This system's node of the group, in whose name a denial is sent; null if it has none.</summary>
+    public NodeId? NodeOf(string group) => _nodes.TryGetValue(group, out var node) ? node : null;
+
     /// <summary>
     /// Clients are often behind NAT, so only a node's certificate must name its host. Without <c>enforce</c> every
     /// certificate has a node's rights.
@@ -40,17 +58,24 @@ internal sealed class AccessControl(
     public bool ChecksHostOf(PeerIdentity peer) => !(IsEnforced && peer.IsRestricted);
 
     /// <summary>Why a valid certificate of the CA may not connect to the holder of <paramref name="own"/>.</summary>
-    public string? WhyRefused(PeerIdentity peer, PeerIdentity own)
+    public string? WhyRefused(PeerIdentity peer, PeerIdentity own, Address? dialed)
     {
-        if (denied.Reload().Keys.Contains(peer.Key))
+        if (denied.Reload(mayRemove: false).Keys.Contains(peer.Key))
         {
             DenialCounts.Add(peer, TlsRoleMode.Enforce);
             return $"the certificate {peer} is on the deny list.";
         }
 
-        var why = Mode == TlsRoleMode.Off ? null : peer.WhyNoRole ?? (own.IsRestricted && peer.IsRestricted
-            ? $"neither the certificate {peer} nor {own} has the role node, and clients connect only to nodes."
-            : null);
+        var why = peer switch
+        {
+            _ when Mode == TlsRoleMode.Off => null,
+            { Role: null } => peer.WhyNoRole,
+            { IsRestricted: true } when own.IsRestricted =>
+                $"neither the certificate {peer} nor {own} has the role node, and clients connect only to nodes.",
+            _ when IsEnforced && dialed is not null && !HolderAddress.Suits(dialed, peer) =>
+                $"the certificate {peer} is not that of the node or client that is expected at this address.",
+            _ => null,
+        };
         if (why is null) return null;
         DenialCounts.Add(peer, Mode);
         return Tolerates($"a connection would be refused: {why}") ? null : why;
@@ -63,19 +88,33 @@ internal sealed class AccessControl(
         return !IsEnforced;
     }
 
+    /// <summary>Remembers why a handshake that this system began was refused by either side; null if it was not.</summary>
+    public void OnDialed(Address dialed, string? refusal)
+    {
+        if (refusal is not null || dialed.Equals(LastRefusal?.At))
+            LastRefusal = refusal is null ? null : new Refusal(dialed, refusal);
+    }
+
     public ConnectionGuard Guard(PeerIdentity peer, Address? dialed, IGuardedConnection connection)
     {
         var guard = new ConnectionGuard(this, peer, dialed, connection);
-        Connections.Add(guard);
+        _open[guard] = true;
+        if (dialed is not null && peer.IsRestricted) _dialed[guard] = true;
         // The list may have changed since the handshake read it.
         CloseIfDenied(guard, denied.Current);
         return guard;
     }
 
+    public void Remove(ConnectionGuard guard)
+    {
+        _open.TryRemove(guard, out _);
+        _dialed.TryRemove(guard, out _);
+    }
+
     public void ApplyDenyList()
     {
-        var list = denied.Reload();
-        foreach (var guard in Connections.All) CloseIfDenied(guard, list);
+        var list = denied.Reload(mayRemove: true);
+        foreach (var guard in _open.Keys) CloseIfDenied(guard, list);
     }
 
     public void Report(PeerIdentity peer, string what)
@@ -86,9 +125,9 @@ internal sealed class AccessControl(
     }
 
     /// <summary>Never rate-limited, or a flood of requests could hide one.</summary>
-    public void LogAction(PeerIdentity peer, string? address, string what) =>
-        log.Info("Operator action: the certificate {0} at {1} requests {2}. Its key is {3}.", peer, address, what,
-            peer.Key);
+    public void LogAction(PeerIdentity peer, string address, string what) =>
+        log.Info("Operator action: the certificate {0} at {1} requests {2}. It has {3}", peer,
+            UnreadableFormat.Printable(address, MaxShown), what, peer.Key);
 
     void CloseIfDenied(ConnectionGuard guard, DenyList list)
     {
@@ -98,4 +137,6 @@ internal sealed class AccessControl(
             + $"{SettingText.Of(settings.DenyList)}.");
         guard.Close("its certificate is on the deny list");
     }
+
+    public sealed record Refusal(Address At, string Why);
 }

@@ -21,9 +21,6 @@ internal static class AkkaFrames
 {
     const ulong NoSequence = ulong.MaxValue;
 
-    public static readonly ByteString Disassociate =
-        new Pdu.Frame { Control = new Pdu.Control { Kind = Pdu.ControlKind.Disassociate } }.ToByteString();
-
     /// <returns>Null if the bytes are not such a message.</returns>
     public static T? TryRead<T>(ByteString bytes) where T : class, IMessage<T>, new()
     {
@@ -36,6 +33,9 @@ internal static class AkkaFrames
             return null;
         }
     }
+
+    public static ByteString Write(Pdu.ControlKind kind, Pdu.Greeting? greeting = null) =>
+        new Pdu.Frame { Control = new Pdu.Control { Kind = kind, Greeting = greeting } }.ToByteString();
 
     public static ByteString Write(RemoteMessage message) => new Pdu.Frame
     {
@@ -53,35 +53,33 @@ internal static class AkkaFrames
                     Manifest = ByteString.CopyFromUtf8(message.Manifest),
                 },
             },
-        }.ToByteString(),
+        },
     }.ToByteString();
 
-    /// <summary>Asks about each message of a frame that is not a control frame.</summary>
-    /// <param name="bytes">The frame.</param>
-    /// <param name="container">Its container.</param>
+    /// <summary>Asks about each message of a frame.</summary>
+    /// <param name="frame">The frame.</param>
     /// <param name="receiver">The address of the system that it goes to.</param>
-    /// <param name="admits">Decides on one message. Something unreadable is shown as a message without paths.</param>
-    /// <returns>The frame, one with only the admitted part of its bundle, or null.</returns>
-    public static ByteString? Filter(ByteString bytes, ByteString container, string receiver,
-        Predicate<RemoteMessage> admits)
+    /// <param name="admit">Returns null to drop a message; otherwise the message, perhaps with another sender.</param>
+    /// <returns>The admitted message, a bundle of the admitted ones, or null.</returns>
+    public static RemoteMessage? Filter(Pdu.Frame? frame, string receiver, Func<RemoteMessage, RemoteMessage?> admit)
     {
-        var read = container.IsEmpty ? null : TryRead<Pdu.Container>(container);
-        // Akka.Remote acknowledges after each reconnection, even if it never got a system message. A false
-        // acknowledgment can only quarantine its own sender.
-        if (read is { Envelope: null }) return bytes;
-        var envelope = read?.Envelope;
-        var message = new RemoteMessage(envelope?.Recipient?.Path ?? "", envelope?.Sender?.Path,
-            envelope?.Body?.Serializer ?? 0, envelope?.Body?.Manifest.ToStringUtf8() ?? "",
-            envelope?.Body?.Data ?? ByteString.Empty) { IsSystemMessage = envelope is { Sequence: not NoSequence } };
-        if (BundleIn(message, receiver) is not { } bundle) return admits(message) ? bytes : null;
+        if (frame is not { Control: null, Container.Envelope: { } envelope }) return null;
+        var body = envelope.Body ?? new Pdu.Body();
+        var message = new RemoteMessage(
+            envelope.Recipient?.Path ?? "", envelope.Sender?.Path, body.Serializer, body.Manifest.ToStringUtf8(),
+            body.Data) { IsSystemMessage = envelope.Sequence != NoSequence };
+        if (BundleIn(message, receiver) is not { } bundle) return admit(message);
 
-        var admitted = bundle.Messages.Where(one =>
-            admits(new RemoteMessage(receiver + one.To, one.From, RaftWireSerializer.Id, one.Manifest, one.Data)))
-            .ToList();
-        if (admitted.Count == 0) return null;
-        if (admitted.Count == bundle.Messages.Count) return bytes;
-        var rest = new Serialization.Proto.MessageBundle { Version = bundle.Version, Messages = { admitted } };
-        return Write(message with { Data = rest.ToByteString() });
+        var rest = new Serialization.Proto.MessageBundle { Version = bundle.Version };
+        foreach (var part in bundle.Messages)
+        {
+            if (admit(new(receiver + part.To, part.From, RaftWireSerializer.Id, part.Manifest, part.Data))
+                is not { From: { } from }) continue;
+            part.From = from;
+            rest.Messages.Add(part);
+        }
+
+        return rest.Messages.Count == 0 ? null : message with { Data = rest.ToByteString() };
     }
 
     /// <summary>The manifest in a frame, found without copying. Only for a peer that would not disguise it.</summary>
@@ -89,8 +87,9 @@ internal static class AkkaFrames
     {
         try
         {
-            var envelope = Field(Field(frame.Memory, Pdu.Frame.ContainerFieldNumber), Pdu.Container.EnvelopeFieldNumber);
-            return Field(Field(envelope, Pdu.Envelope.BodyFieldNumber), Pdu.Body.ManifestFieldNumber).Span;
+            var container = Field(frame.Memory, Pdu.Frame.ContainerFieldNumber);
+            var body = Field(Field(container, Pdu.Container.EnvelopeFieldNumber), Pdu.Envelope.BodyFieldNumber);
+            return Field(body, Pdu.Body.ManifestFieldNumber).Span;
         }
         catch (SerializationException)
         {

@@ -29,31 +29,38 @@ internal sealed class ConnectionGuard(
     static readonly byte[][] OperatorManifests = [.. AccessPolicy.Rules
         .Where(row => row.Value.ToSend == Right.Operate).Select(row => Encoding.UTF8.GetBytes(row.Key))];
 
-    // The last logged action of each manifest, since a request is repeated until it is answered.
-    readonly Dictionary<string, (string? From, string What)> _lastActions = [];
+    /// <summary>How long the polls of one request count as one action.</summary>
+    static readonly TimeSpan PollWindow = TimeSpan.FromMinutes(1);
+
+    readonly Dictionary<string, (string? From, string What, long At)> _lastActions = [];
 
     // Set by the peer's handshake. Inbound frames are read one at a time; outbound ones on other threads.
-    volatile MessageFilter? _filter;
+    volatile Link? _link;
     volatile bool _isClosed;
 
     public PeerIdentity Identity => identity;
 
-    /// <summary>The <c>host:port</c> under which Akka.Remote knows the peer; null before its handshake.</summary>
-    public string? Claimed { get; set; }
+    IGuardedConnection Connection => connection;
+
+    bool Filters => control.IsEnforced && identity.IsRestricted;
 
     /// <returns>The frame for Akka.Remote; null if there is none.</returns>
     public ByteString? Inbound(ByteString frame)
     {
         if (_isClosed) return null;
         if (control.Mode == TlsRoleMode.Off) return frame;
-        if (_filter is not { } filter) return Handshake(frame);
+        if (_link is not { } link) return Handshake(frame);
         if (!identity.IsRestricted && !IsOperatorRequest(AkkaFrames.PeekManifest(frame))) return frame;
-        var read = AkkaFrames.TryRead<Pdu.Frame>(frame) ?? new Pdu.Frame();
-        // Applications restart their system when it is quarantined, so only a node may say that.
-        var admitted = read.Control is { } signal
-            ? signal.Kind == Pdu.ControlKind.Quarantined ? AkkaFrames.Disassociate : frame
-            : AkkaFrames.Filter(frame, read.Container, filter.Own, message => Admits(message, filter));
-        return control.IsEnforced && identity.IsRestricted ? admitted : frame;
+        var read = AkkaFrames.TryRead<Pdu.Frame>(frame);
+        var admitted = AkkaFrames.Filter(read, link.Own, message => Admit(message, link));
+        return !Filters ? frame : admitted is { } allowed ? AkkaFrames.Write(allowed) : read?.Control?.Kind switch
+        {
+            Pdu.ControlKind.Heartbeat or Pdu.ControlKind.ShuttingDown => AkkaFrames.Write(read.Control.Kind),
+            // Applications restart their system when it is quarantined, so only a node may say that.
+            Pdu.ControlKind.Disassociate or Pdu.ControlKind.Quarantined =>
+                AkkaFrames.Write(Pdu.ControlKind.Disassociate),
+            _ => null,
+        };
     }
 
     /// <returns>The frame for the peer; null if there is none.</returns>
@@ -61,11 +68,15 @@ internal sealed class ConnectionGuard(
     {
         if (_isClosed) return null;
         if (control.Mode == TlsRoleMode.Off || !identity.IsRestricted) return frame;
-        var read = AkkaFrames.TryRead<Pdu.Frame>(frame) ?? new Pdu.Frame();
-        if (read.Control is not null) return frame;
-        var admitted = _filter is not { } filter ? null : AkkaFrames.Filter(frame, read.Container, filter.Peer,
-            message => Passes(filter.Outbound(message)));
-        return control.IsEnforced ? admitted : frame;
+        var read = AkkaFrames.TryRead<Pdu.Frame>(frame);
+        if (read?.Control is not null) return frame;
+        if (_link is not { } link) return Filters ? null : frame;
+        var admitted = AkkaFrames.Filter(read, link.Known,
+            message => Passes(link.Filter.Outbound(message)) ? message : null);
+        return !Filters ? frame
+            : admitted is { } allowed && allowed.To.StartsWith(link.Known, StringComparison.Ordinal)
+                ? AkkaFrames.Write(allowed with { To = link.Named + allowed.To[link.Known.Length..] })
+                : null;
     }
 
     /// <summary>Ends the connection. Frames that were received already are dropped.</summary>
@@ -75,40 +86,37 @@ internal sealed class ConnectionGuard(
         connection.Close(why);
     }
 
-    /// <summary>Reports that the peer may not have its address, and with <c>enforce</c> disconnects it.</summary>
-    public void DenyAddress(string why)
-    {
-        control.Report(identity, $"{why}. Give it an address of its own");
-        if (control.IsEnforced) Close(why);
-    }
-
-    public void OnEnded() => control.Connections.Remove(this);
+    public void OnEnded() => control.Remove(this);
 
     // Akka.Remote uses the first frame as the handshake, and ends the connection if it is none.
     ByteString? Handshake(ByteString frame)
     {
-        var first = AkkaFrames.TryRead<Pdu.Frame>(frame)?.Control;
-        var origin = first?.Kind == Pdu.ControlKind.Associate ? first.Greeting?.Origin : null;
-        if (origin is null && !identity.IsRestricted) return frame;
-        if (origin is null || control.OwnAddress is not { } own)
+        if (control.OwnAddress is not { } own) return Refuse("remoting has not started yet");
+        if (AkkaFrames.TryRead<Pdu.Frame>(frame)?.Control is not
+            { Kind: Pdu.ControlKind.Associate, Greeting: { Origin: { } origin } greeting })
+            return Filters ? Refuse("its first frame is not a handshake") : frame;
+
+        var named = new Address(own.Protocol, origin.System, origin.Host, (int)origin.Port);
+        var known = dialed?.WithProtocol(own.Protocol) ?? (Filters ? HolderAddress.Of(named, identity) : named);
+        _link = new Link($"{own}", $"{named}", $"{known}",
+            new MessageFilter(identity.Role ?? CertificateRole.Node, $"{own}", $"{named}"));
+        if (!Filters) return frame;
+        if (!HolderAddress.IsPlain(named))
         {
-            Close("its first frame is not a handshake, or remoting has not started yet");
-            return null;
+            control.Report(identity, "its handshake names no valid address");
+            return Refuse("its address is invalid");
         }
 
-        var address = dialed?.WithProtocol(own.Protocol)
-            ?? new Address(origin.Protocol, origin.System, origin.Host, (int)origin.Port);
-        _filter = new MessageFilter(identity.Role ?? CertificateRole.Node, $"{own}", $"{address}");
-        if (identity.IsRestricted && !IsPlain(address, own)) DenyAddress("its handshake names no valid address");
-        else control.Connections.Claim(this, $"{address.Host}:{address.Port}", $"{own.Host}:{own.Port}");
-        return _isClosed ? null : frame;
+        // A handshake has the protocol without Akka's own prefix.
+        (origin.Protocol, origin.System) = (own.Protocol["akka.".Length..], known.System);
+        return AkkaFrames.Write(Pdu.ControlKind.Associate, greeting);
     }
 
-    // Each path that begins with such an address is parsed to that address, and not to another that is hidden in it.
-    static bool IsPlain(Address address, Address own) => address.Protocol == own.Protocol
-        && RaftMember.IsAddress($"{address.Host}:{address.Port}")
-        && ActorPath.TryParse($"{address}/user", out var path) && address.Equals(path.Address)
-        && address.System.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+    ByteString? Refuse(string why)
+    {
+        Close(why);
+        return null;
+    }
 
     static bool IsOperatorRequest(ReadOnlySpan<byte> manifest)
     {
@@ -120,19 +128,22 @@ internal sealed class ConnectionGuard(
         return false;
     }
 
-    bool Admits(RemoteMessage message, MessageFilter filter)
+    RemoteMessage? Admit(RemoteMessage message, Link link)
     {
-        var denial = identity.IsRestricted ? filter.Inbound(message) : null;
-        if (!Passes(denial) && control.IsEnforced)
+        var denial = identity.IsRestricted ? link.Filter.Inbound(message) : null;
+        if (!Passes(denial) && Filters)
         {
-            if (denial!.Group is { } group && control.Connections.NodeOf(group) is { } node)
-                TellSender(message, node, $"Access is denied to the certificate {identity}: {denial.What}.");
-            return false;
+            if (denial!.Group is { } group && control.NodeOf(group) is { } node)
+                TellSender(message, link, node, $"Access is denied to the certificate {identity}: {denial.What}.");
+            return null;
         }
 
         if (message.Serializer == RaftWireSerializer.Id
-            && AccessPolicy.Rules.GetValueOrDefault(message.Manifest)?.ToSend == Right.Operate) LogAction(message);
-        return true;
+            && AccessPolicy.Rules.GetValueOrDefault(message.Manifest)?.ToSend == Right.Operate)
+            LogAction(message, link);
+        return Filters && message.From is { } from
+            ? message with { From = link.Known + from[link.Named.Length..] }
+            : message;
     }
 
     bool Passes(Denial? denial)
@@ -143,22 +154,35 @@ internal sealed class ConnectionGuard(
 
     // Written to the connection itself: Akka.Remote would queue without limit for a peer that does not read. A batch
     // gets replies that clients of all releases understand. Its payloads are not deserialized.
-    void TellSender(RemoteMessage denied, NodeId node, string why)
+    void TellSender(RemoteMessage denied, Link link, NodeId node, string why)
     {
         IRaftWireMessage reply = denied.Manifest is "PB" or "QB"
             && WireMessages.Read(denied.Manifest, denied.Data.ToByteArray()) is IClientBatch batch
                 ? ClientReplyBatch.Denial(node, batch, why)
                 : new RequestDenied(node, denied.Manifest, QuotedError.Short(why));
         var kind = WireMessages.Of(reply);
-        connection.Reply(AkkaFrames.Write(new RemoteMessage(denied.From!, denied.To, RaftWireSerializer.Id,
-            kind.Manifest, UnsafeByteOperations.UnsafeWrap(kind.Write(reply)))));
+        var frame = AkkaFrames.Write(new RemoteMessage(denied.From!, denied.To, RaftWireSerializer.Id, kind.Manifest,
+            UnsafeByteOperations.UnsafeWrap(kind.Write(reply))));
+        connection.Reply(frame);
+        // If both sides have dialed, the peer reads only the connection that it has accepted.
+        foreach (var other in control.Dialed.Where(other => other != this && other._link?.Known == link.Known))
+            other.Connection.Reply(frame);
     }
 
-    void LogAction(RemoteMessage message)
+    void LogAction(RemoteMessage message, Link link)
     {
-        if (OperatorActions.Describe(WireMessages.Read(message.Manifest, message.Data.ToByteArray())) is not { } what
-            || _lastActions.GetValueOrDefault(message.Manifest) == (message.From, what)) return;
-        _lastActions[message.Manifest] = (message.From, what);
-        control.LogAction(identity, Claimed, what);
+        var request = WireMessages.Read(message.Manifest, message.Data.ToByteArray());
+        if (OperatorActions.Describe(request) is not { } what) return;
+        if (OperatorActions.IsPolled(request) && _lastActions.TryGetValue(message.Manifest, out var last)
+            && (last.From, last.What) == (message.From, what) && control.Time.GetElapsedTime(last.At) < PollWindow)
+            return;
+        _lastActions[message.Manifest] = (message.From, what, control.Time.GetTimestamp());
+        control.LogAction(identity, link.Named, what);
     }
+
+    /// <param name="Own">This system's address.</param>
+    /// <param name="Named">The address that the peer has for itself.</param>
+    /// <param name="Known">The address under which Akka.Remote knows it (<see cref="HolderAddress"/>).</param>
+    /// <param name="Filter">Its rights.</param>
+    sealed record Link(string Own, string Named, string Known, MessageFilter Filter);
 }

@@ -7,7 +7,11 @@ namespace AkkaRaft.Transport;
 /// <summary>Rereads the deny list. An empty path means that there is none.</summary>
 internal sealed class DenyListFile(string path, ILoggingAdapter log)
 {
+    const string OfAuthority = "It has the certificate of a CA. That does not deny the certificates which the CA has "
+        + "issued: list each of them, or rotate the CA (docs/security.md).";
+
     readonly Lock _reading = new();
+    ImmutableHashSet<string>? _lastPeriodic;
     volatile DenyList _current = DenyList.Empty;
 
     public DenyList Current => _current;
@@ -19,24 +23,35 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
         var problem = list.Problem ?? (list.Keys.Contains(own.Key)
             ? $"It denies this system's own certificate {own}. Issue a new one."
             : null);
-        return problem is null ? new DenyListFile(path, log) { _current = list } : throw new RaftSettingsException(
-            TlsSettings.Refusal, [$"{TlsSettings.DenyListKey} = {SettingText.Of(path)}: {problem}"]);
+        if (problem is not null)
+            throw new RaftSettingsException(
+                TlsSettings.Refusal, [$"{TlsSettings.DenyListKey} = {SettingText.Of(path)}: {problem}"]);
+        var file = new DenyListFile(path, log) { _current = list };
+        if (list.HasAuthority) file.Warn(OfAuthority);
+        return file;
     }
 
-    /// <summary>While the file has a mistake, its readable entries are added and none is removed.</summary>
-    public DenyList Reload()
+    /// <summary>
+    /// Adds the file's keys at once. A key is removed only if two periodic reads in a row lack it and find no mistake:
+    /// a file is empty for a moment while it is rewritten.
+    /// </summary>
+    public DenyList Reload(bool mayRemove)
     {
         if (path.Length == 0) return _current;
         lock (_reading)
         {
             var read = DenyList.Read(path);
-            if (read.Problem is not null) read = read with { Keys = read.Keys.Union(_current.Keys) };
+            var isStable = mayRemove && read.Problem is null && _lastPeriodic?.SetEquals(read.Keys) == true;
+            if (mayRemove) _lastPeriodic = read.Problem is null ? read.Keys : null;
+            if (!isStable) read = read with { Keys = read.Keys.Union(_current.Keys) };
             if (read.Problem is not null && read.Problem != _current.Problem)
-                log.Warning("{0} = {1}: {2} Until that is corrected, no key is removed from the list.",
-                    TlsSettings.DenyListKey, SettingText.Of(path), read.Problem);
+                Warn($"{read.Problem} Until that is corrected, no key is removed from the list.");
+            if (read.HasAuthority && !_current.HasAuthority) Warn(OfAuthority);
             if (!read.Keys.SetEquals(_current.Keys))
                 log.Info("The deny list was read again: it has {0} keys.", read.Keys.Count);
             return _current = read;
         }
     }
+
+    void Warn(string what) => log.Warning("{0} = {1}: {2}", TlsSettings.DenyListKey, SettingText.Of(path), what);
 }

@@ -14,16 +14,12 @@ internal sealed record Denial(string What, string? Group = null);
 /// </summary>
 /// <param name="role">The peer's role.</param>
 /// <param name="own">This system's address.</param>
-/// <param name="peer">The address that the peer has been granted.</param>
+/// <param name="peer">The address in the peer's handshake.</param>
 internal sealed partial class MessageFilter(CertificateRole role, string own, string peer)
 {
     const int MiscSerializer = 16;
     const int PrimitiveSerializer = 17;
     const int MaxShown = 100;
-
-    public string Own => own;
-
-    public string Peer => peer;
 
     public Denial? Inbound(RemoteMessage message)
     {
@@ -38,9 +34,7 @@ internal sealed partial class MessageFilter(CertificateRole role, string own, st
             message is { From: not null, Serializer: RaftWireSerializer.Id } ? group : null);
     }
 
-    /// <summary>
-    /// The group is that of the sender: a reply that is late may find another certificate at its recipient's address.
-    /// </summary>
+    /// <summary>The group is that of the sender, which need not be the node that the peer has asked.</summary>
     public Denial? Outbound(RemoteMessage message)
     {
         if (RuleOf(message) is not { } rule) return new($"receiving {Shown(message, null)} needs the role node");

@@ -74,7 +74,8 @@ internal sealed class TlsCertificates(
         {
             yield return where
                 + $"{CertificateProblem.OfName(Own, host)} That is this system's own address. Make one whose "
-                + $"subjectAltName has {CertificateProblem.AltNameOf(host)}, as docs/security.md says.";
+                + $"subjectAltName has {CertificateProblem.AltNameOf(host)}, as docs/security.md says: akkaraft certs "
+                + $"issue --host {host}.";
         }
     }
 

@@ -85,7 +85,7 @@ internal sealed record TlsSettings(
     /// <summary>The error if roles or a deny list are set without TLS, and so would protect nothing.</summary>
     public static IEnumerable<string> ErrorsWithoutTls(Config config) =>
         from key in new[] { RolesKey, DenyListKey }
-        let value = config.GetString(key, "") ?? ""
+        let value = (key == DenyListKey ? Variable(key) : null) ?? config.GetString(key, "") ?? ""
         where value.Length > 0 && !value.Equals("off", StringComparison.OrdinalIgnoreCase)
             && !OpenPortWarning.IsMutual(config)
         select $"{key} = {SettingText.Of(value)}: it has no effect, because TLS is off. Include hocon/tls.conf on all "
@@ -101,8 +101,10 @@ internal sealed record TlsSettings(
 
     static string NameOf(string key) => key[(Section.Length + 1)..];
 
-    static string Text(SettingsReader reader, string key) =>
-        Environment.GetEnvironmentVariable(VariableOf(key)) is { Length: > 0 } given ? given : reader.Text(NameOf(key));
+    static string Text(SettingsReader reader, string key) => Variable(key) ?? reader.Text(NameOf(key));
+
+    static string? Variable(string key) =>
+        Environment.GetEnvironmentVariable(VariableOf(key)) is { Length: > 0 } given ? given : null;
 
     // A mistyped key would silently leave the default.
     static IEnumerable<string> UnknownKeys(Config config) =>

@@ -162,17 +162,19 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         below.ReadHandlerSource.TrySetResult(frames);
         try
         {
-            var (identity, problem) = await Authenticate(tls, dialed?.Host).ConfigureAwait(false);
-            problem ??= dialed is null && settings.CheckClientHost && Access.ChecksHostOf(identity!)
-                ? await HostProblem(tls, below.RemoteAddress.Host).ConfigureAwait(false)
-                : null;
+            var (identity, problem) = await Authenticate(tls, dialed).ConfigureAwait(false);
+            if (problem is null && dialed is null && settings.CheckClientHost && Access.ChecksHostOf(identity!)
+                && await HostProblem(tls, below.RemoteAddress.Host).ConfigureAwait(false) is { } ofHost)
+                problem = !identity!.IsRestricted ? ofHost
+                    : $"{ofHost} Until {TlsSettings.RolesKey} = enforce, issue every certificate with --host.";
             var theirs = await HandshakeResult.Exchange(tls, problem).ConfigureAwait(false);
+            if (dialed is not null) Access.OnDialed(dialed, problem ?? theirs);
             if (problem is not null)
                 throw Refused($"{peer} was refused: {problem} Nothing was sent to it or taken from it. If it belongs "
                     + "here, give it a certificate as docs/security.md says.");
             if (theirs is not null)
-                throw Refused($"{peer} refuses this one: it says that {theirs} Compare {TlsSettings.CertificateKey} = "
-                    + $"{SettingText.Of(settings.Certificate)} here with its {TlsSettings.AuthorityKey}.");
+                throw Refused($"{peer} refuses this one: it says that {theirs} Here {TlsSettings.CertificateKey} = "
+                    + $"{SettingText.Of(settings.Certificate)}; akkaraft certs explain shows it.");
 
             frames.Trust();
             var handle = new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new ShutdownNotice(_system));
@@ -201,8 +203,9 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     }
 
     // Returns who the peer is, and why it is refused. Without a problem, there is an identity.
-    async Task<(PeerIdentity? Identity, string? Problem)> Authenticate(SslStream tls, string? calledHost)
+    async Task<(PeerIdentity? Identity, string? Problem)> Authenticate(SslStream tls, Address? dialed)
     {
+        var calledHost = dialed?.Host;
         var (own, now, authority) = (Files.Current, _time.GetUtcNow(), Files.Settings.Authority);
         (PeerIdentity? Identity, string? Problem) peer = (null, "its certificate was not validated.");
 
@@ -243,7 +246,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
             }).ConfigureAwait(false);
         }
 
-        return peer with { Problem = peer.Problem ?? Access.WhyRefused(peer.Identity!, own.Identity) };
+        return peer with { Problem = peer.Problem ?? Access.WhyRefused(peer.Identity!, own.Identity, dialed) };
     }
 
     // An incoming connection names no host: the certificate must match its address.

@@ -20,6 +20,9 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 
     public string Settings => settings;
 
+    /// <summary>HOCON that overrides <see cref="Settings"/> for the client.</summary>
+    public string ClientSettings { get; init; } = "";
+
     public string Title { get; init; } = "AkkaRaft";
 
     public string Durability => "synced (fdatasync) to the WAL on a majority, and applied by the leader";

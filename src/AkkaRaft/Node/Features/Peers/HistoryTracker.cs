@@ -59,7 +59,6 @@ internal sealed class HistoryTracker(NodeContext context, ActiveNode node, PeerL
             _followed = state.Configuration;
             admission.Follow(state.Configurations.EffectiveIndex, _followed);
             peers.Follow(_followed, context.Now.Monotonic);
-            if (!_followed.Members.IsEmpty) context.Options.OnMembers(_followed.Members.Select(one => one.Address));
             // A recovered node is the only voter, and adopts its configuration's history. Larger configurations in its
             // log may belong to a history in which it had no part.
             var isSurvivor = _followed.Voters is [var only] && only.Id == context.Id && admission.IsNamed;
