@@ -7,7 +7,8 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Tool;
 
 /// <summary>What a certificate says of its holder.</summary>
-internal sealed record CertificateHolder(X500DistinguishedName Subject, CertificateRole Role, IReadOnlyList<string> Hosts);
+internal sealed record CertificateHolder(
+    X500DistinguishedName Subject, CertificateRole Role, IReadOnlyList<string> Hosts);
 
 /// <summary>A certificate and its private key, as PEM.</summary>
 internal sealed record IssuedCertificate(string Certificate, string Key);
@@ -70,7 +71,8 @@ internal sealed class CertificateAuthority : IDisposable
         using var chain = new X509Chain { ChainPolicy = TlsCertificates.Policy([_own], certificate.NotAfter) };
         chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
         chain.ChainPolicy.CustomTrustStore.ImportFromPem(Trusted);
-        return chain.Build(certificate) && chain.ChainElements is [_, var issuer, ..] && issuer.Certificate.Equals(_own);
+        return chain.Build(certificate) && chain.ChainElements is [_, var issuer, ..]
+            && issuer.Certificate.Equals(_own);
     }
 
     /// <summary>Issues a certificate with a new key. It expires with the CA at the latest.</summary>
@@ -92,7 +94,8 @@ internal sealed class CertificateAuthority : IDisposable
             new X509EnhancedKeyUsageExtension([CertificateUsage.Server, CertificateUsage.Client], critical: false));
         // It tells two CAs of one name apart.
         if (_own.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault() is { } issuer)
-            request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(issuer));
+            request.CertificateExtensions.Add(
+                X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(issuer));
 
         using var ecdsa = _own.GetECDsaPrivateKey();
         using var rsa = _own.GetRSAPrivateKey();
@@ -112,7 +115,8 @@ internal sealed class CertificateAuthority : IDisposable
     static CertificateRequest Request(X500DistinguishedName subject, ECDsa key, bool isAuthority)
     {
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isAuthority, isAuthority, 0, critical: true));
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(isAuthority, isAuthority, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(isAuthority
             ? X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign
             : X509KeyUsageFlags.DigitalSignature, critical: true));

@@ -30,7 +30,7 @@ internal sealed record CertificateReport(string Text, IReadOnlyList<string> Prob
             ("role", isAuthority ? "none: it is a certificate authority (CA)" : RightsOf(identity.Role)),
             ("hosts", hosts.Count > 0 ? string.Join(", ", hosts) : "none"),
             ("valid", $"from {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}"),
-            ("issuer", $"{own.Issuer}; {(authority is null ? "not verified without --ca" : $"compared with {authority}")}"),
+            ("issuer", own.Issuer + (authority is null ? "; unchecked without --ca" : $"; checked with {authority}")),
             ("key", identity.Key),
         ];
         return new(string.Join(Environment.NewLine, lines.Select(line => $"{line.Item1,-8} {Printable(line.Item2)}")),
@@ -57,7 +57,8 @@ internal sealed record CertificateReport(string Text, IReadOnlyList<string> Prob
         var own = certificates[0];
         if (authority is null)
             return now > own.NotAfter || now < own.NotBefore ? CertificateProblem.OfChain(own, null, now, "") : null;
-        using var chain = new X509Chain { ChainPolicy = TlsCertificates.Policy(CertificateFolder.Read(authority), now) };
+        using var chain = new X509Chain
+            { ChainPolicy = TlsCertificates.Policy(CertificateFolder.Read(authority), now) };
         chain.ChainPolicy.ExtraStore.AddRange(certificates);
         return chain.Build(own) ? null : CertificateProblem.OfChain(own, chain, now, authority);
     }

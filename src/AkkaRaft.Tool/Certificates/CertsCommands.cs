@@ -172,10 +172,12 @@ internal static class CertsCommands
 
     static string FolderOf(string file) => Path.GetDirectoryName(file) is { Length: > 0 } folder ? folder : ".";
 
-    static string AuthorityIn(string folder) => CertificateFolder.PathsOf(folder, CertificateAuthority.Name).Certificate;
+    static string AuthorityIn(string folder) =>
+        CertificateFolder.PathsOf(folder, CertificateAuthority.Name).Certificate;
 
     static string KeyBeside(string certificate) =>
-        Path.GetFileNameWithoutExtension(certificate).Equals(CertificateAuthority.Name, StringComparison.OrdinalIgnoreCase)
+        Path.GetFileNameWithoutExtension(certificate)
+            .Equals(CertificateAuthority.Name, StringComparison.OrdinalIgnoreCase)
         || Path.GetExtension(certificate).Equals(".key", StringComparison.OrdinalIgnoreCase)
             ? throw new FormatException($"{certificate} has the name of a CA's file or of a key. Rename it first.")
             : Path.ChangeExtension(certificate, ".key");

@@ -50,7 +50,8 @@ public sealed class CertsCommandTests(ITestOutputHelper output) : ServedTest(out
 
         DateTime Expiry(string name)
         {
-            using var read = X509CertificateLoader.LoadCertificateFromFile(Path.Combine(user.Path, "tls", $"{name}.crt"));
+            using var read = X509CertificateLoader.LoadCertificateFromFile(
+                Path.Combine(user.Path, "tls", $"{name}.crt"));
             return read.NotAfter;
         }
     });
@@ -63,7 +64,8 @@ public sealed class CertsCommandTests(ITestOutputHelper output) : ServedTest(out
         [
             (authority.Issue("none").Certificate, "has no valid role"),
             (authority.Issue("two", roles: ["node", "operator"]).Certificate, "It has 2 roles"),
-            (authority.Issue("old", end: DateTimeOffset.UtcNow.AddDays(-1), roles: ["node"]).Certificate, "has expired"),
+            (authority.Issue("old", end: DateTimeOffset.UtcNow.AddDays(-1), roles: ["node"]).Certificate,
+                "has expired"),
             (authority.Issue("half", onlyFor: TestAuthority.ClientAuth, roles: ["node"]).Certificate, "serverAuth"),
         ];
 
@@ -91,5 +93,6 @@ public sealed class CertsCommandTests(ITestOutputHelper output) : ServedTest(out
     });
 
     static List<(string Name, string Text)> Contents(ServedFolder user) => [.. Directory
-        .GetFiles(Path.Combine(user.Path, "tls")).Order().Select(file => (Path.GetFileName(file), File.ReadAllText(file)))];
+        .GetFiles(Path.Combine(user.Path, "tls")).Order()
+            .Select(file => (Path.GetFileName(file), File.ReadAllText(file)))];
 }

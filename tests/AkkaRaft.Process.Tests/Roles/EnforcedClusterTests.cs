@@ -10,7 +10,8 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
     const string Issue = "akkaraft certs issue --force";
 
     [FactWith(Needs.Shell | Needs.History)]
-    public Task A_TLS_cluster_of_release_0_3_reaches_enforce_without_a_failed_request() => WithCluster(3, async cluster =>
+    public Task A_TLS_cluster_of_release_0_3_reaches_enforce_without_a_failed_request() =>
+        WithCluster(3, async cluster =>
     {
         var (folder, released) = (cluster.DataFolder, await ReleasesTests.Build(Release.Of("0.3")));
         using var authority = new TestAuthority(Directory.CreateDirectory(Path.Combine(folder, "tls")).FullName, "ca");
@@ -39,9 +40,10 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
         Report.WriteLine($"{book.Acknowledged} writes were acknowledged.");
         shop.History.Where(operation => !operation.Answer.IsOk).ShouldBeEmpty();
         await book.Verify(shop);
-        cluster.Nodes.SelectMany(node => File.ReadLines(node.LogFile)).ShouldNotContain(line => line.Contains("denied"));
+        cluster.Nodes.SelectMany(node => File.ReadLines(node.LogFile))
+            .ShouldNotContain(line => line.Contains("denied"));
 
-        await using var reader = ChildProcess.Start(HashmapProgram.StartedBy([], released, ["put", "k", "v", "--peers",
+        await using var reader = ChildProcess.Start(HashmapProgram.StartedBy([], released, ["put", "k", "1", "--peers",
             cluster.Peers, "--timeout", "60s", "--config", Settings(folder, "reports").FullName]));
         (await reader.Exited.WaitAsync(Patience)).ShouldBe(3);
         reader.Errors.Lines.ShouldContain(line => line.Contains("needs the role client:default"));
@@ -65,12 +67,13 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
     public Task Locks_keys_the_tool_and_the_dashboard_work_through_a_failover() => InFolder(async user =>
     {
         await Certificates(user.Path, "coordination");
-        string[] As(string name) => ["--peers", user.Peers(3), "--config", Settings(user.Path, name, "enforce").FullName];
+        string[] As(string name) =>
+            ["--peers", user.Peers(3), "--config", Settings(user.Path, name, "enforce").FullName];
         string[] group = ["--cluster", "coordination", "--group", "coordination"];
         var (node, shop, reports, ann) = (As("node"), As("shop"), As("reports"), As("ann"));
         var nodes = await Task.WhenAll(Enumerable.Range(1, 3).Select(id => user.Serve(["--id", $"{id}", .. node])));
         await Repeated(["kv", "put", "a", "before", .. shop]);
-        var holder = user.Start(["lock", "job", "--lease", "2m", "--owner", "shop", .. shop, "--", "sh", "-c",
+        var holder = user.Start(["lock", "job", "--lease", "1m", "--owner", "shop", .. shop, "--", "sh", "-c",
             "tail -f /dev/null & trap 'kill $!; exit 7' TERM; echo held; wait"]);
         var watch = user.Start(["kv", "watch", "a", "--present", .. reports]);
         var dashboard = user.Start(["dashboard", .. group, .. reports]);
@@ -93,7 +96,8 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
         nodes.SelectMany(one => one.Errors.Lines).ShouldNotContain(line => line.Contains("denied"));
 
         string[][] denied = [["lock", "job", .. reports, "--", "true"], ["kv", "put", "a", "b", .. reports],
-            ["members", "remove", "2", .. group, .. shop], ["verify", .. group, .. shop], ["timers", .. group, .. shop]];
+            ["members", "remove", "2", .. group, .. shop], ["verify", .. group, .. shop],
+                ["timers", .. group, .. shop]];
         foreach (var command in denied)
             (await user.Ends(3, command)).Errors.ShouldContain(line => line.Contains("needs the role"));
 
@@ -111,9 +115,10 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
     {
         await Certificates(cluster.DataFolder, JournalNode.Group);
         JournalNode.Use(cluster, "");
-        await File.AppendAllTextAsync(cluster.Nodes[0].ConfigFile!.FullName, Hocon(cluster.DataFolder, "node", "enforce"));
+        await File.AppendAllTextAsync(cluster.Nodes[0].ConfigFile!.FullName,
+            Hocon(cluster.DataFolder, "node", "enforce"));
         await cluster.Start(Patience);
-        await using var client = new JournalClient(cluster, "60s", Hocon(cluster.DataFolder, "shop", "enforce"));
+        await using var client = new JournalClient(cluster, more: Hocon(cluster.DataFolder, "shop", "enforce"));
         await using var observer = Statuses.Client(cluster);
         var scribe = client.StartScribe(1).Actor;
         await scribe.Ask(new Scribe.Write(0, 150, 2000), Patience);
@@ -124,7 +129,8 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
         var state = await scribe.Ask<(long Events, int)>(new Scribe.GetState(), Patience);
         state.Events.ShouldBe(160);
         (await client.StartScribe(1).Actor.Ask(new Scribe.GetState(), Patience)).ShouldBe(state);
-        cluster.Nodes.SelectMany(node => File.ReadLines(node.LogFile)).ShouldNotContain(line => line.Contains("denied"));
+        cluster.Nodes.SelectMany(node => File.ReadLines(node.LogFile))
+            .ShouldNotContain(line => line.Contains("denied"));
     }, configFile: folder => Settings(folder, "ann", "enforce"));
 
     static Task<string> Certificates(string folder, string group) => Bash.Succeeds(folder, $"""

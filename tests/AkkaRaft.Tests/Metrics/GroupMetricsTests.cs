@@ -12,6 +12,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
 
     static readonly string[] PrometheusNames =
     [
+        "akkaraft_access_denials_total counter",
         "akkaraft_apply_lag gauge",
         "akkaraft_backup_age_seconds gauge",
         "akkaraft_backup_overdue_seconds gauge",

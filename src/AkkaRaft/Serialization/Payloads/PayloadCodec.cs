@@ -277,7 +277,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     Serializer? BoundTo(Type type) => _bound.GetOrAdd(type, static (type, by) => by.BoundTo(type), bindings);
 
-    /// <summary>Why one of these serializers of registered types is not among the <see cref="SafeSerializers"/>.</summary>
+    /// <summary>Why one of these serializers of registered types is not one of <see cref="SafeSerializers"/>.</summary>
     public string? WhyUnsafe(Func<Serializer, bool> which) => Bindings(types.All)
         .Where(bound => which(bound.To) && !SafeSerializers.Include(bound.To))
         .Select(bound => SafeSerializers.WhyNot(bound.Type, bound.To)).FirstOrDefault();

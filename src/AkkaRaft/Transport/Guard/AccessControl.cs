@@ -40,11 +40,7 @@ internal sealed class AccessControl(
     /// <summary>Null for a system without TLS.</summary>
     public static AccessControl? Of(ActorSystem system) => BySystem.TryGetValue(system, out var found) ? found : null;
 
-    public void Register(ActorSystem system)
-    {
-        BySystem.AddOrUpdate(system, this);
-        if (Mode != TlsRoleMode.Off) DenialCounts.Start(Mode);
-    }
+    public void Register(ActorSystem system) => BySystem.AddOrUpdate(system, this);
 
     public void AddNode(GroupId group, NodeId node) => _nodes[group.Value] = node;
 
@@ -88,7 +84,7 @@ internal sealed class AccessControl(
         return !IsEnforced;
     }
 
-    /// <summary>Remembers why a handshake that this system began was refused by either side; null if it was not.</summary>
+    /// <summary>Remembers why either side has refused an outbound handshake; null if neither has.</summary>
     public void OnDialed(Address dialed, string? refusal)
     {
         if (refusal is not null || dialed.Equals(LastRefusal?.At))

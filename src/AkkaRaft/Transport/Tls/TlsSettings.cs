@@ -37,7 +37,7 @@ internal sealed record TlsSettings(
 
     public TlsRoleMode Roles { get; init; }
 
-    public IReadOnlyList<SubjectRole> SubjectRoles { get; init; } = [];
+    public ImmutableList<SubjectRole> SubjectRoles { get; init; } = [];
 
     /// <summary>The deny list's file; empty if there is none.</summary>
     public string DenyList { get; init; } = "";
@@ -57,7 +57,7 @@ internal sealed record TlsSettings(
             reader.Time(NameOf(WarnBeforeExpiryKey), allowInfinite: true))
         {
             Roles = reader.Parsed(NameOf(RolesKey), ParseMode, TlsRoleMode.Off),
-            SubjectRoles = reader.ParsedList(NameOf(SubjectRolesKey), SubjectRole.Parse),
+            SubjectRoles = [.. reader.ParsedList(NameOf(SubjectRolesKey), SubjectRole.Parse)],
             DenyList = Text(reader, DenyListKey),
         };
         if (read.SubjectRoles.GroupBy(one => one.Subject).FirstOrDefault(same => same.Count() > 1) is { } twice)

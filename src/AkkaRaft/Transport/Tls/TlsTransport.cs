@@ -178,7 +178,8 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
             frames.Trust();
             var handle = new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new ShutdownNotice(_system));
-            _ = handle.Pump(Access.Guard(identity!, dialed, handle), dialed is null ? null : MisnamedSystems.Of(_system));
+            var guard = Access.Guard(identity!, dialed, handle);
+            _ = handle.Pump(guard, dialed is null ? null : MisnamedSystems.Of(_system));
             return handle;
         }
         catch (Exception failed)

@@ -67,7 +67,8 @@ public sealed class AlteredFrameTests
             var passed = peer.Guard.Inbound(frame);
 
             // The constant covers what is initialized at the first use.
-            (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan((1 << 20) + (MaxBytesPerByte * frame.Length));
+            (GC.GetAllocatedBytesForCurrentThread() - before)
+                .ShouldBeLessThan((1 << 20) + (MaxBytesPerByte * frame.Length));
             peer.Guard.Outbound(frame);
             peer.Guard.OnEnded();
             if (passed is null) denied++;
@@ -88,7 +89,8 @@ public sealed class AlteredFrameTests
     public void A_frame_full_of_empty_messages_is_within_the_bound()
     {
         var parts = Enumerable.Repeat(new AkkaRaft.Serialization.Proto.BundledMessage(), 60_000);
-        var frame = AkkaFrames.Write(new RemoteMessage(Own + BundleReceiver.LocalPath, null, RaftWireSerializer.Id, BundleFormat.Manifest,
+        var frame = AkkaFrames.Write(new RemoteMessage(
+            Own + BundleReceiver.LocalPath, null, RaftWireSerializer.Id, BundleFormat.Manifest,
             new AkkaRaft.Serialization.Proto.MessageBundle { Messages = { parts } }.ToByteString()));
         var peer = new GuardedPeer(NewControl(), Role).Connect();
         var before = GC.GetAllocatedBytesForCurrentThread();

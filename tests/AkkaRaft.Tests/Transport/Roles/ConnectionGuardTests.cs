@@ -98,7 +98,8 @@ public sealed class ConnectionGuardTests
         all.Select(peer => peer.KnownAs).ShouldBeUnique();
         all[^1].KnownAs.ShouldBe(Address.Parse(Peer));
         Connected("client:default").KnownAs.ShouldBe(first.KnownAs);
-        all.Select(peer => HolderAddress.Suits(first.KnownAs, peer.Guard.Identity)).ShouldBe([true, false, false, false]);
+        all.Select(peer => HolderAddress.Suits(first.KnownAs, peer.Guard.Identity))
+            .ShouldBe([true, false, false, false]);
     }
 
     [Fact]

@@ -47,7 +47,8 @@ internal sealed class GuardedPeer : IGuardedConnection
         new(to, from, RaftWireSerializer.Id, WireMessages.Of(message).Manifest,
             ByteString.CopyFrom(WireMessages.Of(message).Write(message)));
 
-    public static RemoteMessage ProbeAnswer(int serializer = 17, string id = "akka-raft-1") => new(NodeActor, ClientActor, 16, "AID",
+    public static RemoteMessage ProbeAnswer(int serializer = 17, string id = "akka-raft-1") => new(
+        NodeActor, ClientActor, 16, "AID",
         new Pdu.ProbeAnswer { Id = new Pdu.Body { Serializer = serializer, Data = ByteString.CopyFromUtf8(id) } }
             .ToByteString());
 

@@ -34,7 +34,8 @@ public sealed class RoleClusterTests
 
         await ann.RemoveMember(new NodeId($"{leader}"));
         Enumerable.Range(1, 3).SelectMany(node => cluster.LogOf(node).All)
-            .ShouldNotContain(line => line.Contains("denied") || line.Contains("refused:") || line.Contains("akka.akka"));
+            .ShouldNotContain(line => line.Contains("denied") || line.Contains("refused:")
+                || line.Contains("akka.akka"));
 
         // Requests and answers are sent in pieces, and so many answers that the node probes the client.
         async Task UseEverything(string name)
@@ -43,7 +44,8 @@ public sealed class RoleClusterTests
             (await writer.Propose(new FileAway(name, content))).ShouldBe(content.Length);
             (await reader.Query(new Fetch(name, content))).ShouldBe(content);
             await writer.Propose(new FileAway("medium", content[..20_000]));
-            var answers = await Task.WhenAll(Enumerable.Range(0, 300).Select(_ => reader.Query(new Fetch("medium", []))));
+            var answers = await Task.WhenAll(
+                Enumerable.Range(0, 300).Select(_ => reader.Query(new Fetch("medium", []))));
             answers.ShouldAllBe(answer => answer.Length == 20_000);
             foreach (var expected in (string[])[name, "medium"])
                 (await feed.MoveNextAsync() ? feed.Current.Value : null).ShouldBe(expected);
@@ -159,7 +161,8 @@ public sealed class RoleClusterTests
     public async Task A_subject_is_matched_in_the_order_of_OpenSSL_or_of_dotnet(string subject, bool matches)
     {
         await using var tls = new TlsSystems();
-        using var certificate = X509CertificateLoader.LoadCertificateFromFile(tls.Authority.Issue("a, O=b").Certificate);
+        using var certificate =
+            X509CertificateLoader.LoadCertificateFromFile(tls.Authority.Issue("a, O=b").Certificate);
 
         SubjectRole.Parse($"node={subject}").Names(certificate).ShouldBe(matches);
     }
@@ -214,7 +217,8 @@ public sealed class RoleClusterTests
         var impostor = cluster.Visit(cluster.Tls.Authority.Issue("impostor", roles: ["operator"]), "off",
             $"akka.remote.dot-netty.tcp.port = {cluster.Nodes.AddressOf(1).Split(':')[1]}", name: "tally");
         var place = await Recorder.Start(impostor.System, "default");
-        place.Send(impostor.System, $"{cluster.SystemOf(2).Provider.DefaultAddress}/system/raft-default/node", Question);
+        place.Send(impostor.System, $"{cluster.SystemOf(2).Provider.DefaultAddress}/system/raft-default/node",
+            Question);
         await place.Next();
 
         var honest = cluster.Visit("client:default");
@@ -269,7 +273,9 @@ public sealed class RoleClusterTests
     }
 
     [Theory, InlineData(Newtonsoft)]
-    [InlineData("""akka.actor.serialization-bindings { "AkkaRaft.Tests.Transport.Roles.Fetch, AkkaRaft.Tests" = akka-misc }""")]
+    [InlineData("""
+        akka.actor.serialization-bindings { "AkkaRaft.Tests.Transport.Roles.Fetch, AkkaRaft.Tests" = akka-misc }
+        """)]
     public async Task A_node_does_not_start_with_a_serializer_that_builds_any_type(string binding)
     {
         await using var cluster = new RoleCluster(1, more: binding);
@@ -282,11 +288,13 @@ public sealed class RoleClusterTests
     [Fact]
     public async Task A_type_that_is_registered_after_the_start_does_not_open_such_a_serializer()
     {
-        await using var cluster = new RoleCluster(1, more: Newtonsoft.Replace("Transport.Roles.FileAway", "Groups.Increase"));
+        await using var cluster = new RoleCluster(1,
+            more: Newtonsoft.Replace("Transport.Roles.FileAway", "Groups.Increase"));
         await cluster.StartAll();
         var codec = PayloadTypes.Get(cluster.SystemOf(1)).Register<Groups.Increase>().Codec;
 
-        Should.Throw<PayloadUnreadableException>(() => codec.Decode(codec.Encode(new Groups.Increase(1), Formats.Newest)))
+        Should.Throw<PayloadUnreadableException>(
+            () => codec.Decode(codec.Encode(new Groups.Increase(1), Formats.Newest)))
             .Message.ShouldContain("is bound to NewtonSoftJsonSerializer");
     }
 
@@ -319,5 +327,6 @@ public sealed class RoleClusterTests
     }
 
     static long Denials(string role, string mode) => DenialCounts.All
-        .Where(count => count.Tags.ToArray().Select(tag => tag.Value).SequenceEqual([role, mode])).Sum(count => count.Value);
+        .Where(count => count.Tags.ToArray().Select(tag => tag.Value).SequenceEqual([role, mode]))
+            .Sum(count => count.Value);
 }
