@@ -60,7 +60,7 @@ public sealed class FormatTests : IDisposable
             "IS install-snapshot", "JP join-probe",
             "KC backup-piece", "KP backup-piece-request", "KQ backup-request", "KR backup-reply-format-2",
             "LQ leader-request", "LR leader-reply", "MB message-bundle", "MQ membership-request",
-            "MR membership-reply", "NX identity-refused",
+            "MR membership-reply", "ND request-denied", "NX identity-refused",
             "OQ actions-request", "OR actions-reply", "PB propose-batch", "PU pulse",
             "QB query-batch", "RQ read-index-request", "RY read-index-reply", "SQ status-request", "SR status-reply",
             "TN timeout-now",
