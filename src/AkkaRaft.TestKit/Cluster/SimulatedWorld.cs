@@ -38,6 +38,7 @@ internal sealed class SimulatedWorld : IDisposable
         Nodes = [.. Enumerable.Range(1, options.Nodes + options.Spares).Select(MakeNode)];
         History = CheckedHistory.Of(Nodes.Select(node => node.View));
         History.View.Clock = () => Now;
+        Settings = options.Settings(BaseSettings());
         Network = new SimulatedNetwork(Kernel, Counters, HostConfig.MaxFrameSize)
         {
             OnOversize = OnOversize,
@@ -45,7 +46,6 @@ internal sealed class SimulatedWorld : IDisposable
             Arrivals = History.View.Arrivals,
             Roles = new RolesSuffice(GroupId, why => Fail("roles", why)),
         };
-        Settings = options.Settings(BaseSettings());
         foreach (var node in Nodes)
             (node.History, node.Disk.Owner) = (History, LogMarker.OwnerOf(Settings.ClusterId, GroupId, node.Id));
         Clients = [.. MakeClients()];

@@ -21,6 +21,19 @@ public sealed class LeaderSearchTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
+    public void All_other_nodes_are_asked_at_once_when_the_connection_to_the_leader_closes()
+    {
+        var client = NewClientOf(leader: 1, term: 7);
+        _ = client.Query<long>(new Get());
+        ExpectQueries(1);
+
+        Publish(new Akka.Remote.DisassociatedEvent(RemoteAddress(9), RemoteAddress(1), inbound: false));
+
+        ExpectLeaderRequest(2);
+        ExpectLeaderRequest(3);
+    }
+
+    [Fact]
     public void Nobody_is_asked_while_nobody_waits()
     {
         NewClient();

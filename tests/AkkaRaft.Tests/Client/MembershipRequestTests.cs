@@ -160,6 +160,29 @@ public sealed class MembershipRequestTests(ITestOutputHelper output) : MembersTe
             + "Read the members again.");
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_denied_change_is_not_done_unless_an_earlier_leader_may_have_done_it(bool wasSentBefore)
+    {
+        var client = NewClientOf(leader: 1, term: 7);
+        var change = Ask(() => client.ChangeMembers(Change(5)));
+        Node(1).ExpectMsg<MembershipRequest>();
+        var leader = wasSentBefore ? 2 : 1;
+        if (wasSentBefore)
+        {
+            Hint(from: 2, leader: 2, term: 8);
+            ExpectChange(2);
+        }
+
+        Tell(new RequestDenied(Id(leader), "TQ", "It is about another request."), leader);
+        Tell(new RequestDenied(Id(3), "MQ", "It is from another node."), 3);
+        Tell(new RequestDenied(Id(leader), "MQ", "It needs the role operator."), leader);
+
+        RaftException error = wasSentBefore
+            ? FailureOf<OutcomeUnknownException>(Settled(change))
+            : FailureOf<AccessDeniedException>(Settled(change));
+        error.Message.ShouldContain("It needs the role operator.");
+    }
+
     [Fact]
     public void A_change_waits_idly_while_the_leader_is_silent()
     {

@@ -27,7 +27,7 @@ internal sealed class ForeignNodes(AccessControl? access)
         _seenAt.Values.Count(at => at >= since) is > 0 and var count
             ? new NotLeaderException($"{error.Message} Another cluster answers at {count} of its addresses. {_detail}",
                 error.Leader) { IsOtherCluster = 2 * count > members }
-        : access?.LastRefusal is { } refusal
+        : access?.RecentRefusal is { } refusal
             ? new NotLeaderException($"{error.Message} The last TLS handshake with {refusal.At.Host}:{refusal.At.Port} "
                 + $"was refused, which a retry does not change: {refusal.Why}", error.Leader)
         : error;

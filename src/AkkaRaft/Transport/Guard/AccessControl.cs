@@ -15,12 +15,14 @@ internal sealed class AccessControl(
 {
     const int MaxShown = 200;
 
+    static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
     static readonly ConditionalWeakTable<ActorSystem, AccessControl> BySystem = [];
 
     readonly RefusalLog _denials = new(log, time);
     readonly ConcurrentDictionary<ConnectionGuard, bool> _open = [];
     readonly ConcurrentDictionary<ConnectionGuard, bool> _dialed = [];
     readonly ConcurrentDictionary<string, NodeId> _nodes = [];
+    volatile Refusal? _lastRefusal;
 
     public TlsRoleMode Mode => settings.Roles;
 
@@ -35,7 +37,7 @@ internal sealed class AccessControl(
     public IEnumerable<ConnectionGuard> Dialed => _dialed.Select(one => one.Key);
 
     /// <summary>For a client's error, which would otherwise say only that no node answers.</summary>
-    public Refusal? LastRefusal { get; private set; }
+    public Refusal? RecentRefusal => _lastRefusal is { } last && time.GetElapsedTime(last.When) < Recent ? last : null;
 
     /// <summary>Null for a system without TLS.</summary>
     public static AccessControl? Of(ActorSystem system) => BySystem.TryGetValue(system, out var found) ? found : null;
@@ -84,11 +86,11 @@ internal sealed class AccessControl(
         return !IsEnforced;
     }
 
-    /// <summary>Remembers why either side has refused an outbound handshake; null if neither has.</summary>
+    /// <summary>Remembers why either side has refused a handshake with a node; null if neither has.</summary>
     public void OnDialed(Address dialed, string? refusal)
     {
-        if (refusal is not null || dialed.Equals(LastRefusal?.At))
-            LastRefusal = refusal is null ? null : new Refusal(dialed, refusal);
+        if (!HolderAddress.IsTagged(dialed) && (refusal is not null || dialed.Equals(_lastRefusal?.At)))
+            _lastRefusal = refusal is null ? null : new Refusal(dialed, refusal, time.GetTimestamp());
     }
 
     public ConnectionGuard Guard(PeerIdentity peer, Address? dialed, IGuardedConnection connection)
@@ -128,11 +130,11 @@ internal sealed class AccessControl(
     void CloseIfDenied(ConnectionGuard guard, DenyList list)
     {
         if (!list.Keys.Contains(guard.Identity.Key)) return;
+        guard.Close("its certificate is on the deny list");
         DenialCounts.Add(guard.Identity, TlsRoleMode.Enforce);
         _denials.Warn($"A connection is closed: the certificate {guard.Identity} is in {TlsSettings.DenyListKey} = "
             + $"{SettingText.Of(settings.DenyList)}.");
-        guard.Close("its certificate is on the deny list");
     }
 
-    public sealed record Refusal(Address At, string Why);
+    public sealed record Refusal(Address At, string Why, long When);
 }

@@ -26,7 +26,9 @@ internal static class HolderAddress
     /// <summary>Whether the peer may be at an address that this system has dialed.</summary>
     public static bool Suits(Address dialed, PeerIdentity peer) => peer.IsRestricted
         ? dialed.System.EndsWith(TagOf(peer), StringComparison.Ordinal)
-        : !dialed.System.Contains(Separator, StringComparison.Ordinal);
+        : !IsTagged(dialed);
+
+    public static bool IsTagged(Address address) => address.System.Contains(Separator, StringComparison.Ordinal);
 
     /// <summary>Whether each path below the address is parsed to it, and not to another that is hidden in it.</summary>
     public static bool IsPlain(Address address) =>

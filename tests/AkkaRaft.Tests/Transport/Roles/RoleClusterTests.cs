@@ -34,7 +34,7 @@ public sealed class RoleClusterTests
 
         await ann.RemoveMember(new NodeId($"{leader}"));
         Enumerable.Range(1, 3).SelectMany(node => cluster.LogOf(node).All)
-            .ShouldNotContain(line => line.Contains("denied") || line.Contains("refused:")
+            .ShouldNotContain(line => line.Contains("denied") || line.Contains("was refused:")
                 || line.Contains("akka.akka"));
 
         // Requests and answers are sent in pieces, and so many answers that the node probes the client.

@@ -57,9 +57,11 @@ public sealed class RoleMatrixTests
             app.IsEmpty.ShouldBeTrue();
 
             // The real node tells the sender of each denial. The samples name another cluster, so it acts on none.
-            Send(visitor, inbox, real, bundled);
-            inbox.Send(visitor, real, question with { Cluster = new ClusterId("test") });
-            var replies = await inbox.Before(reply => reply is LeaderReply { IsOtherCluster: false });
+            // A new asker, because the node also announces later leaders to one.
+            var asker = await Recorder.Start(visitor);
+            Send(visitor, asker, real, bundled);
+            asker.Send(visitor, real, question with { Cluster = new ClusterId("test") });
+            var replies = await asker.Before(reply => reply is LeaderReply { IsOtherCluster: false });
             replies.Count(reply => reply is RequestDenied or ClientReplyBatch { Replies: [{ IsDenied: true }, ..] })
                 .ShouldBe(Samples.Count - Only(sends).Count);
         }
