@@ -18,7 +18,7 @@ public sealed class FailureTests(ITestOutputHelper output) : ClientTestKit(outpu
             new RaftBackupException("m", RaftBackupFailure.NotSent), new ResyncFailedException("m"),
             new ChangesUnavailableException("m", isOtherHistory: false),
             new CommandFailedException(RaftOutcome.NotApplied, "m", new LogIndex(1), "T", "why"),
-            new RequestRefusedException("m"),
+            new RequestRefusedException("m"), new AccessDeniedException("m"),
         ],
         [RaftOutcome.Unknown] =
         [

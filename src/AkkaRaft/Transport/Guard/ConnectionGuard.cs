@@ -141,9 +141,11 @@ internal sealed class ConnectionGuard(
         if (message.Serializer == RaftWireSerializer.Id
             && AccessPolicy.Rules.GetValueOrDefault(message.Manifest)?.ToSend == Right.Operate)
             LogAction(message, link);
-        return Filters && message.From is { } from
-            ? message with { From = link.Known + from[link.Named.Length..] }
-            : message;
+        return !Filters ? message : message with
+        {
+            From = message.From is { } from ? link.Known + from[link.Named.Length..] : null,
+            Data = MessageFilter.DataOf(message),
+        };
     }
 
     bool Passes(Denial? denial)

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using AkkaRaft.Authorization;
 using AkkaRaft.Serialization;
+using Google.Protobuf;
 
 namespace AkkaRaft.Transport;
 
@@ -28,8 +29,8 @@ internal sealed partial class MessageFilter(CertificateRole role, string own, st
             return new($"{Shown(message, rule)} to {Shown(message.To)} needs the role node");
         // Replies go to the sender, and a node trusts its own children. So a sender at another address, above all at
         // this one, would make this system act for the peer.
-        if (message.From is { } from && !IsBelow(from, peer))
-            return new($"{rule.Title} names the sender {Shown(from)}, which is not at its address {peer}");
+        if (message.From is { } from && !(IsBelow(from, peer) && ValidUid().IsMatch(from)))
+            return new($"{rule.Title} names the sender {Shown(from)}, which is no actor at {peer}");
         return role.Has(rule.ToSend, group) ? null : new(Needs(rule, rule.ToSend, group),
             message is { From: not null, Serializer: RaftWireSerializer.Id } ? group : null);
     }
@@ -41,6 +42,11 @@ internal sealed partial class MessageFilter(CertificateRole role, string own, st
         var group = GroupAt(message.From ?? "", allowsChildren: true);
         return role.Has(rule.ToReceive, group) ? null : new($"receiving {Needs(rule, rule.ToReceive, group)}");
     }
+
+    /// <summary>The bytes of an admitted message. Those that Akka will parse are reduced to what was checked.</summary>
+    public static ByteString DataOf(RemoteMessage admitted) => admitted.Serializer == MiscSerializer
+        ? AkkaFrames.TryRead<Pdu.ProbeAnswer>(admitted.Data).ToByteString()
+        : admitted.Data;
 
     static AccessRule? RuleOf(RemoteMessage message) => message switch
     {
@@ -80,6 +86,10 @@ internal sealed partial class MessageFilter(CertificateRole role, string own, st
 
     [GeneratedRegex($@"^{NodePath.GroupPrefix}[A-Za-z0-9_.-]{{1,64}}/{NodePath.NodeName}(#[0-9]{{1,19}})?\z")]
     private static partial Regex NodeItself();
+
+    // Akka throws if it cannot parse a path's uid.
+    [GeneratedRegex(@"^[^#]*(#[0-9]{1,19})?\z")]
+    private static partial Regex ValidUid();
 
     [GeneratedRegex($"^{NodePath.GroupPrefix}[A-Za-z0-9_.-]{{1,64}}/{NodePath.NodeName}([#/]|$)")]
     private static partial Regex NodeOrChild();

@@ -86,6 +86,21 @@ public sealed class AlteredFrameTests
     }
 
     [Fact]
+    public void Any_address_in_a_handshake_is_refused_or_tagged()
+    {
+        var (control, text) = (NewControl(), Gen.String[Gen.Char["aA1.:[]%-+\\"], 0, 6]);
+        Gen.Select(text, Gen.Int[0, 70_000]).Sample((host, port) =>
+        {
+            var (peer, handshake) = (new GuardedPeer(control, Role), Handshake(host, (uint)port));
+
+            if (peer.Guard.Inbound(handshake) is null) return;
+
+            var known = new GuardedPeer(control, Role).Connect(handshake).KnownAs;
+            HolderAddress.IsTagged(ActorPath.Parse($"{known}/user/client").Address).ShouldBeTrue();
+        }, iter: 20_000);
+    }
+
+    [Fact]
     public void A_frame_full_of_empty_messages_is_within_the_bound()
     {
         var parts = Enumerable.Repeat(new AkkaRaft.Serialization.Proto.BundledMessage(), 60_000);

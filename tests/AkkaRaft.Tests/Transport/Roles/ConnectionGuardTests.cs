@@ -36,6 +36,7 @@ public sealed class ConnectionGuardTests
     [InlineData(ClientActor, true)]
     [InlineData(null, true)]
     [InlineData("", false)]
+    [InlineData(ClientActor + "#x", false)]
     [InlineData(NodeActor + "/log", false)]
     [InlineData("akka://orders/user/app", false)]
     [InlineData("/user/app", false)]
@@ -66,6 +67,9 @@ public sealed class ConnectionGuardTests
         var peer = Connected("client:default:read-only");
 
         peer.Admits(ProbeAnswer()).ShouldBeTrue();
+        // A field of no valid wire type, which a parser may skip or refuse.
+        var odd = ProbeAnswer() with { Data = ByteString.CopyFrom([47, .. ProbeAnswer().Data]) };
+        peer.Guard.Inbound(AkkaFrames.Write(odd)).ShouldBe(peer.Guard.Inbound(AkkaFrames.Write(ProbeAnswer())));
         peer.Admits(ProbeAnswer(serializer: 1)).ShouldBeFalse();
         peer.Admits(ProbeAnswer(id: "peer-2")).ShouldBeFalse();
         peer.Admits(ProbeAnswer() with { Manifest = "ID" }).ShouldBeFalse();
