@@ -11,6 +11,10 @@ public sealed class RaftDashboardOptions
     /// <see cref="Commands"/>. Null: nobody may.</summary>
     public string? ActPolicy { get; set; }
 
+    /// <summary>The authorization policy that viewers must meet to read the rows of any table. Null: nobody
+    /// may.</summary>
+    public string? DataPolicy { get; set; }
+
     /// <summary>Whether browsers on this machine may act where there is no <see cref="ActPolicy"/>.</summary>
     /// <remarks>For a program that one user runs locally. In a service, every account on the machine could act, and so
     /// could anyone whose requests arrive through a proxy that does not identify itself.</remarks>

@@ -75,6 +75,16 @@ public sealed class ClientOptionSet
     /// <summary>The <c>--timeout</c> option, exposed for a command that gives it another meaning.</summary>
     internal Option<TimeSpan> Timeout { get; }
 
+    /// <summary>The <c>--group</c> option, which a command also needs for a folder.</summary>
+    internal Option<GroupId?> Group => _group;
+
+    /// <summary>The group without <c>--group</c>, if the settings name none but the default one.</summary>
+    internal GroupId? UsualGroup { get; init; }
+
+    /// <summary>Whether the command line names a running group.</summary>
+    internal bool NamesCluster(CommandResult result) =>
+        result.GetResult(_peers) is not null || result.GetResult(_cluster) is not null;
+
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="asksNobody">Whether a call needs no cluster; null if all calls need one.</param>
@@ -117,7 +127,8 @@ public sealed class ClientOptionSet
         return new ClientOptions(result.Or(_peers, given.ContactPoints), cluster, timeout, log)
         {
             ConfigFile = file,
-            Group = result.GetValue(_group) ?? given.GroupId,
+            Group = result.GetValue(_group)
+                ?? (given.GroupId == RaftClientSettings.Default.GroupId ? UsualGroup : null) ?? given.GroupId,
             SystemName = result.GetValue(_system) ?? (given.SystemName.Length > 0 ? given.SystemName : cluster.Value),
             MaxPayloadSize = given.MaxPayloadSize,
         };

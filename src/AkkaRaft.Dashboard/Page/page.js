@@ -9,6 +9,7 @@ import { choose, showGroups, wireGroups } from './groups.js';
 import { fit, showNodes } from './nodes.js';
 import { showTraffic, wirePlots } from './plots.js';
 import { reportOf } from './report.js';
+import { showRows, wireRows } from './rows.js';
 import { follow } from './stream.js';
 import { showTables } from './tables.js';
 import { clock, isKnown, leaderOf, plain, state, time } from './words.js';
@@ -43,6 +44,7 @@ function show() {
   showNodes(chosen, node => buttonsOf(data, chosen, node));
   showCommands(data, chosen);
   showTables(chosen);
+  showRows(data, chosen);
   showEvents(data, chosen);
   showTraffic(data, chosen);
 }
@@ -109,4 +111,5 @@ wireDialog();
 wireEvents();
 wireGroups();
 wirePlots();
+wireRows();
 follow(base, hear, tick);

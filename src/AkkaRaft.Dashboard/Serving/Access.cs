@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaRaft.Dashboard.Serving;
 
-/// <summary>Authorizes dashboard requests: who may see the page, and who may use its buttons.</summary>
+/// <summary>Authorizes dashboard requests: who may see the page, use its buttons, and read rows.</summary>
 internal sealed class Access
 {
     readonly RaftDashboardOptions _options;
@@ -14,7 +14,7 @@ internal sealed class Access
     public Access(RaftDashboardOptions options, IServiceProvider services)
     {
         (_options, _services) = (options, services);
-        foreach (var name in new[] { options.ReadPolicy, options.ActPolicy }.OfType<string>())
+        foreach (var name in new[] { options.ReadPolicy, options.ActPolicy, options.DataPolicy }.OfType<string>())
         {
             var policies = services.GetService<IAuthorizationPolicyProvider>() ?? throw new InvalidOperationException(
                 $"The dashboard needs the authorization policy \"{name}\": define it in AddAuthorization.");
@@ -59,6 +59,13 @@ internal sealed class Access
             ? null
             : $"This action requires the authorization policy \"{_options.ActPolicy}\". Nothing was done.";
     }
+
+    /// <summary>Why the viewer may not read rows; null if it may.</summary>
+    public async Task<string?> WhyNotBrowse(HttpContext context) =>
+        _options.DataPolicy is null ? "This dashboard shows no rows. To enable that, set the authorization policy that "
+            + $"users must meet: {LocalBrowser.HowToAllow(nameof(_options.DataPolicy))}."
+        : (await Evaluate(context, _options.DataPolicy).NoContext()).Result.Succeeded ? null
+        : $"Reading rows requires the authorization policy \"{_options.DataPolicy}\".";
 
     async Task<(AuthorizationPolicy Policy, PolicyAuthorizationResult Result)> Evaluate(HttpContext context,
         string name)

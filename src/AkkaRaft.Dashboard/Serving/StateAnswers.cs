@@ -22,14 +22,14 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
 
     public async Task Now(HttpContext context)
     {
-        var mayAct = await access.WhyNotAct(context).NoContext() is null;
+        var rights = await RightsOf(context).NoContext();
         var view = await poller.GetView(null, context.RequestAborted).NoContext();
-        await Answers.Write(context, MediaTypeNames.Application.Json, Json(view, mayAct)).NoContext();
+        await Answers.Write(context, MediaTypeNames.Application.Json, Json(view, rights)).NoContext();
     }
 
     public async Task Live(HttpContext context)
     {
-        var mayAct = await access.WhyNotAct(context).NoContext() is null;
+        var rights = await RightsOf(context).NoContext();
         var closing = context.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested;
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, closing ?? _stopping);
         context.Response.ContentType = MediaTypeNames.Text.EventStream;
@@ -45,7 +45,7 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
             for (View? view = null; time.GetElapsedTime(began) < LongestStream;)
             {
                 var next = await poller.GetView(view, end.Token).NoContext();
-                byte[] message = [.. "data: "u8, .. Json(next, mayAct, isDelta: next.Follows(view)), .. "\n\n"u8];
+                byte[] message = [.. "data: "u8, .. Json(next, rights, isDelta: next.Follows(view)), .. "\n\n"u8];
                 view = next;
                 await context.Response.Body.WriteAsync(message, end.Token).NoContext();
                 await context.Response.Body.FlushAsync(end.Token).NoContext();
@@ -57,7 +57,10 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
         }
     }
 
-    byte[] Json(View view, bool mayAct, bool isDelta = false)
+    async Task<(bool MayAct, bool MayBrowse)> RightsOf(HttpContext context) =>
+        (await access.WhyNotAct(context).NoContext() is null, await access.WhyNotBrowse(context).NoContext() is null);
+
+    byte[] Json(View view, (bool MayAct, bool MayBrowse) rights, bool isDelta = false)
     {
         var groups = isDelta ? view.Delta : view.Full;
         using var stream = new MemoryStream(groups.Length + 256);
@@ -66,9 +69,10 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
             json.WriteStartObject();
             json.WriteString("at", view.At.UtcDateTime);
             json.WriteBoolean("isNews", isDelta);
-            json.WriteBoolean("mayAct", mayAct);
+            json.WriteBoolean("mayAct", rights.MayAct);
+            json.WriteBoolean("mayBrowse", rights.MayBrowse);
             json.WritePropertyName("commands");
-            JsonSerializer.Serialize(json, mayAct ? options.Commands : [], JsonSerializerOptions.Web);
+            JsonSerializer.Serialize(json, rights.MayAct ? options.Commands : [], JsonSerializerOptions.Web);
             json.WritePropertyName("groups");
             json.WriteRawValue(groups, skipInputValidation: true);
             json.WriteEndObject();

@@ -26,12 +26,13 @@ internal static class CoordinationGroup
         (client, cancellation) => new RaftLocks(client).ListHolders(cancellation)
             .Select(holder => new[] { holder.Name, holder.Owner, $"{holder.FencingToken}" }));
 
-    /// <summary><c>serve</c>, <c>kv</c> and <c>lock</c>; none in an application's own program.</summary>
+    /// <summary><c>serve</c>, <c>kv</c>, <c>lock</c> and <c>locks</c>; none in an application's own program.</summary>
     public static IEnumerable<Command> Commands(OperatorProgram app)
     {
         if (!app.ServesAnyGroup) return [];
         app = app with { BasePort = BasePort, Defaults = ConfigurationFactory.ParseString(Defaults) };
-        return [new ServeCommand(app).Create(), KeyCommands.Create(app), LockCommand.Create(app)];
+        return [new ServeCommand(app).Create(), KeyCommands.Create(app), LockCommand.Create(app),
+            LocksCommand.Create(app)];
     }
 
     /// <summary>Runs a command if the group has the right state machine, and turns errors into exit codes.</summary>

@@ -44,6 +44,7 @@ internal static class AccessPolicy
         Pair("CQ", "CY", Right.Operate, "a comparison of the replicas");
         Pair("OQ", "OR", Right.Operate, "a request for timers or the outbox");
         Pair("YQ", "YR", Right.Operate, "a resync");
+        rules.Add("ZQ", Request(Right.Operate, "a read of raw data"));
         // MB is checked message by message, so its row applies only to a bundle inside a bundle. ND is written past
         // the filter.
         foreach (var manifest in "VQ VR AE AR IS IR TN RQ RY GR PU NX JP AS EW UQ UR DQ DR WQ WR MB ND XX".Split(' '))

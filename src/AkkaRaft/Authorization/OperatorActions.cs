@@ -10,14 +10,16 @@ internal static class OperatorActions
     /// <returns>Null if the node will not act on the message.</returns>
     public static string? Describe(object message) =>
         message is IGroupRequest request && What(request) is var (what, id)
-            ? UnreadableFormat.Printable($"{what} in group \"{request.Group}\" (request {id})", MaxLength)
+            ? UnreadableFormat.Printable(
+                $"{what} in group \"{request.Group}\"{(id is null ? "" : $" (request {id})")}",
+                MaxLength)
             : null;
 
     /// <summary>Whether one action consists of many such requests, all with the same description.</summary>
     public static bool IsPolled(object message) =>
-        message is BackupRequest or BackupChunkRequest or ResyncRequest or VerifyRequest;
+        message is BackupRequest or BackupChunkRequest or ResyncRequest or VerifyRequest or InspectionBatch;
 
-    static (string What, long Id)? What(IGroupRequest request) => request switch
+    static (string What, long? Id)? What(IGroupRequest request) => request switch
     {
         TransferRequest m => ($"a leadership transfer to {(m.To is { } to ? $"node {to}" : "any voter")}", m.RequestId),
         MembershipRequest m => ($"a {(m.Force ? "forced " : "")}membership change to voters [{List(m.Voters)}] and "
@@ -29,7 +31,15 @@ internal static class OperatorActions
         ActionsRequest { Order: { } order } m =>
             ($"to {(order.Drops ? "drop" : "resume")} {Kind(order.OfOutbox)}: {order.Selection}", m.RequestId),
         ActionsRequest m => ($"a list of {Kind(m.OfOutbox)}", m.RequestId),
+        InspectionBatch m => ($"to read {string.Join(" and ", m.Requests.Select(Subject).Distinct())}", null),
         _ => null,
+    };
+
+    static string Subject(ClientRequest request) => InspectionFormat.TryRead(request.Body) switch
+    {
+        { Rows.Table: var table } => $"rows of the table \"{table}\"",
+        { KindCase: Serialization.Proto.Inspection.KindOneofCase.LogFrom } => "the log",
+        _ => "the list of tables",
     };
 
     static string Kind(bool ofOutbox) => ofOutbox ? "outbox messages" : "timers";

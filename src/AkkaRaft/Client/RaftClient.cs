@@ -53,10 +53,14 @@ public sealed class RaftClient : IAsyncDisposable
         _membership = new MembershipClient(channel, Status);
         _backups = new BackupClient(channel, Status, _membership);
         _actions = new ActionsClient(channel, codec);
+        Inspector = new RaftInspector(channel, Status);
     }
 
     /// <summary>The settings that the client was created with.</summary>
     public RaftClientSettings Settings => Channel.Settings;
+
+    /// <summary>Reads the group's rows and log entries as JSON, for operators.</summary>
+    public RaftInspector Inspector { get; }
 
     /// <summary>The open clients of this process. Each local node has one.</summary>
     internal static IEnumerable<RaftClient> OfThisProcess =>

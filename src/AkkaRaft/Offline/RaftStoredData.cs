@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using AkkaRaft.Backups;
+using AkkaRaft.Client;
 using AkkaRaft.Offline;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
@@ -57,9 +58,13 @@ public sealed class RaftStoredData : IDisposable
     /// <summary>The rows in the snapshot, by table and key. A state in fields is one row without a table.</summary>
     /// <param name="raw">As for <see cref="Entries"/>.</param>
     /// <exception cref="RaftStorageException">The snapshot is corrupt, or is an application's byte stream.</exception>
-    public async IAsyncEnumerable<RaftStoredRow> Rows(bool raw = false)
+    public IAsyncEnumerable<RaftStoredRow> Rows(bool raw = false) => RowsWith(null, RaftRowFilter.All, raw);
+
+    /// <summary>All rows of the other tables, and those of one table that match a filter.</summary>
+    /// <exception cref="ArgumentException">A key does not fit the table.</exception>
+    internal async IAsyncEnumerable<RaftStoredRow> RowsWith(string? table, RaftRowFilter filter, bool raw)
     {
-        var rows = ReadRows(raw).GetAsyncEnumerator();
+        var rows = ReadRows(table, filter, raw).GetAsyncEnumerator();
         await using var closing = rows.NoContext();
         while (true)
         {
@@ -136,7 +141,7 @@ public sealed class RaftStoredData : IDisposable
         $"{what} cannot be read: {FileErrors.MessageOf(cause).TrimEnd('.')}. Nothing was changed. For a folder, "
         + "akkaraft check says more.", cause);
 
-    async IAsyncEnumerable<RaftStoredRow> ReadRows(bool raw)
+    async IAsyncEnumerable<RaftStoredRow> ReadRows(string? filtered, RaftRowFilter filter, bool raw)
     {
         if (_snapshot is null) yield break;
         using var pieces = _content().GetEnumerator();
@@ -149,7 +154,8 @@ public sealed class RaftStoredData : IDisposable
             case Proto.SnapshotForm.Tables:
                 await foreach (var table in TableSnapshots.Read(header, reader).NoContext())
                 {
-                    await foreach (var row in table.Rows.NoContext())
+                    var range = table.Name == filtered ? filter.RangeFor(table.KeyShape) : KeyRange.All;
+                    await foreach (var row in table.Rows.Where(row => range.Has(row.Key)).NoContext())
                         yield return RowOf(table.Name, KeyText.Of(row.Key), TableImage.ValueOf(row, table.Forms));
                 }
 
@@ -164,44 +170,6 @@ public sealed class RaftStoredData : IDisposable
                     + "application can read. Query the running group instead.");
         }
 
-        RaftStoredRow RowOf(string? table, string key, Payload? value) =>
-            new(table, key, value is null ? null : PayloadText.TypeOf(value), PayloadText.Of(value, raw));
+        RaftStoredRow RowOf(string? table, string key, Payload? value) => StoredEntries.RowOf(table, key, value, raw);
     }
 }
-
-/// <summary>An entry of a stored log.</summary>
-/// <param name="Id">Its index and term.</param>
-/// <param name="Time">Its leader's wall clock.</param>
-/// <param name="Kind">One of <see cref="Kinds"/>.</param>
-/// <param name="Type">A command's type, without its assembly; else null.</param>
-/// <param name="Json">The command, the transaction, or the content of another kind of entry.</param>
-public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kind, string? Type, string Json)
-{
-    /// <summary>All kinds of entries.</summary>
-    public static IReadOnlyList<string> Kinds { get; } =
-    [
-        "command", "no-op", "configuration", "session", "agreement", "failures", "check", "fragment", "timer", "outbox",
-        "feed",
-    ];
-
-    /// <summary>
-    /// Whether <see cref="Json"/> has the writes and the result of a handler, and not its command (docs/tool.md).
-    /// </summary>
-    public bool IsTransaction { get; init; }
-
-    /// <summary>What a command's handler threw, if this or a later entry records that; else null.</summary>
-    public string? Failure { get; init; }
-
-    /// <summary>
-    /// The session and sequence number of a command; null without a session. Of entries that share them, only one is
-    /// applied.
-    /// </summary>
-    public string? Session { get; init; }
-}
-
-/// <summary>A row of a stored snapshot.</summary>
-/// <param name="Table">Its table or cell (a single stored value); null if the state machine has no tables.</param>
-/// <param name="Key">As JSON: an array for several parts, and null for a cell.</param>
-/// <param name="Type">The value's type, without its assembly; null for a null value.</param>
-/// <param name="Value">As JSON.</param>
-public sealed record RaftStoredRow(string? Table, string Key, string? Type, string Value);

@@ -33,6 +33,8 @@ internal static class WireMessages
             ClientFormat.ReadProposals),
         OfBatch<QueryBatch>("QB", m => ElementsWriter.Write(ClientFormat.Write(m), m.Requests),
             ClientFormat.ReadQueries),
+        OfBatch<InspectionBatch>("ZQ", m => ElementsWriter.Write(ClientFormat.Write(m), m.Requests),
+            bytes => new InspectionBatch(ClientFormat.ReadQueries(bytes))),
         OfBatch<ClientReplyBatch>("CR", m => ElementsWriter.Write(ClientFormat.Write(m), m.Replies),
             ClientFormat.ReadReplies),
         OfRequest("LQ", (cluster, group) => new WhoLeadsRequest(cluster, group)),

@@ -85,16 +85,16 @@ public sealed class StoredTransactionsTests
             {{Types}}.Posted  sent_at: {{all[3].Id.Index}}
               publish  news  System.String  "ann"
             """);
-        InspectCommands.JsonOf(all[0]).ShouldContain("\"failure\":null,\"transaction\":true,\"value\":{\"writes\":["
+        StoredText.JsonOf(all[0]).ShouldContain("\"failure\":null,\"transaction\":true,\"value\":{\"writes\":["
             + $$$"""{"op":"put","table":"loans","key":"emma","type":"{{{Types}}}.Loan","value":{"Reader":"ann"}},""");
-        entries.Where(entry => !entry.IsTransaction).Select(InspectCommands.JsonOf)
+        entries.Where(entry => !entry.IsTransaction).Select(StoredText.JsonOf)
             .ShouldAllBe(line => !line.Contains("\"transaction\":", StringComparison.Ordinal));
         OfType("Lend").ShouldBe(all[..2]);
         OfType("timer").ShouldBe([all[3]]);
         OfType("Remind").ShouldBe([all[3]]);
         OfType("outbox").ShouldContain(all[4]);
 
-        List<RaftStoredEntry> OfType(string type) => entries.FindAll(entry => InspectCommands.IsOf(entry, type));
+        List<RaftStoredEntry> OfType(string type) => entries.FindAll(entry => StoredText.IsOf(entry, type));
     }
 
     [Fact]
@@ -181,7 +181,7 @@ public sealed class StoredTransactionsTests
         return [.. data.Entries()];
     }
 
-    static string WithoutPosition(RaftStoredEntry entry) => InspectCommands.TextOf(entry).Split("Z  ", 2)[1];
+    static string WithoutPosition(RaftStoredEntry entry) => StoredText.TextOf(entry).Split("Z  ", 2)[1];
 
     sealed class Post : IOutboxHandler<Letter>
     {

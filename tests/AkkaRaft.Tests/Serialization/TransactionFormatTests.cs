@@ -86,12 +86,12 @@ public sealed class TransactionFormatTests
         var shown = Shown(new TransactionWriter().Write(new Transaction([]) { IsSkipped = true }, ""));
 
         (shown.Type, shown.Json).ShouldBe((null, """{"skipped":true,"writes":[]}"""));
-        Tool.InspectCommands.TextOf(shown).ShouldEndWith("Z  command  skipped");
+        Tool.StoredText.TextOf(shown).ShouldEndWith("Z  command  skipped");
     }
 
     [Fact]
     public void A_transaction_whose_fragments_were_compacted_is_shown_with_its_size() =>
-        Tool.InspectCommands.TextOf(Shown(PayloadReference.To(new Payload(Payload.TransactionId, "Pay", new byte[9]))))
+        Tool.StoredText.TextOf(Shown(PayloadReference.To(new Payload(Payload.TransactionId, "Pay", new byte[9]))))
             .ShouldEndWith("Z  Pay  bytes: 9  compacted");
 
     static RaftStoredEntry Shown(Payload payload) => StoredEntries.Of(

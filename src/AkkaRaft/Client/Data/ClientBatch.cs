@@ -37,7 +37,8 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
         object message = commands
             ? new ProposeBatch(settings.ClusterId, settings.GroupId, requests)
                 { Session = session?.Header, HighestFormat = Formats.Newest }
-            : Queries(settings, requests, operations[0].Operation.Options);
+            : operations[0].Operation.Options is { Inspects: false } options ? Queries(settings, requests, options)
+            : new InspectionBatch(Queries(settings, requests, QueryOptions.AtLeader));
         return new ClientBatch(message, operations);
     }
 

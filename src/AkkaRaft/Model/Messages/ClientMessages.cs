@@ -48,7 +48,7 @@ internal enum SessionAction
 }
 
 /// <summary>Client to node: answer these queries, all with the same consistency options.</summary>
-internal sealed record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<ClientRequest> Requests)
+internal record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<ClientRequest> Requests)
     : IClientBatch
 {
     public IEnumerable<long> RequestIds => Requests.Select(request => request.RequestId);
@@ -59,6 +59,16 @@ internal sealed record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyLis
     public int HighestFormat { get; init; } = Formats.First;
 }
 
+/// <summary>
+/// Operator to leader: queries for raw rows or entries, which no handler sees. It has a manifest of its own, because it
+/// needs another role.
+/// </summary>
+internal sealed record InspectionBatch : QueryBatch
+{
+    public InspectionBatch(QueryBatch queries)
+        : base(queries) => Options = QueryOptions.Inspection;
+}
+
 /// <summary>The consistency options of a query.</summary>
 internal sealed record QueryOptions(ReadConsistency Consistency)
 {
@@ -67,6 +77,12 @@ internal sealed record QueryOptions(ReadConsistency Consistency)
 
     /// <summary>Linearizable, answered by the leader.</summary>
     public static readonly QueryOptions AtLeader = new(ReadConsistency.Linearizable);
+
+    /// <summary>Those of an <see cref="InspectionBatch"/>.</summary>
+    public static readonly QueryOptions Inspection = AtLeader with { Inspects = true };
+
+    /// <summary>Not on the wire: only the manifest says it, and the manifest decides on the role.</summary>
+    public bool Inspects { get; private init; }
 
     /// <summary>The node may answer though it does not lead.</summary>
     public bool AnyNode { get; init; }

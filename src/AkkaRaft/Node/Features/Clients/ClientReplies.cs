@@ -61,7 +61,9 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
 
     public void Succeed(PendingRequest request, LogIndex index, Payload? value)
     {
-        if (ResultLimit.WhyNotSent(ref value, request.HighestFormat, _settings, context.Options.Codec) is { } why)
+        // An operator must get past a row or entry of any size.
+        if (request.Options?.Inspects != true
+            && ResultLimit.WhyNotSent(ref value, request.HighestFormat, _settings, context.Options.Codec) is { } why)
             Fail(request, ClientOutcome.ResultUnavailable, why, index);
         else if (value is { } large && large.Size > _settings.AppendMaxBytes
             && (value = Lent.Lend(large, request.Client)) is null)

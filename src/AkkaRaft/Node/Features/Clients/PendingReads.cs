@@ -136,7 +136,9 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     void OnReady(long id)
     {
         if (!_pending.TryGetValue(id, out var query)) return;
-        var run = new RunQuery(id, query.Decoded.Value);
+        var run = new RunQuery(id, query.Options!.Inspects
+            ? Inspection.Of((Serialization.Proto.Inspection)query.Decoded.Value, node.State)
+            : query.Decoded.Value);
         if (query.HasReservation || connections.ReserveOrDelay(connections.Of(query.Client), run))
             context.Machine.Add(run);
     }

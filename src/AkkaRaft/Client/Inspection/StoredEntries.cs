@@ -2,16 +2,24 @@ using System.Text.Json;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 
-namespace AkkaRaft.Offline;
+namespace AkkaRaft.Client;
 
-/// <summary>Converts log entries to their human-readable form.</summary>
+/// <summary>Converts log entries and rows to their human-readable form.</summary>
 internal static class StoredEntries
 {
-    public static IEnumerable<RaftStoredEntry> Of(IReadOnlyList<LogEntry> log, bool raw)
+    public static IEnumerable<RaftStoredEntry> Of(IReadOnlyList<LogEntry> log, bool raw) =>
+        Of(log, [], new FragmentSection(), raw);
+
+    /// <summary>Converts one page of a longer log.</summary>
+    /// <param name="log">The page.</param>
+    /// <param name="next">Entries that follow it, which may record that a command of the page has failed.</param>
+    /// <param name="fragments">What earlier pages had of a large command.</param>
+    /// <param name="raw">Whether payloads keep their stored form.</param>
+    public static IEnumerable<RaftStoredEntry> Of(IReadOnlyList<LogEntry> log, IEnumerable<LogEntry> next,
+        FragmentSection fragments, bool raw)
     {
-        var failures = log.OfType<NoteEntry>().Select(entry => entry.Note).OfType<FailureRecord>()
+        var failures = log.Concat(next).OfType<NoteEntry>().Select(entry => entry.Note).OfType<FailureRecord>()
             .SelectMany(record => record.Commands).ToLookup(failed => failed.Index, failed => failed.Failure);
-        var fragments = new FragmentSection();
         foreach (var entry in log)
         {
             if (entry is NoteEntry { Note: Fragment part }) fragments.Add(part);
@@ -40,6 +48,9 @@ internal static class StoredEntries
                 : stored with { Json = PayloadText.Of(whole, raw) };
         }
     }
+
+    public static RaftStoredRow RowOf(string? table, string key, Payload? value, bool raw) =>
+        new(table, key, value is null ? null : PayloadText.TypeOf(value), PayloadText.Of(value, raw));
 
     static (string Kind, object Content) Describe(LogEntry entry) => entry switch
     {

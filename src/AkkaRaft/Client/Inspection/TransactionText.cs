@@ -6,7 +6,7 @@ using AkkaRaft.StateMachine;
 using Google.Protobuf;
 using Proto = AkkaRaft.Serialization.Proto;
 
-namespace AkkaRaft.Offline;
+namespace AkkaRaft.Client;
 
 /// <summary>Renders a stored transaction as JSON (docs/tool.md). It needs none of the application's types.</summary>
 internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool raw)

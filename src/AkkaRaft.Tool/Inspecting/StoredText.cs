@@ -1,0 +1,35 @@
+using System.Text.Json;
+
+namespace AkkaRaft.Tool;
+
+/// <summary>Formats log entries and rows, as text or as JSON lines.</summary>
+internal static class StoredText
+{
+    public static bool IsOf(RaftStoredEntry entry, string? type) => type is null || entry.Kind == type
+        || entry.Type == type || entry.Type?.Split('.', '+')[^1] == type;
+
+    static string TimeOf(RaftStoredEntry entry) =>
+        entry.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
+
+    public static string TextOf(RaftStoredEntry entry)
+    {
+        var (content, writes) = entry.IsTransaction ? TransactionLines.Of(entry.Json) : ($"  {entry.Json}", "");
+        return $"{entry.Id.Index}  term {entry.Id.Term}  {TimeOf(entry)}  {entry.Type ?? entry.Kind}{content}"
+            + (entry.Failure is { } failure ? $"  failed: {Quoted(failure)}" : "") + writes;
+    }
+
+    public static string TextOf(RaftStoredRow row) => row.Table is null ? row.Value
+        : row.Key == "null" ? $"{row.Table}  {row.Value}"
+        : $"{row.Table}  {row.Key}  {row.Value}";
+
+    public static string JsonOf(RaftStoredEntry entry) =>
+        $"{{\"index\":{entry.Id.Index},\"term\":{entry.Id.Term},\"time\":\"{TimeOf(entry)}\","
+        + $"\"kind\":\"{entry.Kind}\",\"type\":{Quoted(entry.Type)},\"session\":{Quoted(entry.Session)},"
+        + $"\"failure\":{Quoted(entry.Failure)},{(entry.IsTransaction ? "\"transaction\":true," : "")}"
+        + $"\"value\":{entry.Json}}}";
+
+    public static string JsonOf(RaftStoredRow row) =>
+        $"{{\"table\":{Quoted(row.Table)},\"key\":{row.Key},\"type\":{Quoted(row.Type)},\"value\":{row.Value}}}";
+
+    public static string Quoted(string? text) => JsonSerializer.Serialize(text, ReplicaCommands.Readable);
+}

@@ -1,0 +1,118 @@
+using System.Runtime.CompilerServices;
+using AkkaRaft.Client;
+using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
+using Google.Protobuf;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft;
+
+/// <summary>
+/// Reads the tables and the log of a running group as JSON, without the application's types. With roles it needs
+/// <c>operator</c>.
+/// </summary>
+/// <remarks>
+/// The leader answers a page of about 32 KiB at a time, and each is a linearizable read. Writes between two pages may
+/// or may not be seen; for one consistent state, read a backup with <see cref="RaftStoredData"/>.
+/// </remarks>
+public sealed class RaftInspector
+{
+    readonly RequestChannel _channel;
+    readonly StatusClient _status;
+
+    internal RaftInspector(RequestChannel channel, StatusClient status) => (_channel, _status) = (channel, status);
+
+    /// <summary>The tables and cells, by name. A machine with its state in fields has none.</summary>
+    /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="RaftException">The group is unavailable, its leader runs 0.3, or access is denied.</exception>
+    public async Task<IReadOnlyList<RaftTableInfo>> ListTables(TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        await RequireRelease(timeout, cancellationToken).NoContext();
+        var page = await Read(new() { Tables = true }, timeout, cancellationToken).NoContext();
+        return [.. page.Tables.Select(one => new RaftTableInfo(one.Saved.Name, one.Saved.KeyShape, one.Saved.Rows, one.Bytes))];
+    }
+
+    /// <summary>Rows of a table, in the order of their keys.</summary>
+    /// <param name="table">Its name.</param>
+    /// <param name="filter">Default: all rows.</param>
+    /// <param name="raw">As for <see cref="RaftStoredData.Entries"/>.</param>
+    /// <param name="timeout">For each page.</param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
+    /// <exception cref="ArgumentException">There is no such table, or a key does not fit it.</exception>
+    /// <exception cref="RaftException">As for <see cref="ListTables"/>.</exception>
+    public async IAsyncEnumerable<RaftStoredRow> Rows(string table, RaftRowFilter? filter = null, bool raw = false,
+        TimeSpan? timeout = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        var all = await ListTables(timeout, cancellationToken).NoContext();
+        var known = all.FirstOrDefault(one => one.Name == table) ?? throw new ArgumentException(
+            $"There is no table \"{table}\". The tables are [{string.Join(", ", all.Select(one => one.Name))}].");
+        var range = (filter ?? RaftRowFilter.All).RangeFor(known.KeyShape);
+        for (var hasMore = true; hasMore;)
+        {
+            var asked = new Proto.RowRange
+                { Table = table, From = ByteString.CopyFrom(range.From), To = ByteString.CopyFrom(range.To) };
+            var page = await Read(new() { Rows = asked }, timeout, cancellationToken).NoContext();
+            var forms = page.Tables is [var only] ? TableSnapshots.FormsOf(only.Saved) : [];
+            foreach (var row in page.Rows.Select(bytes => new Row(bytes.ToByteArray())))
+            {
+                range = range.After(row.Key);
+                yield return StoredEntries.RowOf(table, KeyText.Of(row.Key), TableImage.ValueOf(row, forms), raw);
+            }
+
+            hasMore = page.HasMore;
+        }
+    }
+
+    /// <summary>The committed entries, up to the last one at the time of the call.</summary>
+    /// <param name="from">The first index. If it is compacted, the first entry is a later one.</param>
+    /// <param name="raw">As for <see cref="RaftStoredData.Entries"/>.</param>
+    /// <param name="timeout">For each page.</param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
+    /// <exception cref="QueryFailedException">The leader has compacted the next entry meanwhile.</exception>
+    /// <exception cref="RaftException">As for <see cref="ListTables"/>.</exception>
+    public async IAsyncEnumerable<RaftStoredEntry> Entries(LogIndex from = default, bool raw = false,
+        TimeSpan? timeout = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await RequireRelease(timeout, cancellationToken).NoContext();
+        var first = await Read(new() { LogFrom = from.Value }, timeout, cancellationToken).NoContext();
+        var fragments = new FragmentSection();
+        for (var page = EntriesOf(first); page is [var start, ..] && start.Index.Value <= first.CommitIndex;)
+        {
+            // One page ahead, because a later entry records the failure of a deterministic handler.
+            var wanted = page[^1].Index.Next;
+            var next = EntriesOf(await Read(new() { LogFrom = wanted.Value }, timeout, cancellationToken).NoContext());
+            foreach (var entry in StoredEntries.Of(page, next, fragments, raw)
+                .TakeWhile(entry => entry.Id.Index.Value <= first.CommitIndex)) yield return entry;
+            if (wanted.Value <= first.CommitIndex && (next is not [var following, ..] || following.Index != wanted))
+                throw new QueryFailedException($"The leader has compacted its log while it was read, and no longer "
+                    + $"has entry {wanted}. Nothing was changed. Read from a later index.");
+            page = next;
+        }
+    }
+
+    static LogEntry[] EntriesOf(Proto.InspectedPage page) =>
+        [.. page.Entries.Select(entry => EntryFormat.Read(entry.Memory))];
+
+    // An older leader would drop the request without a reply.
+    async Task RequireRelease(TimeSpan? timeout, CancellationToken cancellation)
+    {
+        var leader = await _status.GetLeaderStatus(_channel.DeadlineOf(timeout), cancellation).NoContext();
+        if (leader.Release is not { NewestFormat: >= Formats.Transactions })
+            throw new QueryFailedException($"Node {leader.Node}, the leader, runs a release before 0.4, whose data "
+                + "cannot be read while it runs. Nothing was changed. Take a backup, and read that.");
+    }
+
+    async Task<Proto.InspectedPage> Read(Proto.Inspection request, TimeSpan? timeout, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        var query = new CommandOrQuery(false, new EncodedRequest(InspectionFormat.Write(request)), _channel.LimitOf(timeout))
+            { Options = QueryOptions.Inspection };
+        var answer = await _channel.Submit(query, cancellation).NoContext();
+        return InspectionFormat.ReadPage(
+            answer.Large is { } large ? await large.Fetch(answer, _channel, cancellation).NoContext() : answer.Value!);
+    }
+}

@@ -1,0 +1,53 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
+using Google.Protobuf;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>An operator's read of raw data. For one of the log, the node has added the entries.</summary>
+internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEntry> Entries, LogIndex First,
+    LogIndex Committed)
+{
+    /// <summary>Commands wait while a page is read. It has at least one row or entry, whatever its size.</summary>
+    public const int PageBytes = 32 * 1024;
+
+    public const int PageRows = 1024;
+
+    /// <summary>Binds a request to the log as it is when the read is confirmed.</summary>
+    public static Inspection Of(Proto.Inspection request, NodeState node)
+    {
+        var first = node.Log.Base.Index.Next;
+        var entries = request.KindCase != Proto.Inspection.KindOneofCase.LogFrom ? []
+            : node.Log.Slice(new LogIndex(Math.Max(request.LogFrom, first.Value)), node.CommitIndex, PageRows, PageBytes);
+        return new Inspection(request, entries, first, node.CommitIndex);
+    }
+
+    /// <param name="tables">The machine's tables; none if its state has another form.</param>
+    public Payload AnswerFrom(IEnumerable<StoredTable> tables)
+    {
+        var page = new Proto.InspectedPage { FirstIndex = First.Value, CommitIndex = Committed.Value };
+        page.Entries.Add(Entries.Select(entry => EntryFormat.Write(entry).ToByteString()));
+        foreach (var table in tables.Where(table => Request.Tables || table.Name == Request.Rows?.Table))
+        {
+            page.Tables.Add(new Proto.InspectedTable
+                { Saved = TableSnapshots.HeaderOf(table.Freeze()), Bytes = table.Rows.Bytes });
+            if (Request.Rows is { } range) AddRows(page, table, new KeyRange([.. range.From], [.. range.To]));
+        }
+
+        return InspectionFormat.Write(page);
+    }
+
+    static void AddRows(Proto.InspectedPage page, StoredTable table, KeyRange range)
+    {
+        if (range.IsEmpty) return;
+        var bytes = 0;
+        foreach (var row in table.Rows.Scan(range))
+        {
+            bytes += row.Bytes.Length;
+            page.HasMore = page.Rows.Count > 0 && (bytes > PageBytes || page.Rows.Count == PageRows);
+            if (page.HasMore) return;
+            page.Rows.Add(UnsafeByteOperations.UnsafeWrap(row.Bytes));
+        }
+    }
+}
