@@ -260,6 +260,33 @@ tests:
       - { alertname: RaftBackupIsOverdue, eval_time: 180m, exp_alerts: *BackupIsOverdue }
       - { alertname: RaftBackupIsOverdue, eval_time: 183m, exp_alerts: [] }
 
+  - name: the archive's storage fails for ten minutes, and the archive continues after a gap
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_archive_lag_seconds{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 2x4 50+60x9 2x80
+      - series: 'akkaraft_archive_lag_seconds{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="2"}'
+        values: 1x95
+      - series: 'akkaraft_archive_gaps_total{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="1"}'
+        values: 0x14 1x80
+    alert_rule_test:
+      - { alertname: RaftArchiveLags, eval_time: 7m, exp_alerts: [] }
+      - alertname: RaftArchiveLags
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g }
+            exp_annotations:
+              summary: The log archive cannot restore the last minutes. Check the leader's log and the backup storage.
+      - { alertname: RaftArchiveLags, eval_time: 16m, exp_alerts: [] }
+      - { alertname: RaftArchiveHasGap, eval_time: 14m, exp_alerts: [] }
+      - alertname: RaftArchiveHasGap
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g }
+            exp_annotations:
+              summary: The log archive has a gap, which cannot be restored. Run akkaraft archive, and check the storage.
+      - { alertname: RaftArchiveHasGap, eval_time: 80m, exp_alerts: [] }
+
   - name: a message fails and is retried, and later a timer is held
     interval: 1m
     input_series:

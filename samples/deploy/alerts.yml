@@ -111,3 +111,15 @@ groups:
         expr: min by (akkaraft_cluster, akkaraft_group) (akkaraft_backup_overdue_seconds) > 3600
         annotations:
           summary: A scheduled backup is more than an hour overdue. Check the leader's log.
+
+      # max(): only the leader has a lag.
+      - alert: RaftArchiveLags
+        expr: max by (akkaraft_cluster, akkaraft_group) (akkaraft_archive_lag_seconds) > 60
+        for: 2m
+        annotations:
+          summary: The log archive cannot restore the last minutes. Check the leader's log and the backup storage.
+
+      - alert: RaftArchiveHasGap
+        expr: sum by (akkaraft_cluster, akkaraft_group) (increase(akkaraft_archive_gaps_total[1h])) > 0
+        annotations:
+          summary: The log archive has a gap, which cannot be restored. Run akkaraft archive, and check the storage.

@@ -8,6 +8,7 @@ x-node: &node
   environment:
     Raft__ClusterId: orders
     Raft__Members: '["orders-0=orders-0:4051", "orders-1=orders-1:4051", "orders-2=orders-2:4051"]'
+    Raft__Backup__Archive: "true"
     Raft__Tls__Certificate: /etc/orders/tls/node.crt
     Raft__Tls__PrivateKey: /etc/orders/tls/node.key
     Raft__Tls__Authority: /etc/orders/tls/ca.crt

@@ -1,4 +1,4 @@
-# kubectl apply -f kubernetes.yaml. docs/deployment.md explains it, and how to create the secret orders-tls.
+# kubectl apply -f kubernetes.yaml. docs/deployment.md explains it, and how to create the two secrets.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -95,6 +95,9 @@ spec:
           ports:
             - { name: http, containerPort: 8080 }
             - { name: raft, containerPort: 4051 }
+          # The location and the credentials of S3 storage for backups, and the log archive.
+          envFrom:
+            - secretRef: { name: orders-backups, optional: true }
           env:
             - name: Raft__ClusterId
               value: orders
@@ -155,8 +158,8 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 10Gi }
-    # Each pod keeps the backups that it took as leader. In production, name a storage class that fails independently
-    # of the data volumes, or mount one shared volume instead.
+    # Without the secret orders-backups, each pod keeps here the backups that it took as leader, and there is no log
+    # archive. With it, this is room for the files of a restore.
     - metadata:
         name: backups
       spec:

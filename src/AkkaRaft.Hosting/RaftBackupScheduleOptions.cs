@@ -4,7 +4,8 @@ namespace AkkaRaft.Hosting;
 public sealed class RaftBackupScheduleOptions
 {
     /// <summary>
-    /// The folder for the backups, ideally on separate storage that all nodes share. Default: no backups.
+    /// The folder for the backups, ideally on separate storage that all nodes share. Or <c>s3://bucket/prefix</c>, with
+    /// the package AkkaRaft.S3; or the key of an <see cref="IBackupStore"/> among the services. Default: no backups.
     /// </summary>
     public string? Folder { get; set; }
 
@@ -13,4 +14,16 @@ public sealed class RaftBackupScheduleOptions
 
     /// <summary>How many backups of this cluster and group stay in the folder. Default 7.</summary>
     public int? Keep { get; set; }
+
+    /// <summary>
+    /// Whether the leader also archives the log there, so that any point since the oldest backup can be restored. All
+    /// nodes must share the folder. Default false.
+    /// </summary>
+    public bool? Archive { get; set; }
+
+    /// <summary>
+    /// The most log that a node keeps, in memory and on disk, while the archive lags. Beyond that the archive gets a
+    /// gap, and continues from a new backup. Default 128 MiB.
+    /// </summary>
+    public long? ArchiveMaxBytes { get; set; }
 }

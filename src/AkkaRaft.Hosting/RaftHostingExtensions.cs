@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using AkkaRaft.Hosting.Backups;
 using AkkaRaft.Hosting.Logs;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Hosting.Starting;
@@ -14,6 +15,8 @@ namespace AkkaRaft.Hosting;
 public static class RaftHostingExtensions
 {
     /// <summary>Makes <see cref="IRaft{T}"/> a service, for each group that <c>AddAkka</c> declares.</summary>
+    /// <remarks>If the process's arguments begin with <c>akkaraft fold</c>, the host runs that command and exits,
+    /// instead of starting its services.</remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Configures how the host shuts down.</param>
     public static IServiceCollection AddRaft(this IServiceCollection services,
@@ -31,6 +34,8 @@ public static class RaftHostingExtensions
         {
             SettingsCheck.AddTo(services);
             services.Insert(0, ServiceDescriptor.Singleton<IHostedService, DevelopmentDefaults>());
+            if (ServiceCommandLine.Arguments is not null)
+                services.Insert(0, ServiceDescriptor.Singleton<IHostedService, ServiceCommandLine>());
             services.AddSingleton<HostDrain>().AddHostedService(all => all.GetRequiredService<HostDrain>());
         }
 

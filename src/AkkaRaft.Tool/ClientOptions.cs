@@ -81,9 +81,13 @@ public sealed class ClientOptionSet
     /// <summary>The group without <c>--group</c>, if the settings name none but the default one.</summary>
     internal GroupId? UsualGroup { get; init; }
 
-    /// <summary>Whether the command line names a running group.</summary>
-    internal bool NamesCluster(CommandResult result) =>
-        result.GetResult(_peers) is not null || result.GetResult(_cluster) is not null;
+    /// <summary>Whether the command line has <c>--peers</c>.</summary>
+    internal bool NamesPeers(CommandResult result) => result.GetResult(_peers) is not null;
+
+    /// <summary>The value of <c>--cluster</c>; null if it is not given.</summary>
+    internal string? NamedCluster(CommandResult result) => result.GetResult(_cluster)?.Tokens is [var name]
+        ? name.Value
+        : null;
 
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>

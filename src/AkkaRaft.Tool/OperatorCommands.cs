@@ -20,6 +20,7 @@ public static class OperatorCommands
         RestoreCommand.Create(app),
         RecoverCommand.Create(app),
         BackupCommands.Create(app),
+        .. ArchiveCommands.Create(app),
         TransferCommand.Create(app),
         CertsCommands.Create(),
         .. CoordinationGroup.Commands(app),

@@ -25,6 +25,7 @@ internal sealed class GroupShutdown : UntypedActor
             if (!system.Settings.CoordinatedShutdownTerminateActorSystem)
             {
                 await group.Stop().NoContext();
+                await group.Backups.NoContext(ConfigureAwaitOptions.SuppressThrowing);
                 return Done.Instance;
             }
 
@@ -39,9 +40,16 @@ internal sealed class GroupShutdown : UntypedActor
     protected override void OnReceive(object message)
     {
         // The guardian waits until this actor has stopped.
-        if (message is TerminationHook) _group.StopWithoutTransfer().PipeTo(Self);
+        if (message is TerminationHook) StopGroup().PipeTo(Self);
         else if (message is RaftNodeStopped) Context.Stop(Self);
         else Unhandled(message);
+    }
+
+    async Task<RaftNodeStopped> StopGroup()
+    {
+        var stopped = await _group.StopWithoutTransfer().NoContext();
+        await _group.Backups.NoContext(ConfigureAwaitOptions.SuppressThrowing);
+        return stopped;
     }
 
     static async Task<Done> Transfer(RaftGroup group)

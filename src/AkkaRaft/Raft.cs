@@ -71,7 +71,8 @@ public sealed class Raft : IExtension
     public RaftGroup Start(Props stateMachine, RaftSettings settings, OutboxHandlers outbox) =>
         StartWith(stateMachine, settings, outbox);
 
-    internal RaftGroup StartWith(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox)
+    internal RaftGroup StartWith(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox,
+        long archiveBytes = 0)
     {
         ArgumentNullException.ThrowIfNull(outbox);
         ArgumentNullException.ThrowIfNull(stateMachine);
@@ -91,7 +92,8 @@ public sealed class Raft : IExtension
             }
 
             PayloadTypes.Get(_system).Register([.. settings.PayloadTypeNames.Select(PayloadTypes.TypeNamed)]);
-            var group = Start(stateMachine, settings, outbox, NodeStores.Open(_system, settings, _setup.TimeProvider));
+            var stores = NodeStores.Open(_system, settings, _setup.TimeProvider);
+            var group = Start(stateMachine, settings, outbox, stores, archiveBytes);
             _groups.Add(settings.GroupId, group);
             if (settings.DataDir.Length > 0 && DurableFolder.Warning(settings.DataDir) is { } unsynced
                 && Notices.Of(_system).IsNew(unsynced)) _log.Warning("{0}", unsynced);
@@ -137,7 +139,7 @@ public sealed class Raft : IExtension
 
     // Another kind of actor would not answer the node's first message, and the recovery would never end. A producer may
     // declare a base type.
-    static void RequireStateMachine(Props props)
+    internal static void RequireStateMachine(Props props)
     {
         if (typeof(RaftStateMachine).IsAssignableFrom(props.Type)
             || props.Type.IsAssignableFrom(typeof(RaftStateMachine))) return;
@@ -202,7 +204,8 @@ public sealed class Raft : IExtension
 
     string Address => $"{_system.Provider.DefaultAddress.Host}:{_system.Provider.DefaultAddress.Port}";
 
-    RaftGroup Start(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox, NodeStores stores)
+    RaftGroup Start(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox, NodeStores stores,
+        long archiveBytes)
     {
         TraceFile? trace = null;
         var marker = OpenMarker(settings, stateMachine.Type);
@@ -243,6 +246,7 @@ public sealed class Raft : IExtension
                 Heartbeats = stores.Claim.IsWatched || hooks.HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
                 Processes = hooks.HighestFormat < Formats.Transactions ? null : _processes.Value,
                 HighestFormat = hooks.HighestFormat,
+                ArchiveBytes = archiveBytes,
             });
             var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,
                 new NodeFiles(trace, marker, stores));

@@ -140,6 +140,9 @@ public sealed class RaftGroup
     public Akka.Streams.Dsl.Source<Change<T>, Akka.NotUsed> ChangeSource<T>(string feed,
         ChangePosition after = default) => Client.ChangeSource<T>(feed, after);
 
+    /// <summary>Its scheduled backups, which end soon after the node. CoordinatedShutdown waits for them.</summary>
+    internal Task Backups { get; set; } = Task.CompletedTask;
+
     /// <summary>A leader transfers its leadership; completes after two election timeouts at most.</summary>
     internal Task TransferBeforeStop()
     {
@@ -152,9 +155,15 @@ public sealed class RaftGroup
     internal Task<NodeProgress> GetProgress(CancellationToken cancellationToken)
     {
         var answer = new TaskCompletionSource<NodeProgress>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _group.Tell(new TellProgress(answer));
-        return answer.Task.WaitAsync(cancellationToken);
+        return Ask(new TellProgress(answer), answer, cancellationToken);
     }
+
+    /// <summary>Reads committed entries; null unless this node leads.</summary>
+    internal Task<CommittedPage?> Read(ReadCommitted read, CancellationToken cancellationToken) =>
+        Ask(read, read.Answer, cancellationToken);
+
+    /// <summary>Lets all members compact what the log archive has.</summary>
+    internal void OnArchived(LogIndex last) => _group.Tell(new SegmentStored(last));
 
     /// <summary>Passes on a node's address from an address book; null if it was removed there.</summary>
     internal void Hint(NodeId node, string? address) => _group.Tell(new PeerAddressHint(node, address));
@@ -174,5 +183,13 @@ public sealed class RaftGroup
     {
         _group.Tell(StopNode.Instance);
         return WhenStopped;
+    }
+
+    // Not Task.WaitAsync, which would continue on the thread pool, and so escape a simulation.
+    async Task<T> Ask<T>(object message, TaskCompletionSource<T> answer, CancellationToken cancellation)
+    {
+        using var canceling = cancellation.Register(() => answer.TrySetCanceled(cancellation));
+        _group.Tell(message);
+        return await answer.Task.NoContext();
     }
 }

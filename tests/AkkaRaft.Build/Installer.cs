@@ -30,8 +30,8 @@ internal sealed class Installer(Shell shell)
                 Needs.NpmValidators => NpmValidators(),
                 Needs.PowerShell => IntoTools("PowerShell", "dotnet",
                     "tool", "install", "PowerShell", "--version", "7.6.10", "--tool-path", Machine.Tools),
-                Needs.Actionlint => IntoTools("actionlint", "micromamba", "create", "--yes", "--quiet",
-                    "--prefix", Path.Combine(Machine.Tools, "conda"), "--channel", "conda-forge", "actionlint"),
+                Needs.Actionlint => CondaForge("actionlint", "actionlint"),
+                Needs.SeaweedFs => CondaForge("seaweedfs", "weed"),
                 _ => Task.CompletedTask,
             });
         }
@@ -44,6 +44,9 @@ internal sealed class Installer(Shell shell)
         await IntoTools(string.Join(", ", packages), "npm",
             ["install", "--prefix", Machine.Tools, "--ignore-scripts", "--no-audit", "--no-fund", .. packages]);
     }
+
+    Task CondaForge(string package, string program) => IntoTools(package, "micromamba", "create", "--yes", "--quiet",
+        "--prefix", Path.Combine(Machine.Tools, "conda", program), "--channel", "conda-forge", package);
 
     async Task IntoTools(string what, string installer, params string[] arguments)
     {

@@ -72,4 +72,7 @@ public enum Needs
 
     /// <summary><c>mkfs.ext4</c>, and the right to mount its images.</summary>
     DiskImages = 1 << 21,
+
+    /// <summary>SeaweedFS, as an S3 server.</summary>
+    SeaweedFs = 1 << 22,
 }

@@ -25,7 +25,7 @@ public sealed class Prerequisites(string root)
 
     /// <summary>The full path of a program that the build or the user has installed, or null.</summary>
     public string? Find(string program) =>
-        Programs.Find(program, Tools, Path.Combine(Tools, "conda", "bin"), "/usr/sbin");
+        Programs.Find(program, Tools, Path.Combine(Tools, "conda", program, "bin"), "/usr/sbin");
 
     /// <summary>Describes the needs that are not met; null if all are.</summary>
     public string? Missing(Needs needs) =>
@@ -65,6 +65,7 @@ public sealed class Prerequisites(string root)
         Needs.PowerShell => Program("pwsh"),
         Needs.Actionlint => Program("actionlint"),
         Needs.Etcd => Program("etcd"),
+        Needs.SeaweedFs => (Has("weed"), "SeaweedFS (weed), or micromamba to install it"),
         Needs.Nats => Program("nats-server"),
         _ => throw new ArgumentOutOfRangeException(nameof(need), need, null),
     };

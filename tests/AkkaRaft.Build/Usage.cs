@@ -26,8 +26,8 @@ internal static class Usage
           bench floors [OPTIONS] measure the baselines: disk, journal, Akka.Remote, idle CPU and allocations
           bench bar NAME [OPTIONS]
                                  measure recovery, snapshot, sizes, tls, tables, actions, coordination,
-                                 leases, persistence, large-journal, idle, groups, allocations, kommander, delay,
-                                 large-values, template, transactions, failover, builds
+                                 leases, persistence, large-journal, archive, idle, groups, allocations, kommander,
+                                 delay, large-values, template, transactions, failover, builds
           bench micro [OPTIONS]  micro-benchmarks; options go to BenchmarkDotNet, such as --job short
           soak [--hours H | --seeds N]
                                  simulate new seeds on all cores (default: one hour); failures stay in artifacts/soak

@@ -17,15 +17,19 @@ public static class Hunts
     static readonly Faults LongJoins = WithOptIns(Joins);
 
     const string OnDisk = "-on-disk";
+    const string Archived = "-archived";
 
     /// <summary>Those that switch are deterministic at first, and with upgrades begin in an older release.</summary>
     static readonly string[] Transactional = ["bank", "reminders", "switch", "switch-actions"];
 
-    public static readonly IReadOnlyList<string> Machines =
+    public static readonly IReadOnlyList<string> Kinds =
     [
         "map", "register", "counter", "tables", "actions", "coordination", $"tables{OnDisk}", $"actions{OnDisk}",
         $"coordination{OnDisk}", .. Transactional, .. Transactional.Select(machine => machine + OnDisk),
     ];
+
+    /// <summary>Each kind of machine, also with a log archive.</summary>
+    public static readonly IReadOnlyList<string> Machines = [.. Kinds, .. Kinds.Select(kind => kind + Archived)];
 
     public static readonly IReadOnlyDictionary<string, Faults> Profiles = new Dictionary<string, Faults>(
         StringComparer.OrdinalIgnoreCase)
@@ -58,8 +62,9 @@ public static class Hunts
         ? new CounterInput.Add(more.Amount) : new CounterInput.Get());
 
     public static Action<Scenario> Of(string machine, Faults faults) =>
-        machine.EndsWith(OnDisk, StringComparison.Ordinal)
-            ? Of(machine[..^OnDisk.Length], faults) + MoveToDisk
+        machine.EndsWith(Archived, StringComparison.Ordinal)
+            ? Of(machine[..^Archived.Length], faults) + (cluster => cluster.HasArchive = true)
+            : machine.EndsWith(OnDisk, StringComparison.Ordinal) ? Of(machine[..^OnDisk.Length], faults) + MoveToDisk
             : InMemory(machine, faults);
 
     static Faults WithOptIns(Faults faults) => faults.Plus(Everywhere)

@@ -4,7 +4,11 @@ using AkkaRaft.Simulator;
 using AkkaRaft.TestKit;
 
 var machine = new Option<string>("--machine")
-    { Description = $"what the cluster runs: {string.Join(", ", Hunts.Machines)}", DefaultValueFactory = _ => "map" };
+{
+    Description = $"what the cluster runs: {string.Join(", ", Hunts.Kinds)}; with -archived after it, it has a log "
+        + "archive",
+    HelpName = "name", DefaultValueFactory = _ => "map",
+};
 machine.AcceptOnlyFromAmong([.. Hunts.Machines]);
 var faults = new Option<string[]>("--faults")
 {

@@ -28,6 +28,9 @@ export function wireRows() {
   }
 }
 
+// Unlike plain(), it keeps spaces: they are part of the data.
+const exact = json => json.replace(/[\p{Cc}\p{Cf}]/gu, '\ufffd');
+
 const chosenRows = () =>
   Object.fromEntries(['table', 'key', 'prefix', 'from', 'to'].map(name => [name, byId(`data-${name}`).value]));
 
@@ -67,6 +70,6 @@ function showPage(page, note) {
   if (!page?.hasMore && document.activeElement === byId('data-next')) byId('data-show').focus();
   byId('data-next').hidden = !page?.hasMore;
   byId('data-rows').replaceChildren(...(page?.rows ?? []).map(row => el('tr', {},
-    el('th', { scope: 'row' }, plain(row.key)),
-    el('td', {}, plain(row.value) + (row.length > row.value.length ? `… (${row.length} characters)` : '')))));
+    el('th', { scope: 'row' }, exact(row.key)),
+    el('td', {}, exact(row.value) + (row.length > row.value.length ? `… (${row.length} characters)` : '')))));
 }

@@ -40,7 +40,7 @@ internal sealed partial class RowAnswers(GroupClients groups, Access access, ISe
     async Task<object> Read(HttpContext context)
     {
         var group = Given("group") ?? "";
-        var inspector = groups.Find(group)?.Inspector ?? throw new ArgumentException("The dashboard has no such group.");
+        var inspector = groups.Find(group)?.Inspector ?? throw new ArgumentException("There is no such group.");
         if (Given("table") is not { } table)
             return new { tables = await inspector.ListTables(null, context.RequestAborted).NoContext() };
 
@@ -48,7 +48,10 @@ internal sealed partial class RowAnswers(GroupClients groups, Access access, ISe
         var address = context.Connection.RemoteIpAddress?.ToString();
         Reads(_log, user, address, shown, group);
         var filter = new RaftRowFilter
-            { Key = Given("key"), Prefix = Given("prefix"), From = Given("from"), To = Given("to"), After = Given("after") };
+        {
+            Key = Given("key"), Prefix = Given("prefix"), From = Given("from"), To = Given("to"),
+            After = Given("after"),
+        };
         var rows = await inspector.Rows(table, filter, cancellationToken: context.RequestAborted).Take(PageRows + 1)
             .Select(row => new { row.Key, row.Type, Value = Truncated(row.Value), row.Value.Length })
             .ToListAsync(context.RequestAborted).NoContext();

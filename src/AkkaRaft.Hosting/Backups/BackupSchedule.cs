@@ -1,38 +1,74 @@
 using Akka.Configuration;
+using AkkaRaft.Archive;
+using AkkaRaft.Backups;
+using AkkaRaft.Consensus;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Settings;
 using Cronos;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaRaft.Hosting.Backups;
 
-/// <summary>The checked settings of <see cref="RaftBackupScheduleOptions"/>.</summary>
-internal sealed record BackupSchedule(string Folder, CronExpression Times, int Keep)
+/// <summary>Reads and checks the settings of <see cref="RaftBackupScheduleOptions"/>.</summary>
+internal static class BackupSchedule
 {
-    const string FolderKey = "backup.folder";
+    public const string FolderKey = "backup.folder";
     const string ScheduleKey = "backup.schedule";
     const string KeepKey = "backup.keep";
+    const string ArchiveKey = "backup.archive";
+    const string ArchiveBytesKey = "backup.archive-max-bytes";
 
-    /// <summary>Reads the schedule. Null if none is configured, or if errors were added to the list.</summary>
-    public static BackupSchedule? Read(OptionSource options, RaftSettings node, List<string> errors)
+    static readonly Config Defaults = ConfigurationFactory.ParseString(
+        """backup { folder = "", schedule = "@daily", keep = 7, archive = off, archive-max-bytes = 128MiB }""");
+
+    /// <summary>Null if no backups are configured, or if errors were added to the list.</summary>
+    public static BackupPlan? Read(OptionSource options, RaftSettings node, Func<Type, object?> services,
+        List<string> errors)
     {
-        var given = options.ValuesOf(OptionScope.Host);
-        if (!given.HasPath("backup")) return null;
-        var defaults = ConfigurationFactory.ParseString("""backup { folder = "", schedule = "@daily", keep = 7 }""");
-        var reader = new SettingsReader(given, defaults, options.PathOf);
-        var schedule = new BackupSchedule(reader.FilePath(FolderKey),
-            reader.Parsed(ScheduleKey, Parse, CronExpression.Daily),
-            reader.Count(KeepKey));
-        if (schedule.Keep < 1) reader.Add(KeepKey, "it must be at least 1.");
-        if (string.IsNullOrWhiteSpace(schedule.Folder)) reader.Add(FolderKey, "scheduled backups need a folder.");
-        else if (reader.Errors.IsEmpty && node.DataDir.Length > 0 && IsWithin(schedule.Folder, node.DataDir))
+        if (!options.ValuesOf(OptionScope.Host).HasPath("backup")) return null;
+        var reader = ReaderOf(options);
+        var (folder, times) = (reader.FilePath(FolderKey), reader.Parsed(ScheduleKey, Parse, CronExpression.Daily));
+        var (keep, bytes) = (reader.Count(KeepKey), reader.LongBytes(ArchiveBytesKey));
+        var archives = reader.Switch(ArchiveKey);
+        if (keep < 1) reader.Add(KeepKey, "it must be at least 1.");
+        if (bytes < 1) reader.Add(ArchiveBytesKey, "it must be at least 1.");
+        if (archives && node.MaxFormat < Formats.Archive)
+            reader.Add(ArchiveKey, $"it needs format {Formats.Archive}. Remove {node.PathOf(SettingKeys.MaxFormat)}.");
+        if (string.IsNullOrWhiteSpace(folder)) reader.Add(FolderKey, "scheduled backups need a folder.");
+        var store = reader.Errors.ContainsKey(FolderKey) ? null : TryOpen();
+        if (store is FolderStore && node.DataDir.Length > 0 && IsWithin(folder, node.DataDir))
             reader.Add(FolderKey, $"it is within {node.PathOf(SettingKeys.DataDir)}, and would be lost with it.");
         errors.AddRange(reader.Errors.Values.Order(StringComparer.Ordinal));
-        return reader.Errors.IsEmpty ? schedule : null;
+        return store is null || !reader.Errors.IsEmpty ? null
+            : PlanOf(store, times, keep) with { ArchiveBytes = archives ? bytes : 0 };
+
+        IBackupStore? TryOpen()
+        {
+            try
+            {
+                return Open(folder, services);
+            }
+            catch (FormatException invalid)
+            {
+                // Without the value, in which a user may have put a secret.
+                errors.Add($"{options.PathOf(FolderKey)}: {invalid.Message}");
+                return null;
+            }
+        }
     }
 
-    /// <summary>The first scheduled time after a backup.</summary>
-    public DateTimeOffset After(DateTimeOffset backup) =>
-        Times.GetNextOccurrence(backup, TimeZoneInfo.Utc) ?? DateTimeOffset.MaxValue;
+    public static BackupPlan PlanOf(IBackupStore store, CronExpression times, int keep) =>
+        new(store, backup => times.GetNextOccurrence(backup, TimeZoneInfo.Utc) ?? DateTimeOffset.MaxValue, keep);
+
+    public static bool HasArchive(OptionSource options) => ReaderOf(options).Switch(ArchiveKey);
+
+    /// <exception cref="FormatException">The location is invalid.</exception>
+    public static IBackupStore Open(string location, Func<Type, object?> services) =>
+        (services(typeof(IServiceProvider)) as IKeyedServiceProvider)?.GetKeyedService<IBackupStore>(location)
+        ?? BackupStore.Open(location);
+
+    static SettingsReader ReaderOf(OptionSource options) =>
+        new(options.ValuesOf(OptionScope.Host), Defaults, options.PathOf);
 
     static CronExpression Parse(string text)
     {

@@ -30,6 +30,13 @@ internal static class NodeChecks
             akka.WithHealthCheck($"raft-{group}-{kind}", check, onFailure, ["raft", kind], Timeout);
     }
 
+    /// <summary>Adds the check that is Degraded on a leader whose log archive lags.</summary>
+    public static void AddArchive(AkkaConfigurationBuilder akka, DeclaredGroup declared) => akka.WithHealthCheck(
+        $"raft-{declared.Declaration!.Group}-archive",
+        new NodeCheck(declared, (node, _) => Task.FromResult(
+            node is { WhenStopped.IsCompleted: false } ? declared.Declaration.Archiver?.Problem : null)),
+        HealthStatus.Degraded, ["raft", "archive"], Timeout);
+
     /// <summary>Fails if the node has failed permanently, or its actors do not respond.</summary>
     static async Task<string?> WhyNotLive(RaftGroup? node, CancellationToken cancellationToken)
     {

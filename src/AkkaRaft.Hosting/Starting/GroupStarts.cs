@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
+using AkkaRaft.Hosting.Backups;
 using AkkaRaft.Hosting.Health;
 using AkkaRaft.Hosting.Reading;
 using Microsoft.Extensions.Hosting;
@@ -18,8 +19,9 @@ internal static class GroupStarts
         where TMachine : RaftStateMachine
     {
         var node = new NodeDeclaration(akka, options);
-        var declared = new DeclaredGroup(typeof(TMachine), node.Validate) { UseDevelopment = node.UseDevelopment };
+        var declared = new DeclaredGroup(typeof(TMachine), node.Validate) { Declaration = node };
         NodeChecks.Add(akka, node.Group.Value, declared, Declared.GetOrCreateValue(akka));
+        if (BackupSchedule.HasArchive(options)) NodeChecks.AddArchive(akka, declared);
         // The resolver creates a new state machine each time the node restarts it.
         return Add(akka, declared, (system, resolver) => node.Start(system, resolver, resolver.Props<TMachine>()));
     }
@@ -52,10 +54,14 @@ internal static class GroupStarts
         return [.. all.Select(group => group.Node).OfType<RaftGroup>()];
     }
 
+    /// <summary>The groups that have a node in this process.</summary>
+    public static List<DeclaredGroup> DeclaredNodes(AkkaConfigurationBuilder akka) =>
+        Declared.GetOrCreateValue(akka).FindAll(declared => declared.Declaration is not null);
+
     /// <summary>Runs each node without settings as a single-node cluster.</summary>
     public static void UseDevelopment(AkkaConfigurationBuilder akka, IHostEnvironment environment)
     {
-        foreach (var declared in Declared.GetOrCreateValue(akka)) declared.UseDevelopment?.Invoke(environment);
+        foreach (var declared in Declared.GetOrCreateValue(akka)) declared.Declaration?.UseDevelopment(environment);
     }
 
     /// <summary>Checks the settings of all groups without an ActorSystem, which would open its port.</summary>

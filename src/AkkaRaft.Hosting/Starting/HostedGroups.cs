@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
@@ -13,8 +12,8 @@ internal sealed class DeclaredGroup(Type type, Action<Config, Func<Type, object?
 
     public Type Type => type;
 
-    /// <summary>Applies the Development environment's defaults to the node. Null for a client.</summary>
-    public Action<IHostEnvironment>? UseDevelopment { get; init; }
+    /// <summary>Null for a client.</summary>
+    public NodeDeclaration? Declaration { get; init; }
 
     public Task<HostedGroup> WhenStarted => _started.Task;
 

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Event;
 using Akka.Hosting;
+using AkkaRaft.Archive;
 using AkkaRaft.Hosting.Backups;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Hosting.Stopping;
@@ -30,11 +31,17 @@ internal sealed class NodeDeclaration
 
     public GroupId Group { get; }
 
-    string? GroupOfOptions => _options.Values.GetString(SettingKeys.GroupId, null);
+    /// <summary>Null without a log archive, and until the node has started.</summary>
+    public LogArchiver? Archiver { get; private set; }
+
+    /// <summary>The option <c>Backup:Folder</c>; null if it is not set.</summary>
+    public string? BackupLocation => _options.ValuesOf(OptionScope.Host).GetString(BackupSchedule.FolderKey, null);
 
     /// <summary>The settings that the application has configured so far.</summary>
-    RaftSettings CurrentSettings => RaftSettings.Create(RemotingDefaults.HoconOf(_akka), GroupOfOptions,
+    public RaftSettings CurrentSettings => RaftSettings.Create(RemotingDefaults.HoconOf(_akka), GroupOfOptions,
         new GivenSettings(_options.Values, ImmutableDictionary<string, string>.Empty));
+
+    string? GroupOfOptions => _options.Values.GetString(SettingKeys.GroupId, null);
 
     /// <summary>Defaults to a single node. Runs after all configuration, before the ActorSystem exists.</summary>
     public void UseDevelopment(IHostEnvironment environment)
@@ -49,6 +56,9 @@ internal sealed class NodeDeclaration
 
     public HostedGroup Start(ActorSystem system, IDependencyResolver resolver, Props machine)
     {
+        if (ServiceCommandLine.Arguments is not null)
+            throw new InvalidOperationException("The command line of AkkaRaft needs services.AddRaft(). No node was "
+                + "started.");
         var own = ((ExtendedActorSystem)system).Provider.DefaultAddress;
         if (_developmentFolder is not null && own.Host == "0.0.0.0")
             throw new RaftSettingsException($"Group \"{Group}\" cannot run as a single node. Nothing was started.",
@@ -56,8 +66,8 @@ internal sealed class NodeDeclaration
                     + "the host's start, and listens at all addresses."]);
         var (settings, backups) = Read(system.Settings.Config, system.Name, $"{own.Host}:{own.Port}",
             resolver.GetService);
-        var group = Raft.Get(system)
-            .Start(machine, settings, InjectedOutboxHandlers.In(resolver.GetService<IServiceProvider>()));
+        var group = Raft.Get(system).StartWith(machine, settings,
+            InjectedOutboxHandlers.In(resolver.GetService<IServiceProvider>()), backups?.ArchiveBytes ?? 0);
         var log = Logging.GetLogger(system, typeof(Raft));
         if (_developmentFolder is not null)
             log.Warning("{0}", $"Group \"{Group}\" has no members in its settings, so the Development environment runs "
@@ -66,13 +76,13 @@ internal sealed class NodeDeclaration
                     : "")
                 + $". Nothing is replicated. For a cluster, set {settings.PathOf(SettingKeys.Members)}.");
         if (resolver.GetService(typeof(NodeFailures)) is NodeFailures failures) _ = failures.Watch(group);
-        if (backups is not null)
-            _ = new ScheduledBackups(group, backups, RaftSetup.Of(system).TimeProvider, log).Run();
+        var schedule = backups is null ? null : new ScheduledBackups(group, backups, RaftSetup.Of(system), log);
+        (Archiver, group.Backups) = (schedule?.Archiver, schedule?.Run() ?? Task.CompletedTask);
         return new HostedGroup(Group, group.Client, group);
     }
 
     // Merges and validates the settings. The name is the ActorSystem's, and null until that exists.
-    (RaftSettings, BackupSchedule?) Read(Config system, string? name, string address, Func<Type, object?> services)
+    (RaftSettings, BackupPlan?) Read(Config system, string? name, string address, Func<Type, object?> services)
     {
         var byHocon = RaftSettings.Create(system, GroupOfOptions, null);
         var hocon = new HoconSource(RemotingDefaults.HoconOf(_akka), $"akka.raft.groups.\"{byHocon.GroupId}\"",
@@ -88,7 +98,7 @@ internal sealed class NodeDeclaration
         if (name is not null && _options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, name) is var given
             && given != name)
             errors.Add($"{_options.PathOf(OptionKeys.SystemName)} = {given}: AddAkka calls the system \"{name}\".");
-        var backups = BackupSchedule.Read(_options, settings, errors);
+        var backups = BackupSchedule.Read(_options, settings, services, errors);
         return (Checked(settings, errors), backups);
     }
 

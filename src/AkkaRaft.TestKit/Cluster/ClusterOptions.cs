@@ -48,6 +48,9 @@ public sealed record ClusterOptions
     /// <summary>The newest format of the older AkkaRaft of <see cref="UpgradesLibrary"/>.</summary>
     internal int OlderFormat { get; init; } = Formats.Upgrades;
 
+    /// <inheritdoc cref="Scenario.HasArchive" />
+    internal bool HasArchive { get; init; }
+
     /// <summary>
     /// Whether machines with fields are compared by their snapshots in the simple form, which must then be equal for
     /// equal states. Tables, and a machine that registers a checksum, are always compared. Default false.

@@ -21,7 +21,7 @@ internal static class Fingerprints
     {
         try
         {
-            return node.Machine is { } machine ? Of(node, machine, options) : null;
+            return node.Machine is { } machine ? Of(machine, PayloadCodec.Get(node.Host!.System!), options) : null;
         }
         catch (Exception unreadable) when (unreadable is IOException or InvalidDataException
             && node.Machine?.Replica.Disk is not null)
@@ -31,13 +31,12 @@ internal static class Fingerprints
         }
     }
 
-    static Fingerprint? Of(SimulatedNode node, RaftStateMachine machine, ClusterOptions options)
+    public static Fingerprint? Of(RaftStateMachine machine, IPayloadCodec codec, ClusterOptions options)
     {
         if (options.Fingerprint is { } of) return of(machine)?.ToString() is { } text ? new Fingerprint(text) : null;
         if (!(options.CompareSnapshots || machine.Definition.Checksum is not null || machine.Replica.HasTables)
             || machine.Replica.Compare() is not { } state) return null;
-        var digest = Digester.Slices(new DigestReply(node.Id, DigestRange.All(EntryId.Zero)), state,
-            PayloadCodec.Get(node.Host!.System!)).Last()!;
+        var digest = Digester.Slices(new DigestReply(default, DigestRange.All(EntryId.Zero)), state, codec).Last()!;
         return new Fingerprint($"{digest.Rows} rows with the checksum {digest.Hashes[0]:x16}", digest.Contracts);
     }
 

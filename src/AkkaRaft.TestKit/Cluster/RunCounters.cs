@@ -48,6 +48,9 @@ public sealed record RunCounters
     /// <summary>Times that a handler was made to throw on one replica.</summary>
     public long InjectedHandlerFailures { get; set; }
 
+    /// <summary>Points of a log archive that were restored and compared.</summary>
+    public long Folds { get; set; }
+
     /// <summary>Crashes of nodes.</summary>
     public long Crashes { get; set; }
 
@@ -248,7 +251,8 @@ public sealed record RunCounters
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
         + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
         + $"{Transactions} transactions {RepeatedKeys} repeated keys {SkippedTransactions} skipped, "
-        + $"{Deliveries} deliveries, {ChangesRead} changes read, {Cuts} cuts, {ClockChanges} clock changes, "
+        + $"{Deliveries} deliveries, {ChangesRead} changes read, {Folds} folds, {Cuts} cuts, "
+        + $"{ClockChanges} clock changes, "
         + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} chunks sent {SnapshotGaps} "
         + $"gaps {SnapshotsInstalled} installed {SnapshotStarts} started from {Compactions} compactions, network "
         + $"{MessagesSent} sent {MessagesLost} lost {MessagesHeldUp} delayed {MessagesDuplicated} duplicated, disk "

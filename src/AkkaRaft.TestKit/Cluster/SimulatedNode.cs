@@ -149,6 +149,7 @@ internal sealed class SimulatedNode : INodeObserver
     {
         View.Incarnation++;
         var hasOldLibrary = _world.HasNextRelease && _world.Options.UpgradesLibrary && !RunsNext;
+        var archive = hasOldLibrary ? null : _world.Archive;
         var host = Host = _world.NewHost(Address, Clock, OnTrace);
         var system = Boot(Host, new NodeSetup
         {
@@ -160,7 +161,9 @@ internal sealed class SimulatedNode : INodeObserver
         _codec = PayloadCodec.Get(system);
         _world.Kernel.RunAs(Host,
             () => Group = Raft.Get(system).StartWith(
-                Props.CreateBy(new MachineProducer(this, machine)), settings, outbox));
+                Props.CreateBy(new MachineProducer(() => Made(machine()))), settings, outbox,
+                archive?.Plan.ArchiveBytes ?? 0));
+        archive?.StartOn(this);
         LocalCalls = new LocalCalls(Host, Group!.Client);
         StartNeighbor();
     }
@@ -336,6 +339,7 @@ internal sealed class SimulatedNode : INodeObserver
             foreach (var invariant in History.Invariants) invariant.OnApplied(View, entry, bytes, History.View);
             _checkedView = null;
         });
+        if (Host is not null && Failure.Pending is null) _world.Archive?.Folds.OnApplied(this, entry);
         CheckState();
     }
 
@@ -415,16 +419,5 @@ internal sealed class SimulatedNode : INodeObserver
         AppliedHash = 0;
         AppliedUpTo = LogIndex.Zero;
         return machine;
-    }
-
-    sealed class MachineProducer(SimulatedNode node, Func<RaftStateMachine> machine) : IIndirectActorProducer
-    {
-        public Type ActorType => typeof(RaftStateMachine);
-
-        public ActorBase Produce() => node.Made(machine());
-
-        public void Release(ActorBase actor)
-        {
-        }
     }
 }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using AkkaRaft.Diagnostics;
 using AkkaRaft.Storage;
+using AkkaRaft.TestKit.Archive;
 using AkkaRaft.TestKit.Invariants;
 using AkkaRaft.TestKit.Kernel;
 using AkkaRaft.TestKit.Network;
@@ -49,6 +50,7 @@ internal sealed class SimulatedWorld : IDisposable
         foreach (var node in Nodes)
             (node.History, node.Disk.Owner) = (History, LogMarker.OwnerOf(Settings.ClusterId, GroupId, node.Id));
         Clients = [.. MakeClients()];
+        Archive = options.HasArchive ? new SimulatedArchive(this) : null;
         History.View.Transactions.KeyRetention = Settings.IdempotencyRetention;
         History.View.Transactions.IsResult = (output, result) =>
             TransactionWatcher.IsResult(Serialization.PayloadCodec.Get(ClientHosts[0].System!), output, result);
@@ -67,6 +69,9 @@ internal sealed class SimulatedWorld : IDisposable
     public SimulatedNode[] Nodes { get; }
 
     public SimulatedClient[] Clients { get; }
+
+    /// <summary>Null if the nodes take no scheduled backups.</summary>
+    public SimulatedArchive? Archive { get; }
 
     public List<SimulatedHost> ClientHosts { get; } = [];
 

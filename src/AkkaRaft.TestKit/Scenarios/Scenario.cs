@@ -50,6 +50,9 @@ public sealed class Scenario
 
     internal Func<SimulatedCluster, Cluster.ISimulatedApplication>? Application { get; set; }
 
+    /// <summary>For the library's own tests: the nodes archive their log in a store that fails.</summary>
+    internal bool HasArchive { get; set; }
+
     internal bool HasAutoJoin { get; private set; }
 
     internal double LocalReadShare { get; private set; }

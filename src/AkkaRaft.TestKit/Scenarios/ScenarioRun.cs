@@ -41,6 +41,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
             DoPlan(cluster);
             var isHealed = TryHeal(cluster);
             foreach (var check in scenario.Checks) cluster.Check(check.Of);
+            cluster.World.Archive?.Verify(isHealed);
             if (!plan.IsScript && isHealed) RequireEvents(cluster);
         }
         catch (SimulationFailedException failed)
@@ -77,6 +78,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
         CompareSnapshots = scenario.ComparesSnapshots,
         UpgradesLibrary = plan.UpgradesLibrary,
         OlderFormat = scenario.OlderFormat ?? Formats.Upgrades,
+        HasArchive = scenario.HasArchive,
         RestartStoppedNodes = plan.RestartStoppedNodes,
         SharedDatabase = plan.SharedDatabase,
         WatchThreads = WatchThreads,

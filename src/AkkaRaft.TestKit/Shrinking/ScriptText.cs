@@ -73,6 +73,7 @@ internal static class ScriptText
         Option("CompareSnapshots", scenario.ComparesSnapshots ? "true" : null);
         Option("UpgradesLibrary", plan.UpgradesLibrary ? "true" : null);
         Option("OlderFormat", plan.UpgradesLibrary && scenario.OlderFormat is { } format ? CodeText.Of(format) : null);
+        Option("HasArchive", scenario.HasArchive ? "true" : null);
         Option("RestartStoppedNodes", plan.RestartStoppedNodes ? "true" : null);
         Option("SharedDatabase", plan.SharedDatabase ? "true" : null);
         text.Append("});\n");

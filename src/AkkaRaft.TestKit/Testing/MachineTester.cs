@@ -32,7 +32,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     public MachineTester(Func<T>? make = null, int? version = null, Action<PayloadTypes>? types = null)
     {
         _make = make ?? Activator.CreateInstance<T>;
-        var registry = HostedMachine.NewTypes();
+        var registry = TesterSystem.NewTypes();
         types?.Invoke(registry);
         _codec = registry.Codec;
         _hosted = Host();
@@ -240,7 +240,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     // On the pool: the test's synchronization context may have only the thread that waits here.
     static void Wait(Func<Task> work) => Task.Run(work).GetAwaiter().GetResult();
 
-    HostedMachine Host() => new(_make, _codec, new TesterClock(() => Time));
+    HostedMachine Host() =>
+        new(TesterSystem.Instance, _make, new StartMachine(_codec) { Time = new TesterClock(() => Time) });
 
     EntryId NextId => new(Machine.Replicated.Applied.Next, Term);
 

@@ -2,17 +2,20 @@ using System.CommandLine;
 
 namespace AkkaRaft.Tool;
 
-/// <summary>The options with which <c>log</c> and <c>state</c> choose a folder, a backup or a running group.</summary>
+/// <summary>The options with which <c>log</c> and <c>state</c> choose what they read.</summary>
 internal sealed class DataSource(OperatorProgram app)
 {
     readonly ClientOptionSet _client = new(app, TimeSpan.FromSeconds(10));
 
     readonly Argument<string?> _path = new("path")
     {
-        Description = "The data folder of a stopped process (akka.raft.data-dir), or a backup file. Without it, the "
-            + "running group is read.",
+        Description = "Without it, the running group is read. The data folder of a stopped process "
+            + "(akka.raft.data-dir), or a backup file.",
         Arity = ArgumentArity.ZeroOrOne,
     };
+
+    /// <returns>False for a negative result.</returns>
+    public delegate Task<bool> Printer<in T>(ParseResult result, T source, StreamWriter output);
 
     public Option<bool> Json { get; } = new("--json") { Description = "Print one JSON object per line." };
 
@@ -36,9 +39,11 @@ internal sealed class DataSource(OperatorProgram app)
         }
     }
 
-    public void AddTo(Command command, Func<ParseResult, RaftStoredData, StreamWriter, Task<bool>> ofStored,
-        Func<ParseResult, RaftInspector, StreamWriter, Task<bool>> ofRunning)
+    /// <summary>Adds the options, and runs the function for the source that they choose.</summary>
+    public void AddTo(Command command, Printer<RaftStoredData> ofStored, Printer<RaftInspector> ofRunning,
+        Printer<RaftArchive>? ofArchive = null)
     {
+        if (ofArchive is not null) _path.Description += " Or the folder or s3:// location of a log archive.";
         command.Add(_path);
         command.Add(Json);
         command.Add(Raw);
@@ -46,25 +51,36 @@ internal sealed class DataSource(OperatorProgram app)
         if (!app.ServesAnyGroup) command.Add(_client.Group);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(_path) is not null && _client.NamesCluster(result))
+            if (result.GetValue(_path) is { } path
+                && (_client.NamesPeers(result) || (_client.NamedCluster(result) is not null && !IsArchive(path))))
                 result.AddError("Give either a path, or the options of a running group.");
         });
-        command.SetAction((result, _) => result.GetValue(_path) is { } path
-            ? ReadStored(path, result.GetValue(_client.Group), (data, output) => ofStored(result, data, output))
+        command.SetAction((result, _) => result.GetValue(_path) is { } path ? Read(result, path)
             : ReplicaCommands.Run(app, _client.Read(result),
                 (client, _) => Print(output => ofRunning(result, client.Inspector, output))));
-    }
 
-    static async Task<int> ReadStored(string path, GroupId? group, Func<RaftStoredData, StreamWriter, Task<bool>> print)
-    {
-        try
+        bool IsArchive(string path) => ofArchive is not null && ArchiveCommands.IsArchive(path);
+
+        async Task<int> Read(ParseResult result, string path)
         {
-            using var data = RaftStoredData.Open(path, group);
-            return await Print(output => print(data, output));
-        }
-        catch (Exception refused) when (refused is RaftStorageException or RaftBackupException or ArgumentException)
-        {
-            return ExitCodes.Report(ExitCodes.NotApplied, refused.Message);
+            var group = result.GetValue(_client.Group);
+            try
+            {
+                if (IsArchive(path))
+                {
+                    var archive = await ArchiveCommands.Open(path, _client.NamedCluster(result.CommandResult),
+                        group?.Value);
+                    return await Print(output => ofArchive!(result, archive, output));
+                }
+
+                using var data = RaftStoredData.Open(path, group);
+                return await Print(output => ofStored(result, data, output));
+            }
+            catch (Exception refused) when (refused is RaftStorageException or RaftBackupException or ArgumentException
+                or FormatException)
+            {
+                return ExitCodes.Report(ExitCodes.NotApplied, refused.Message);
+            }
         }
     }
 }

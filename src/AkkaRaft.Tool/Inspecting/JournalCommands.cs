@@ -68,7 +68,8 @@ internal static class JournalCommands
             var page = Page.Read(await client.Query<byte[]>(query.ToBytes()));
             foreach (var entry in page.Entries) yield return entry;
             // What is written meanwhile is left out, or the list might never end.
-            query = query.Following(page) is var rest && rest.Through > page.End ? rest with { Through = page.End } : rest;
+            query = query.Following(page);
+            if (query.Through > page.End) query = query with { Through = page.End };
         }
     }
 
@@ -109,7 +110,7 @@ internal static class JournalCommands
     }
 
     static string? TimeOf(long ticks) => ticks > 0 && ticks <= DateTime.MaxValue.Ticks
-        ? new DateTime(ticks).ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture)
+        ? RaftArchiveRange.TextOf(new DateTimeOffset(ticks, TimeSpan.Zero))
         : null;
 
     static string TextOf(JsonObject line) => string.Join("  ", line.Where(member => member.Value is not null)

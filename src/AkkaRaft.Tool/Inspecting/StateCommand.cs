@@ -89,6 +89,7 @@ internal sealed class StateCommand(OperatorProgram app)
                 : $"{table.Name}  {table.Rows} rows  {table.Bytes} bytes  keys: {table.KeyShape}");
         }
 
+        await output.FlushAsync();
         StderrLogger.Say(tables.Count > 0 ? "To print the rows of one, add --table NAME."
             : "The state machine has no tables. To see a state in fields, take a backup and give its path.");
         return tables.Count > 0;
@@ -107,10 +108,12 @@ internal sealed class StateCommand(OperatorProgram app)
                 break;
             }
 
-            await output.WriteLineAsync(result.GetValue(_source.Json) ? StoredText.JsonOf(row) : StoredText.TextOf(row));
+            await output.WriteLineAsync(
+                result.GetValue(_source.Json) ? StoredText.JsonOf(row) : StoredText.TextOf(row));
             (count, last) = (count + 1, row.Key);
         }
 
+        await output.FlushAsync();
         return count;
     }
 }

@@ -5,11 +5,11 @@ namespace AkkaRaft.Tool;
 /// <summary>Formats log entries and rows, as text or as JSON lines.</summary>
 internal static class StoredText
 {
-    public static bool IsOf(RaftStoredEntry entry, string? type) => type is null || entry.Kind == type
-        || entry.Type == type || entry.Type?.Split('.', '+')[^1] == type;
+    public static bool IsOf(RaftStoredEntry entry, string? type) => type is null
+        || new[] { entry.Kind, entry.Type, entry.Type?.Split('.', '+')[^1] }
+            .Contains(type, StringComparer.OrdinalIgnoreCase);
 
-    static string TimeOf(RaftStoredEntry entry) =>
-        entry.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
+    static string TimeOf(RaftStoredEntry entry) => RaftArchiveRange.TextOf(entry.Time);
 
     public static string TextOf(RaftStoredEntry entry)
     {

@@ -47,8 +47,8 @@ internal static class AccessPolicy
         rules.Add("ZQ", Request(Right.Operate, "a read of raw data"));
         // MB is checked message by message, so its row applies only to a bundle inside a bundle. ND is written past
         // the filter.
-        foreach (var manifest in "VQ VR AE AR IS IR TN RQ RY GR PU NX JP AS EW UQ UR DQ DR WQ WR MB ND XX".Split(' '))
-            rules.Add(manifest, OfNodes);
+        const string BetweenNodes = "VQ VR AE AR IS IR TN RQ RY GR PU NX JP AS AP EW UQ UR DQ DR WQ WR MB ND XX";
+        foreach (var manifest in BetweenNodes.Split(' ')) rules.Add(manifest, OfNodes);
         return rules.ToFrozenDictionary();
 
         void Pair(string request, string reply, Right right, string title)

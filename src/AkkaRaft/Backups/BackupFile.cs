@@ -24,7 +24,7 @@ internal sealed class BackupFile(FileStream file, BackupHeader header, long cont
     /// unreadable.</exception>
     public static BackupFile Open(string path, CancellationToken cancellation = default)
     {
-        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        BackupStore.RequireLocal(path);
         FileStream? file = null;
         try
         {
@@ -69,7 +69,7 @@ internal sealed class BackupFile(FileStream file, BackupHeader header, long cont
     static BackupFile Verify(FileStream file, CancellationToken cancellation)
     {
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var header = ReadHeader(file, sha256);
+        var header = ReadHeader(file, file.Name, sha256);
         var contentAt = file.Position;
         // Subtracts, because a header may claim a length with which a sum would overflow.
         var rest = file.Length - contentAt - BackupFormat.DigestBytes;
@@ -101,29 +101,31 @@ internal sealed class BackupFile(FileStream file, BackupHeader header, long cont
         return new BackupFile(file, header, contentAt, Convert.ToHexStringLower(sha256.GetCurrentHash()));
     }
 
-    static BackupHeader ReadHeader(FileStream file, IncrementalHash sha256)
+    /// <summary>Reads and verifies only the header, from a stream with the beginning of a backup.</summary>
+    /// <exception cref="RaftBackupException">As for <see cref="Open"/>.</exception>
+    public static BackupHeader ReadHeader(Stream file, string name, IncrementalHash? sha256 = null)
     {
         var start = new byte[BackupFormat.Magic.Length + BackupFormat.LengthBytes];
         var got = file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         var named = Math.Min(got, BackupFormat.Magic.Length);
         if (got == 0 || !start.AsSpan(0, named).SequenceEqual(BackupFormat.Magic[..named]))
-            throw NotABackup(file.Name, got == 0);
-        if (got < start.Length) throw Truncated(file.Name, $"it has {got} bytes");
+            throw NotABackup(name, got == 0);
+        if (got < start.Length) throw Truncated(name, $"it has {got} bytes");
         var length = BinaryPrimitives.ReadInt32LittleEndian(start.AsSpan(BackupFormat.Magic.Length));
         if (length is < 1 or > BackupFormat.MaxHeaderBytes)
-            throw Corrupt(file.Name, $"its header would have {length} bytes");
+            throw Corrupt(name, $"its header would have {length} bytes");
 
         var bytes = new byte[start.Length + length + BackupFormat.HeaderHashBytes];
         start.CopyTo(bytes, 0);
         var rest = bytes.AsSpan(start.Length);
         if (file.ReadAtLeast(rest, rest.Length, throwOnEndOfStream: false) < rest.Length)
-            throw Truncated(file.Name, $"it has {file.Length} bytes, and even its header is incomplete");
-        sha256.AppendData(bytes);
+            throw Truncated(name, $"it has {file.Length} bytes, and even its header is incomplete");
+        sha256?.AppendData(bytes);
         var hashAt = bytes.Length - BackupFormat.HeaderHashBytes;
         var stored = BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(hashAt));
         if (XxHash64.HashToUInt64(bytes.AsSpan(0, hashAt)) != stored)
-            throw Corrupt(file.Name, "its header does not have the checksum that was written with it");
-        return Parse(file.Name, bytes.AsSpan(start.Length, length));
+            throw Corrupt(name, "its header does not have the checksum that was written with it");
+        return Parse(name, bytes.AsSpan(start.Length, length));
     }
 
     static BackupHeader Parse(string path, ReadOnlySpan<byte> bytes)

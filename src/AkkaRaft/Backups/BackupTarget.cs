@@ -37,7 +37,7 @@ internal sealed class BackupFileTarget(string path, bool overwrite, Action<strin
     /// <exception cref="RaftBackupException">The file exists, or the folder is not writable.</exception>
     public static BackupFileTarget Open(string path, bool overwrite, Action<string>? syncFolder = null)
     {
-        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        BackupStore.RequireLocal(path);
         var target = new BackupFileTarget(Path.GetFullPath(path), overwrite, syncFolder ?? DurableFolder.Sync);
         target.CheckFree();
         // Finds a write error before any request to the cluster.

@@ -29,6 +29,12 @@ public enum RaftBackupFailure
 
     /// <summary>No node sent a complete snapshot in time.</summary>
     NotSent,
+
+    /// <summary>The log archive cannot restore that point, or has several that fit.</summary>
+    NotInArchive,
+
+    /// <summary>The state machine cannot apply the archived entries, or computes another state from them.</summary>
+    NotReplayable,
 }
 
 /// <summary>A backup failed, or a file is not usable as one. The group is unchanged. Only a file that

@@ -423,6 +423,10 @@ public sealed class RaftClient : IAsyncDisposable
         CancellationToken cancellationToken = default) =>
         _backups.Backup(stream, options, progress, timeout, cancellationToken);
 
+    /// <inheritdoc cref="BackupClient.Backup(IBackupStore, Func{LogIndex, string}, CancellationToken)" />
+    internal Task<RaftBackup> BackupTo(IBackupStore store, Func<LogIndex, string> nameOf,
+        CancellationToken cancellation) => _backups.Backup(store, nameOf, cancellation);
+
     /// <summary>
     /// Reads a change feed in order, with no gap or repeat, and then waits for further changes. It continues through
     /// failovers and outages until it is canceled. A slow consumer slows only itself.

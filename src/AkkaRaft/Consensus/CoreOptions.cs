@@ -63,6 +63,9 @@ internal sealed record CoreOptions
     /// <summary>Entries up to here leave the log as soon as a snapshot covers them, however few they are.</summary>
     public LogIndex Obsolete { get; init; }
 
+    /// <summary>The most log to keep for the archive (<see cref="ArchiveHold"/>); 0 without an archive.</summary>
+    public long ArchiveBytes { get; init; }
+
     /// <summary>Whether a group that this node begins runs its handlers on the leader.</summary>
     public bool BeginsTransactional { get; init; }
 

@@ -194,3 +194,6 @@ internal sealed record AnnounceCommit : Input
 {
     public static readonly AnnounceCommit Instance = new();
 }
+
+/// <summary>The log archive has the entries up to this one (<see cref="ArchiveHold"/>).</summary>
+internal sealed record Archived(LogIndex Last) : Input;

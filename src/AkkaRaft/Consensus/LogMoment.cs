@@ -40,6 +40,9 @@ internal static class Formats
     /// <summary>The same format, for handlers that run on the leader.</summary>
     public const int Transactions = Containment;
 
+    /// <summary>The same format, for the log archive.</summary>
+    public const int Archive = Containment;
+
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = Containment;
 }

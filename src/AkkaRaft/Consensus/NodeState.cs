@@ -160,6 +160,8 @@ internal sealed class NodeState
     /// <summary>Entries up to here are compacted once a snapshot covers them: no peer should replay them.</summary>
     public LogIndex Obsolete { get; set; }
 
+    public ArchiveHold Archive { get; } = new();
+
     /// <summary>The last index sent to the state machine.</summary>
     public LogIndex Applying { get; set; }
 

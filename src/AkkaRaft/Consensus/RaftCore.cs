@@ -118,6 +118,10 @@ internal sealed class RaftCore
             case AnnounceCommit:
                 if (_node.Role == RaftRole.Leader) LeaderReplication.SendReadRound(_node, effects);
                 break;
+            case Archived archived:
+                _node.Archive.Last = archived.Last;
+                SnapshotTaking.Compact(_node, effects);
+                break;
             case CheckLeadership:
                 break;
             default:

@@ -24,6 +24,15 @@ internal sealed class BackupMetrics : IDisposable
 
     public static IEnumerable<Measurement<double>> Delays => Nodes.Keys.SelectMany(node => node.Since(node._known.Due));
 
+    public static IEnumerable<Measurement<double>> ArchiveLags => Nodes.Keys.SelectMany(node =>
+        node.Archive?.Invoke() is var (lag, _) ? [new(lag.TotalSeconds, node._node)] : (Measurement<double>[])[]);
+
+    public static IEnumerable<Measurement<long>> ArchiveGaps => Nodes.Keys.SelectMany(node =>
+        node.Archive?.Invoke() is var (_, gaps) ? [new(gaps, node._node)] : (Measurement<long>[])[]);
+
+    /// <summary>Reads the log archive's figures; null without an archive.</summary>
+    public Func<(TimeSpan Lag, long Gaps)>? Archive { get; init; }
+
     public void Set(DateTimeOffset? newest, DateTimeOffset due) => _known = new Known(newest, due);
 
     public void Dispose() => Nodes.TryRemove(this, out _);

@@ -102,6 +102,12 @@ internal static class RaftMeter
         Meter.CreateObservableGauge("akkaraft.backup.overdue",
         () => BackupMetrics.Delays, "s", "Time since the next backup was due in a node's backup folder, else 0.");
 
+    public static readonly ObservableGauge<double> ArchiveLag = Meter.CreateObservableGauge("akkaraft.archive.lag",
+        () => BackupMetrics.ArchiveLags, "s", "Time since the log archive could restore all that a leader committed.");
+
+    public static readonly ObservableCounter<long> ArchiveGaps = Meter.CreateObservableCounter("akkaraft.archive.gaps",
+        () => BackupMetrics.ArchiveGaps, "{gap}", "Times that a leader could not continue the log archive's chain.");
+
     /// <summary>Whether a listener needs the gauges that are sampled at each tick.</summary>
     public static bool NeedsSamples =>
         ApplyLag.Enabled || PeerLag.Enabled || SnapshotSize.Enabled || IsRepairing.Enabled;

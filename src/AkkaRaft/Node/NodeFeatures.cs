@@ -86,6 +86,7 @@ internal sealed class NodeFeatures
             new OutputGate(context, All, confirmations, witness, Doubt, health, reads, Replay),
             witness,
             new BackupTraffic(context, node, requests, hints, Doubt),
+            new ArchiveFeed(context, node, requests, peers),
             Transfers,
             failures,
             fragments,
@@ -137,6 +138,7 @@ internal sealed class NodeFeatures
             settings.ToCoreOptions() with
             {
                 TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
+                ArchiveBytes = options.ArchiveBytes,
                 BeginsTransactional = ready.Admitted.Machine.TransactionsSince == 1,
                 TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
                 QuiesceAfter = options.Heartbeats is null ? null : settings.RestAfter,

@@ -68,3 +68,38 @@ internal sealed record RestartAfterTransfer : INoSerializationVerificationNeeded
 internal sealed record NodeIsReady(RaftNodeReady Ready) : INoSerializationVerificationNeeded;
 
 internal sealed record NodeFailed(Exception Cause) : INoSerializationVerificationNeeded;
+
+/// <summary>Archiver to its node: read committed entries. The answer is null unless the node leads.</summary>
+/// <param name="From">The first entry to read.</param>
+/// <param name="MaxBytes">The most bytes, unless the first entry has more.</param>
+internal sealed record ReadCommitted(LogIndex From, int MaxBytes) : INoSerializationVerificationNeeded
+{
+    /// <summary>Whether it is a linearizable read, which sees all that any leader had committed before.</summary>
+    public bool IsLinearizable { get; init; }
+
+    /// <summary>Until the next read: gets the committed entries from <c>From</c> on if the leadership ends.</summary>
+    public Action<IReadOnlyList<LogEntry>>? OnStepDown { get; init; }
+
+    public TaskCompletionSource<CommittedPage?> Answer { get; } =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+}
+
+/// <summary>A part of a leader's committed log.</summary>
+/// <param name="Term">The leader's term.</param>
+/// <param name="History">The id of the group's history; 0 while the group's format has no archive.</param>
+/// <param name="First">The first index that is not compacted.</param>
+/// <param name="Committed">The commit index.</param>
+/// <param name="Obsolete">The last entry that a later build may be unable to replay.</param>
+/// <param name="Entries">None if the first is compacted, or not committed.</param>
+internal sealed record CommittedPage(Term Term, ulong History, LogIndex First, LogIndex Committed, LogIndex Obsolete,
+    IReadOnlyList<LogEntry> Entries) : INoSerializationVerificationNeeded
+{
+    /// <summary>The snapshot that ends just before the log, as one that a leader has sent does; else null.</summary>
+    public SnapshotMeta? Before { get; init; }
+
+    /// <summary>The time of the first entry that the archive lacks; null if there is none, or it is unknown.</summary>
+    public DateTimeOffset? UnarchivedSince { get; init; }
+}
+
+/// <summary>Archiver to its node: the archive has the entries up to this one.</summary>
+internal sealed record SegmentStored(LogIndex Last) : INoSerializationVerificationNeeded;

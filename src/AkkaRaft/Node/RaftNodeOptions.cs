@@ -75,6 +75,9 @@ internal sealed record RaftNodeOptions
     /// <summary>Reports the end of a leader's process; null if this node always waits for the timeout.</summary>
     public ProcessWatch? Processes { get; init; }
 
+    /// <inheritdoc cref="CoreOptions.ArchiveBytes" />
+    public long ArchiveBytes { get; init; }
+
     /// <summary>The highest format that the node announces it can read.</summary>
     public int HighestFormat { get; init; } = Formats.Newest;
 

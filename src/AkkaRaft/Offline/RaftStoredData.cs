@@ -41,7 +41,7 @@ public sealed class RaftStoredData : IDisposable
     /// <exception cref="RaftBackupException">The file is not an intact backup.</exception>
     public static RaftStoredData Open(string path, GroupId? group = null)
     {
-        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        BackupStore.RequireLocal(path);
         if (!File.Exists(path)) return OpenFolder(Path.GetFullPath(path), group);
         var backup = BackupFile.Open(path);
         if (group is null || group == backup.Header.Group)
@@ -145,8 +145,7 @@ public sealed class RaftStoredData : IDisposable
     {
         if (_snapshot is null) yield break;
         using var pieces = _content().GetEnumerator();
-        var reader = new SnapshotReader(_snapshot,
-            _ => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(pieces.MoveNext() ? [pieces.Current] : []));
+        var reader = SnapshotReader.Of(_snapshot, pieces);
         var header = await SnapshotLayout.ReadHeader(reader).NoContext();
         await SnapshotLayout.Restore(reader, new ReplicatedState()).NoContext();
         switch (header.Form)

@@ -53,6 +53,7 @@ internal static class WireMessages
         Of<BackupReply, Proto.BackupReply>("KR", BackupMessageFormat.Write, BackupMessageFormat.Read),
         Of<BackupChunkRequest, Proto.BackupChunkRequest>("KP", BackupMessageFormat.Write, BackupMessageFormat.Read),
         Of<BackupChunk, Proto.BackupChunk>("KC", BackupMessageFormat.Write, BackupMessageFormat.Read),
+        Of<ArchiveProgress, Proto.ArchiveProgress>("AP", MessageWriter.Write, MessageReader.Read),
         Of<PieceRequest, Proto.PieceRequest>("FQ", MessageWriter.Write, MessageReader.Read),
         Of<Piece, Proto.Piece>("FR", MessageWriter.Write, MessageReader.Read),
         Of<VerifyRequest, Proto.VerifyRequest>("CQ", MessageWriter.Write, MessageReader.Read),

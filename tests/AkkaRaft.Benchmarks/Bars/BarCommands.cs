@@ -9,6 +9,7 @@ internal static class BarCommands
         new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
+            Archive(),
             Transactions(), FailOver(), Process() };
 
     static Command Recovery()
@@ -72,6 +73,17 @@ internal static class BarCommands
     static Command Persistence() => New(OwnBar.Persistence,
         "Persistent actors, beside Akka.Persistence.Sql on PostgreSQL with two standbys.", [],
         (run, _) => PersistenceBar.Measure(run));
+
+    static Command Archive()
+    {
+        var parts = new Option<ArchivePart[]>("--part")
+        {
+            DefaultValueFactory = _ => Enum.GetValues<ArchivePart>(), AllowMultipleArgumentsPerToken = true,
+            Description = "What to measure.",
+        };
+        return New(OwnBar.Archive, "The cost of the log archive, and the speed and the memory of a fold.", [parts],
+            (run, parsed) => ArchiveBar.Measure(run, parsed.GetRequiredValue(parts)));
+    }
 
     static Command LargeJournal()
     {

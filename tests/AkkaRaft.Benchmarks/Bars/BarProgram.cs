@@ -13,6 +13,7 @@ internal static class BarProgram
     {
         LongLog.Kind => LongLog.Run(arguments[0], arguments[1], arguments[2], arguments.ElementAtOrDefault(3)),
         RecoveringNode.Kind => RecoveringNode.Run(arguments[0], arguments[1], arguments.ElementAtOrDefault(2)),
+        ArchiveBar.FoldKind => ArchiveBar.Fold(arguments[0], arguments[1], arguments[2]),
         LargeTable.Kind => LargeTable.Run(arguments[0]),
         Persisting.PersistingNode.Kind =>
             Persisting.PersistingNode.Run(arguments[0], arguments[1], arguments[2], arguments[3]),

@@ -35,7 +35,8 @@ internal static class LongLog
     /// <summary>Ends a node. One with tables must not stop cleanly: it would replace its log by a snapshot.</summary>
     public static async Task End(RaftGroup group, bool hasTables)
     {
-        if ((await group.GetStatus()).Snapshot.Last is { } last)
+        // An archive's first backup has taken one before the first command.
+        if ((await group.GetStatus()).Snapshot.Last is { Index.Value: > 10 } last)
             throw new InvalidOperationException($"The node has a snapshot at {last}, and would not replay its log.");
         if (hasTables) Environment.Exit(0);
         await group.Stop();
@@ -46,12 +47,15 @@ internal static class LongLog
     {
         using var system = NewSystem();
         var begun = Stopwatch.GetTimestamp();
-        var group = AkkaRaft.Raft.Get(system).Start(RaftNodeProgram.MachineOf(ledger), Settings(system, data));
+        var archive = ArchivingNode.Folder;
+        var group = ArchivingNode.Start(system, RaftNodeProgram.MachineOf(ledger), Settings(system, data), archive);
         await group.WhenReady;
+        if (archive is not null) await ArchivingNode.WhenArchived(archive);
         foreach (var some in Enumerable.Range(0, Number(entries)).Chunk(Number(perEvent)))
             await Task.WhenAll(some.Select(number => group.Propose<object?>(
                 ledger is null ? Command(number) : (object)Ledger.DepositTo(number % LoadRequest.Keys))));
         var seconds = Stopwatch.GetElapsedTime(begun).TotalSeconds;
+        if (archive is not null) await ArchivingNode.WhenArchived(archive, (await group.GetStatus()).CommitIndex);
         var bytes = Directory.EnumerateFiles(LogStorage.FolderIn(data)).Sum(file => new FileInfo(file).Length);
         await Console.Out.WriteLineAsync(JsonSerializer.Serialize(new WrittenLog(seconds, bytes)));
         await End(group, hasTables: ledger is not null);

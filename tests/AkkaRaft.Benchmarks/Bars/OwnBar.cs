@@ -48,6 +48,10 @@ internal sealed record OwnBar(
         new("large-journal", "A journal beyond the memory", 1, 0,
             run => LargeJournalBar.Measure(run, LargeJournalBar.Millions));
 
+    /// <summary>It needs 15 GB of disk.</summary>
+    public static OwnBar Archive { get; } =
+        new("archive", "The log archive", 9, 1, run => ArchiveBar.Measure(run, Enum.GetValues<ArchivePart>()));
+
     public static OwnBar Idle { get; } = new("idle", "An idle group", 5, 20, IdleBar.Measure);
 
     public static OwnBar Groups { get; } =
@@ -67,7 +71,7 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal];
+        Template, LargeJournal, Archive];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

@@ -17,6 +17,9 @@ internal static class PersistingNode
 
     const int Shards = 30;
 
+    static readonly Config WithoutOwnNode = ConfigurationFactory.ParseString("akka.persistence.raft.mode = client")
+        .WithFallback(Persistence.Setup.GroupDefaults.ForNode("persistence", _ => false));
+
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     /// <param name="run">Has the folder.</param>
@@ -49,10 +52,12 @@ internal static class PersistingNode
             }
             {{SqlJournal}} { connection-string = "{{database}}", provider-name = "PostgreSQL.15", auto-initialize = on }
             """)
+            .WithFallback(ArchivingNode.Folder is null ? Config.Empty : WithoutOwnNode)
             .WithFallback(RaftPersistence.DefaultConfig())
             .WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address))
             .WithFallback(ClusterSharding.DefaultConfig()).WithFallback(SqlPersistence.DefaultConfiguration);
         using var system = ActorSystem.Create(RaftHocon.SystemName, config);
+        if (ArchivingNode.Folder is { } archive) StartWithArchive(system, archive);
         var isUp = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Akka.Cluster.Cluster.Get(system).RegisterOnMemberUp(isUp.SetResult);
         await isUp.Task;
@@ -64,6 +69,10 @@ internal static class PersistingNode
         await WorkerProgram.Serve(null, order => probes.Run(order) ?? Carry(order, regions[order.Journal]));
         return 0;
     }
+
+    // Only a host archives, so the plug-ins are a client of this node, which has their defaults.
+    static void StartWithArchive(ActorSystem system, string archive) => ArchivingNode.Start(system,
+        Props.Create(() => new PersistenceMachine()), RaftSettings.Create(system, "persistence"), archive);
 
     static async Task<long> Carry(PersistOrder order, IActorRef region)
     {

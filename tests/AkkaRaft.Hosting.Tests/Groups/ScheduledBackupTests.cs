@@ -1,8 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Akka.Event;
+using Akka.Hosting;
+using AkkaRaft.Archive;
 using AkkaRaft.Hosting.Backups;
 using Cronos;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Time.Testing;
 
 namespace AkkaRaft.Hosting.Tests.Groups;
@@ -56,18 +59,61 @@ public sealed class ScheduledBackupTests : HostedTest
     }
 
     [Fact]
-    public void A_cluster_that_was_bootstrapped_again_never_deletes_its_predecessors_backups()
+    public async Task A_cluster_that_was_bootstrapped_again_never_deletes_its_predecessors_backups()
     {
-        var folder = new BackupFolder(Folder, new ClusterId(_cluster), new GroupId("g"));
+        var plan = BackupSchedule.PlanOf(BackupStore.Open(Folder), CronExpression.Hourly, keep: 2);
         foreach (var index in (int[])[100, 200, 300, 3, 150, 450, 600, 700])
         {
             _time.Advance(TimeSpan.FromHours(1));
-            File.WriteAllText(folder.Begin(_time.GetUtcNow()), "");
-            folder.Complete(_time.GetUtcNow(), new LogIndex(index));
-            folder.Prune(keep: 2, _time.GetUtcNow());
+            var name = BackupName.Of(new ClusterId(_cluster), new GroupId("g"), _time.GetUtcNow(), new LogIndex(index));
+            await plan.Store.Write(name, _ => Task.CompletedTask, default);
+            await Retention.Prune(plan, await BackupName.List(plan.Store, "", default), _time.GetUtcNow(), default);
         }
 
         Files.Select(file => file.Split('+', '.')[3]).ShouldBe(["200", "300", "3", "600", "700"]);
+    }
+
+    [Fact]
+    public async Task An_archive_that_lags_shows_in_the_metric_and_the_health_check_until_its_store_works_again()
+    {
+        File.WriteAllText(Folder, "a file is in the way");
+        var clock = new SkippingClock();
+        // The store is a service of the application.
+        var host = await App.Start(akka => akka.AddSetup(RaftSetup.Create().WithTimeProvider(clock))
+            .WithRaft<Tally>(App.Alone() + (options =>
+            {
+                (options.ClusterId, options.DataDir) = (_cluster, Path.Combine(App.Folder, "data"));
+                (options.Backup.Folder, options.Backup.Archive) = ("vault", true);
+            })), builder => builder.Services.AddKeyedSingleton("vault", BackupStore.Open(Folder)));
+        await host.Services.GetRequiredService<IRaft<Tally>>().Propose(new Increase(1), HostedApp.Patience);
+
+        var lagging = await WhenHealthIs(HealthStatus.Degraded);
+        lagging.Description.ShouldNotBeNull().ShouldContain("cannot restore the last");
+        Gauge("akkaraft.archive.lag").ShouldNotBeNull().ShouldBeGreaterThan(60);
+
+        File.Delete(Folder);
+        await WhenHealthIs(HealthStatus.Healthy);
+        Directory.GetFiles(Folder, "*.segment", SearchOption.AllDirectories).ShouldNotBeEmpty();
+
+        Task<HealthReportEntry> WhenHealthIs(HealthStatus wanted) => Eventually.Holds($"{wanted}", async () =>
+        {
+            if (wanted == HealthStatus.Degraded) clock.Skip(TimeSpan.FromSeconds(61));
+            return (await host.Services.GetRequiredService<HealthCheckService>()
+                .CheckHealthAsync(check => check.Tags.Contains("archive"))).Entries.Single().Value;
+        }, entry => entry.Status == wanted);
+    }
+
+    [Theory]
+    [InlineData("", "scheduled backups need a folder")]
+    [InlineData("s3://bucket/orders", "needs the package AkkaRaft.S3")]
+    [InlineData("https://key:hidden@bucket/orders", "must be a folder, or begin with s3://")]
+    public async Task An_archive_without_a_usable_location_fails_the_start(string location, string error)
+    {
+        var refused = await Should.ThrowAsync<RaftSettingsException>(App.Start(akka => akka.WithRaft<Tally>(App.Alone()
+            + (options => (options.Backup.Folder, options.Backup.Archive) = (location, true)))));
+
+        refused.Message.ShouldContain(error);
+        refused.Message.ShouldNotContain("hidden");
     }
 
     async Task Begin()
@@ -76,8 +122,8 @@ public sealed class ScheduledBackupTests : HostedTest
             (options.ClusterId, options.DataDir) = (_cluster, Path.Combine(App.Folder, "data")))));
         var group = await host.Services.GetRequiredService<IRaft<Tally>>().GetGroup();
         await group.Propose(new Increase(1), HostedApp.Patience);
-        _ = new ScheduledBackups(group, new BackupSchedule(Folder, CronExpression.Hourly, Keep: 2), _time,
-            NoLogger.Instance).Run();
+        _ = new ScheduledBackups(group, BackupSchedule.PlanOf(BackupStore.Open(Folder), CronExpression.Hourly, keep: 2),
+            RaftSetup.Create().WithTimeProvider(_time), NoLogger.Instance).Run();
     }
 
     // The schedule may set its timer only after the clock has moved.
@@ -103,5 +149,14 @@ public sealed class ScheduledBackupTests : HostedTest
         listener.Start();
         listener.RecordObservableInstruments();
         return values.SingleOrDefault();
+    }
+
+    sealed class SkippingClock : TimeProvider
+    {
+        long _skipped;
+
+        public void Skip(TimeSpan time) => Interlocked.Add(ref _skipped, (long)time.TotalSeconds * TimestampFrequency);
+
+        public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skipped);
     }
 }

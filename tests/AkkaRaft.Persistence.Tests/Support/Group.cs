@@ -14,6 +14,8 @@ internal sealed class Group(int size = 1, string hocon = "") : IAsyncDisposable
 
     public DirectoryInfo Folder { get; } = Directory.CreateTempSubdirectory("akkaraft-persistence-");
 
+    string Members => string.Join(',', _ports.Select((port, place) => $"\"{place + 1}=127.0.0.1:{port}\""));
+
     public static RaftGroup NodeOf(ActorSystem system) => Raft.Get(system).Group("persistence");
 
     /// <summary>Until the result is disposed, the node commits commands but does not apply them.</summary>
@@ -26,6 +28,10 @@ internal sealed class Group(int size = 1, string hocon = "") : IAsyncDisposable
     }
 
     public ActorSystem Node(int id = 1, string more = "") => Start(ConfigOf(id, more));
+
+    /// <summary>Lets the tool find the group when it runs in <see cref="Folder"/>, as beside a service.</summary>
+    public void WriteAppSettings() => File.WriteAllText(Path.Combine(Folder.FullName, "appsettings.json"),
+        $$"""{ "Raft": { "ClusterId": "test", "GroupId": "persistence", "ContactPoints": [{{Members}}] } }""");
 
     public ActorSystem Client(string more = "") => Start(ClientConfig(more));
 
@@ -54,7 +60,7 @@ internal sealed class Group(int size = 1, string hocon = "") : IAsyncDisposable
         akka.raft {
           cluster-id = test
           node-id = {{id}}
-          members = [{{string.Join(',', _ports.Select((port, place) => $"\"{place + 1}=127.0.0.1:{port}\""))}}]
+          members = [{{Members}}]
           data-dir = "{{Path.Combine(Folder.FullName, $"{id}").Replace('\\', '/')}}"
           transfer-on-stop = off
         }

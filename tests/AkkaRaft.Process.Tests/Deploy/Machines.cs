@@ -68,7 +68,7 @@ internal sealed class Machines : IAsyncDisposable
         foreach (var host in hosts)
         {
             var log = new OutputLog(Path.Combine(_folder, $"start-{++_starts}-orders-{host}.log"));
-            _running[host] = ChildProcess.Start(On(host, "Deployed.dll"), log, onOutput: log.Add);
+            _running[host] = ChildProcess.Start(On(host, "dotnet", "Deployed.dll"), log, onOutput: log.Add);
         }
     }
 
@@ -81,9 +81,14 @@ internal sealed class Machines : IAsyncDisposable
         await process.DisposeAsync();
     }
 
-    public async Task LoseVolume(int host)
+    public async Task Kill(int host)
     {
         if (_running.Remove(host, out var process)) await process.DisposeAsync();
+    }
+
+    public async Task LoseVolume(int host)
+    {
+        await Kill(host);
         Directory.Delete(VolumeOf(host), recursive: true);
     }
 
@@ -112,18 +117,30 @@ internal sealed class Machines : IAsyncDisposable
     }
 
     /// <summary>Runs <c>akkaraft</c> beside the service, as <c>kubectl exec</c> does.</summary>
-    public async Task<HashmapRun> Tool(int host, params string[] arguments)
+    public Task<HashmapRun> Tool(int host, params string[] arguments) => Run(host, ["dotnet", ToolFile, .. arguments]);
+
+    /// <summary>Runs commands of the manual beside the service, and returns their output.</summary>
+    public async Task<string> Succeeds(int host, string commands)
     {
-        await using var tool = ChildProcess.Start(
-            On(host, [Path.Combine(Built("src", "AkkaRaft.Tool"), "AkkaRaft.Tool.dll"), .. arguments]));
-        var exitCode = await tool.Exited.WaitAsync(ClusterTest.Patience);
-        return new HashmapRun(exitCode, string.Join('\n', tool.Output.Lines), tool.Errors.Lines);
+        var run = await Run(host, ["bash", "-ec", $"akkaraft() {{ dotnet '{ToolFile}' \"$@\"; }}\n"
+            + commands.Replace("Service.dll", "Deployed.dll", StringComparison.Ordinal)]);
+        run.ExitCode.ShouldBe(0, $"{commands}\n{run}");
+        return run.Output;
     }
 
     public async ValueTask DisposeAsync()
     {
         foreach (var process in _running.Values) await process.DisposeAsync();
         _http.Dispose();
+    }
+
+    static string ToolFile => Path.Combine(Built("src", "AkkaRaft.Tool"), "AkkaRaft.Tool.dll");
+
+    async Task<HashmapRun> Run(int host, string[] command)
+    {
+        await using var process = ChildProcess.Start(On(host, command));
+        var exitCode = await process.Exited.WaitAsync(2 * ClusterTest.Patience);
+        return new HashmapRun(exitCode, string.Join('\n', process.Output.Lines), process.Errors.Lines);
     }
 
     static string Built(string top, string project) =>
@@ -145,7 +162,7 @@ internal sealed class Machines : IAsyncDisposable
             for top in /var/lib /var/backups; do mount -t tmpfs none $top; mkdir $top/orders; done
             mount --bind '{VolumeOf(host)}' /var/lib/orders
             mount --bind '{Backups}' /var/backups/orders
-            exec dotnet "$@"
+            exec "$@"
             """;
         var start = new ProcessStartInfo("unshare", ["--uts", "--mount", "sh", "-ec", script, "sh", .. program])
         {

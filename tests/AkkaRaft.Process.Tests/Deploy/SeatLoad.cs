@@ -6,15 +6,15 @@ namespace AkkaRaft.Process.Tests.Deploy;
 internal sealed class SeatLoad : IAsyncDisposable
 {
     readonly Machines _machines;
-    readonly ConcurrentQueue<long> _acknowledged = [];
+    readonly ConcurrentQueue<(long Seat, DateTime At)> _acknowledged = [];
     readonly Task[] _callers;
 
     volatile bool _isOver;
     long _next;
 
-    public SeatLoad(Machines machines)
+    public SeatLoad(Machines machines, long afterSeat = 0)
     {
-        _machines = machines;
+        (_machines, _next) = (machines, afterSeat);
         _callers = [Task.Run(Call), Task.Run(Call)];
     }
 
@@ -26,7 +26,12 @@ internal sealed class SeatLoad : IAsyncDisposable
         return Eventually.Holds("more acknowledged writes", () => Acknowledged > before + 20);
     }
 
-    public Task VerifyAt(int host) => Parallel.ForEachAsync(_acknowledged,
+    /// <summary>The seats that were acknowledged before a time.</summary>
+    public List<long> SeatsBefore(DateTime time) =>
+        [.. _acknowledged.Where(write => write.At < time).Select(write => write.Seat)];
+
+    public Task VerifyAt(int host, DateTime? before = null) => Parallel.ForEachAsync(
+        SeatsBefore(before ?? DateTime.MaxValue),
         new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (seat, _) =>
         {
             // An error is problem details, and an empty answer a lost write.
@@ -51,7 +56,7 @@ internal sealed class SeatLoad : IAsyncDisposable
             var (seat, hosts) = (Interlocked.Increment(ref _next), _machines.Running.ToList());
             if (hosts.Count > 0
                 && await _machines.Ask(hosts[(int)(seat % hosts.Count)], HttpMethod.Put, $"default/{seat}") == "true")
-                _acknowledged.Enqueue(seat);
+                _acknowledged.Enqueue((seat, DateTime.UtcNow));
         }
     }
 }

@@ -38,6 +38,11 @@ public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(outp
             // If SIGPIPE were ignored, as it is in .NET, this loop would not end.
             $"while :; do {SaysToken}; done | head -n 1"]);
         await Says(second.Errors, "waits for the lock");
+        await Eventually.Holds("the holder and the waiter", () => user.Succeeds("locks"),
+            lines => lines.Split('\n') is [var holder, var waiter]
+                && holder == $"\"job\"  holds  \"ann\"  token {token}"
+                && waiter.StartsWith("\"job\"  waits  ", StringComparison.Ordinal));
+        await user.Ends(1, "locks", "other");
         first.Terminate();
 
         (await End(first)).ExitCode.ShouldBe(7);

@@ -198,7 +198,7 @@ public sealed class IdempotencyKeyTests : IDisposable
     [Fact]
     public void Copies_in_one_batch_and_behind_an_unapplied_one_run_once()
     {
-        var codec = HostedMachine.NewTypes().Codec;
+        var codec = TesterSystem.NewTypes().Codec;
         codec.Admit([typeof(Charge)]);
         var command = new KeyedPayload(7, codec.Encode(new Charge(10), Formats.Newest)).ToPayload();
         var (replica, moment) = (_till.Machine.Replica, new LogMoment(Formats.Newest, TimeSpan.Zero));

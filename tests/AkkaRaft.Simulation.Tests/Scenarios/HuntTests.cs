@@ -54,6 +54,19 @@ public sealed class HuntTests(ITestOutputHelper output)
     }
 
     [Theory, Trait("Category", "Properties")]
+    [InlineData("map", nameof(Faults.All)), InlineData("tables", nameof(Faults.Upgrades))]
+    [InlineData("actions-on-disk", nameof(Faults.Recoveries)), InlineData("coordination", nameof(Faults.Members))]
+    [InlineData("bank-on-disk", nameof(Faults.All)), InlineData("switch-actions", nameof(Faults.Upgrades))]
+    public void No_seed_folds_another_state_than_the_group_had(string machine, string faults)
+    {
+        var (folds, seed) = (0L, CommitSeeds.First(output));
+        for (var round = 1; round <= MostRounds && (PropertyHunt.IsLong || folds < 2); round++)
+            folds += RunnerOf($"{machine}-archived", faults).Run(++seed, 1).Folds;
+
+        folds.ShouldBePositive();
+    }
+
+    [Theory, Trait("Category", "Properties")]
     [InlineData("bank", nameof(Faults.All)), InlineData("reminders-on-disk", nameof(Faults.All))]
     [InlineData("switch-on-disk", nameof(Faults.Upgrades)), InlineData("switch-actions", nameof(Faults.Upgrades))]
     public void No_seed_breaks_a_group_whose_handlers_differ_by_node(string machine, string faults)

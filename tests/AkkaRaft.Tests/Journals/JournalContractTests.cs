@@ -244,7 +244,7 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
                 .WithClusterId(JournalTestKit.Cluster).WithGroupId(JournalTestKit.Group)
                 .WithNodeId(ThisNode).WithJournalStore(_store), isRestoring: false);
             _storage.AddTo(_host.System);
-            Plugin = Persistence.Instance.Apply(_host.System).JournalFor(_storage.JournalPluginId);
+            Plugin = Akka.Persistence.Persistence.Instance.Apply(_host.System).JournalFor(_storage.JournalPluginId);
         }
 
         void End()

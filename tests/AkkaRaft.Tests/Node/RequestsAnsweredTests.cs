@@ -115,6 +115,7 @@ public sealed class RequestsAnsweredTests(ITestOutputHelper output) : NodeTestKi
         types.Remove(typeof(OutcomeRequest));
         // Notices.
         types.Remove(typeof(AttemptSurvived));
+        types.Remove(typeof(ArchiveProgress));
         types.Remove(typeof(ReadersWaiting));
         types.Count.ShouldBeGreaterThanOrEqualTo(9);
         return types;

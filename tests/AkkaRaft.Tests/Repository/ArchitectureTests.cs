@@ -20,7 +20,7 @@ public sealed partial class ArchitectureTests
         ["Transport", "Storage", "Journals", "Backups"],
         ["StateMachine"],
         ["Metrics", "Client"],
-        ["Diagnostics", "Node", Root, "Offline"],
+        ["Diagnostics", "Node", Root, "Offline", "Archive"],
     ];
 
     /// <summary>Upward references that a released signature forces.</summary>

@@ -6,7 +6,10 @@ public sealed class PublicTextsTests(ITestOutputHelper output)
     public void Every_public_type_with_a_collection_is_readable_as_text()
     {
         var settings = RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft")).WithMembers(RaftMember.Parse("1=10.0.0.1:4051"));
-        var texts = PublicTexts.Of(typeof(Raft).Assembly, settings, RaftClientSettings.Default.WithContactPoints(RaftMember.Parse("1=10.0.0.1:4051")));
+        var store = BackupStore.Open("unused");
+        var archive = new RaftArchive(store, new(store), new("", new ClusterId("c1"), new GroupId("g"), default, 1));
+        var texts = PublicTexts.Of(typeof(Raft).Assembly, settings, archive,
+            RaftClientSettings.Default.WithContactPoints(RaftMember.Parse("1=10.0.0.1:4051")));
 
         foreach (var (type, text) in texts) output.WriteLine($"{type.Name}: {text}");
         texts.Select(text => text.Type).ShouldContain(typeof(RaftStatus));

@@ -52,7 +52,8 @@ public sealed class FormatTests : IDisposable
     {
         Manifests(Messages.Wire, _wire).ShouldBe(
         [
-            "AE append-entries", "AR append-entries-reply-accepted", "AS attempt-survived", "CQ verify-request",
+            "AE append-entries", "AP archive-progress",
+            "AR append-entries-reply-accepted", "AS attempt-survived", "CQ verify-request",
             "CR client-reply-batch", "CY verify-reply", "DQ digest-request", "DR digest-reply",
             "EQ changes-request", "ER changes-reply", "EW readers-waiting", "FQ piece-request",
             "FR piece", "GR greeting", "HQ activity-request", "HR activity-reply",
@@ -67,7 +68,7 @@ public sealed class FormatTests : IDisposable
             "TQ transfer-request", "TR transfer-reply", "UQ clock-request", "UR clock-reply",
             "VQ vote-request", "VR vote-reply", "WQ outcome-request", "WR outcome-reply",
             "XQ explain-request", "XR explain-reply-gone", "XX unreadable",
-            "YQ resync-request", "YR resync-reply",
+            "YQ resync-request", "YR resync-reply", "ZQ inspection-batch",
         ]);
         Manifests(Messages.Journal, _journal).ShouldBe(
         [

@@ -352,6 +352,9 @@ internal static class Messages
         ["changes-request"] = new ChangesRequest(Header.Cluster, Header.Group, 8, "sales", 77, new ActionOrdinal(9, 1)),
         ["changes-reply"] = new ChangesReply(Header.From, 8, new ActionOrdinal(9, 1), ChangesOutcome.Read)
             { History = 77, Rows = [[1, 0, 7, 0, 0, 9]], HasMore = true },
+        ["inspection-batch"] =
+            new InspectionBatch(new QueryBatch(Header.Cluster, Header.Group, [new ClientRequest(3, Command)])),
+        ["archive-progress"] = new ArchiveProgress(Header.Cluster, Header.Group, new LogIndex(7)),
         ["attempt-survived"] = new AttemptSurvived(Header.Cluster, Header.Group, new ActionOrdinal(7, 1)),
         ["readers-waiting"] = new ReadersWaiting(Header.Cluster, Header.Group),
         ["clock-request"] = new ClockRequest(Header.Cluster, Header.Group),

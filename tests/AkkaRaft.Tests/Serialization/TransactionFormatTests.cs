@@ -1,4 +1,4 @@
-using AkkaRaft.Offline;
+using AkkaRaft.Client;
 using AkkaRaft.Serialization;
 using Google.Protobuf;
 using Proto = AkkaRaft.Serialization.Proto;

@@ -18,6 +18,10 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
     /// <summary>The window shrinks above this latency, or a slow link would cause needless retries.</summary>
     static readonly TimeSpan TargetLatency = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Makes one attempt to store a snapshot; null if the download returns null.</summary>
+    delegate Task<RaftBackup?> Save(StoredSnapshot snapshot, Func<Stream, Task<RaftBackup?>> download,
+        string lastFailure);
+
     public async Task<RaftBackup> Backup(string path, RaftBackupOptions? options,
         IProgress<RaftBackupProgress>? progress, TimeSpan? timeout, CancellationToken cancellation)
     {
@@ -37,6 +41,23 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
         using var target = new BackupStreamTarget(stream);
         return await Backup(target, run).NoContext();
     }
+
+    /// <summary>Writes a backup to a store, under a name that depends on its last entry.</summary>
+    public Task<RaftBackup> Backup(IBackupStore store, Func<LogIndex, string> nameOf, CancellationToken cancellation) =>
+        Backup(NewRun(null, null, null, cancellation), store.Location, async (snapshot, download, _) =>
+        {
+            RaftBackup? backup = null;
+            try
+            {
+                await store.Write(nameOf(snapshot.Last.Index), async stream => backup =
+                    await download(stream).NoContext() ?? throw new SnapshotGoneException(), cancellation).NoContext();
+                return backup;
+            }
+            catch (SnapshotGoneException)
+            {
+                return null;
+            }
+        });
 
     public async Task<RaftBackup> Resync(NodeId node, NodeId from, string saveTo, TimeSpan? timeout,
         CancellationToken cancellation)
@@ -64,7 +85,14 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
         CancellationToken cancellation) => new(options ?? RaftBackupOptions.Default, progress,
         channel.DeadlineOf(timeout ?? RaftClient.DefaultBackupTimeout), timeout is not null, cancellation);
 
-    async Task<RaftBackup> Backup(BackupTarget target, Run run)
+    Task<RaftBackup> Backup(BackupTarget target, Run run) => Backup(run, target.Name, async (_, download, last) =>
+    {
+        var backup = await download(target.Begin() ?? throw BackupErrors.NotSeekable(last)).NoContext();
+        if (backup is not null) target.Commit();
+        return backup;
+    });
+
+    async Task<RaftBackup> Backup(Run run, string target, Save save)
     {
         var sources = new Queue<(NodeId Node, NodeAddress Address)>();
         var last = "";
@@ -93,13 +121,8 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
                     continue;
                 }
 
-                if (target.Begin() is not { } stream) throw BackupErrors.NotSeekable(last);
-                if (await Download(stream, target, node, address, ready, run).NoContext() is { } backup)
-                {
-                    target.Commit();
-                    return backup;
-                }
-
+                var saved = save(ready.Snapshot!, stream => Download(stream, target, node, address, ready, run), last);
+                if (await saved.NoContext() is { } backup) return backup;
                 last = $"the snapshot at {ready.Snapshot!.Last} of node {node} was deleted during the transfer, or "
                     + "arrived with different bytes";
             }
@@ -142,7 +165,7 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
     }
 
     /// <summary>Copies the snapshot; null if the node no longer has it, or the bytes do not match.</summary>
-    async Task<RaftBackup?> Download(Stream stream, BackupTarget target, NodeId node, NodeAddress address,
+    async Task<RaftBackup?> Download(Stream stream, string target, NodeId node, NodeAddress address,
         BackupReply ready, Run run)
     {
         var snapshot = ready.Snapshot!;
@@ -176,7 +199,7 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or NotSupportedException)
         {
-            throw BackupTarget.NotWritten(target.Name, cause);
+            throw BackupTarget.NotWritten(target, cause);
         }
         finally
         {
@@ -191,6 +214,9 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
         NodeAddress.Parse(MembershipClient.Known(leader.Configuration!, member).Address);
 
     TimeSpan StepTimeout(TimeSpan deadline) => channel.Left(channel.StepDeadline(deadline));
+
+    /// <summary>Makes a store discard an incomplete file.</summary>
+    sealed class SnapshotGoneException : Exception;
 
     /// <summary>One call of Backup. It waits for unreachable nodes only if the caller has given a timeout.</summary>
     sealed record Run(RaftBackupOptions Options, IProgress<RaftBackupProgress>? Progress, TimeSpan Deadline,

@@ -32,7 +32,8 @@ public sealed class RaftInspector
     {
         await RequireRelease(timeout, cancellationToken).NoContext();
         var page = await Read(new() { Tables = true }, timeout, cancellationToken).NoContext();
-        return [.. page.Tables.Select(one => new RaftTableInfo(one.Saved.Name, one.Saved.KeyShape, one.Saved.Rows, one.Bytes))];
+        return [.. page.Tables.Select(one =>
+            new RaftTableInfo(one.Saved.Name, one.Saved.KeyShape, one.Saved.Rows, one.Bytes))];
     }
 
     /// <summary>Rows of a table, in the order of their keys.</summary>
@@ -88,7 +89,7 @@ public sealed class RaftInspector
             foreach (var entry in StoredEntries.Of(page, next, fragments, raw)
                 .TakeWhile(entry => entry.Id.Index.Value <= first.CommitIndex)) yield return entry;
             if (wanted.Value <= first.CommitIndex && (next is not [var following, ..] || following.Index != wanted))
-                throw new QueryFailedException($"The leader has compacted its log while it was read, and no longer "
+                throw new QueryFailedException("The leader has compacted its log while it was read, and no longer "
                     + $"has entry {wanted}. Nothing was changed. Read from a later index.");
             page = next;
         }
@@ -109,8 +110,8 @@ public sealed class RaftInspector
     async Task<Proto.InspectedPage> Read(Proto.Inspection request, TimeSpan? timeout, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        var query = new CommandOrQuery(false, new EncodedRequest(InspectionFormat.Write(request)), _channel.LimitOf(timeout))
-            { Options = QueryOptions.Inspection };
+        var body = new EncodedRequest(InspectionFormat.Write(request));
+        var query = new CommandOrQuery(false, body, _channel.LimitOf(timeout)) { Options = QueryOptions.Inspection };
         var answer = await _channel.Submit(query, cancellation).NoContext();
         return InspectionFormat.ReadPage(
             answer.Large is { } large ? await large.Fetch(answer, _channel, cancellation).NoContext() : answer.Value!);

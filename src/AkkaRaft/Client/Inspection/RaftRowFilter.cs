@@ -38,7 +38,9 @@ public sealed partial record RaftRowFilter
         string[] types = [.. PartType().Matches(shape).Select(part => part.Value)];
         List<byte[]> lower = [KeyRange.All.From], upper = [KeyRange.All.To];
         if (Key is not null) Between(Encode(Key, types, out _));
-        if (Prefix is not null) Between(Encode(Prefix, types, out var isText) is var bytes && isText ? bytes[..^1] : bytes);
+        // Without the byte that ends a text, all longer texts match too.
+        if (Prefix is not null && Encode(Prefix, types, out var isText) is var bytes)
+            Between(isText ? bytes[..^1] : bytes);
         if (From is not null) lower.Add(Encode(From, types, out _));
         if (After is not null) lower.Add([.. Encode(After, types, out _), KeyRange.AboveAll]);
         if (To is not null) upper.Add([.. Encode(To, types, out _), KeyRange.AboveAll]);
@@ -59,7 +61,8 @@ public sealed partial record RaftRowFilter
         {
             var parts = PartsOf(key, types);
             if (parts.Length > types.Length) throw new FormatException($"It has {parts.Length} parts.");
-            foreach (var (part, type) in parts.Zip(types)) KeyEncoding.Write(bytes, part is null ? null : Parse(part, type));
+            foreach (var (part, type) in parts.Zip(types))
+                KeyEncoding.Write(bytes, part is null ? null : Parse(part, type));
             endsInText = parts is [.., not null] && types[parts.Length - 1] == nameof(String);
             return bytes.WrittenSpan.ToArray();
         }

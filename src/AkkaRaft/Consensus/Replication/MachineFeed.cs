@@ -23,6 +23,7 @@ internal static class MachineFeed
     {
         Invariant.Holds(applied.Index >= node.Applied && applied.Index <= node.Applying);
         node.Applied = applied.Index;
+        if (applied.Obsolete > node.Obsolete) node.Archive.OnObsolete(node.Now.Monotonic);
         node.Obsolete = LogIndex.Max(node.Obsolete, applied.Obsolete);
         node.Leadership?.ReleasePending(node);
         // A replica in doubt (a handler threw, perhaps only here) takes no snapshots: it must apply these again.

@@ -28,7 +28,7 @@ internal static class SnapshotTaking
     {
         AnswerRequests(node, effects);
         EndSlowTransfers(node, effects);
-        if (node.Log.Base.Index < node.Obsolete) Compact(node, effects);
+        if (node.Log.Base.Index < node.Obsolete && !node.Archive.DelaysObsolete(node)) Compact(node, effects);
         if (!IsDue(node) || node.Applying > node.Log.Durable || !node.Log.TryGetId(node.Applying, out var last)) return;
 
         node.Taking = new SnapshotMeta(last, node.Configurations.CommittedAt(node.Applying))
@@ -121,6 +121,8 @@ internal static class SnapshotTaking
         if (node.Snapshot is not { } snapshot) return;
         var index = LogIndex.Max(node.Obsolete,
             BeforeLast(node, snapshot, node.Options.TrailingEntries, node.Options.TrailingBytes));
+        if (node.Options.ArchiveBytes > 0 && index > node.Log.Base.Index)
+            index = node.Archive.Limit(node, index, bytes => BeforeLast(node, snapshot, double.MaxValue, bytes));
         // the state machine needs the rest itself
         index = LogIndex.Min(index, LogIndex.Min(snapshot.Last.Index, node.Applied));
         foreach (var snapshotSent in BeingSent(node)) index = LogIndex.Min(index, snapshotSent.Last.Index);

@@ -73,3 +73,6 @@ internal sealed record BackupChunk(NodeId From, long RequestId, bool IsGone, lon
 
     public override int GetHashCode() => HashCode.Combine(From, RequestId, IsGone, Offset, Bytes.Length);
 }
+
+/// <summary>Leader to members, from format 6: the log archive has the entries up to this one. It may be lost.</summary>
+internal sealed record ArchiveProgress(ClusterId Cluster, GroupId Group, LogIndex Last) : IGroupRequest;

@@ -42,7 +42,7 @@ internal sealed class GroupActor(RaftSettings settings, Props props, NodeActivit
             case NodeFailed { Cause: var cause }:
                 _cause = cause;
                 break;
-            case StopNode or TransferBeforeStop or PeerAddressHint or TellProgress:
+            case StopNode or TransferBeforeStop or PeerAddressHint or TellProgress or ReadCommitted or SegmentStored:
                 _child.Tell(message);
                 break;
             case Terminated gone when gone.ActorRef.Equals(_child):
@@ -117,6 +117,9 @@ internal sealed class StoppedNode(RaftSettings settings, string why, NodeActivit
                 break;
             case TellProgress progress:
                 progress.Answer.TrySetResult(new NodeProgress(Explanation.Status, null, null));
+                break;
+            case ReadCommitted read:
+                read.Answer.TrySetResult(null);
                 break;
             case TransferBeforeStop transfer:
                 transfer.Done.TrySetResult();

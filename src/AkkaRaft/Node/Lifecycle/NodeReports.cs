@@ -34,6 +34,9 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
             case TellProgress progress:
                 progress.Answer.TrySetResult(Progress(Status(role, active), active?.Node.State));
                 break;
+            case ReadCommitted read:
+                read.Answer.TrySetResult(null);
+                break;
             case BackupChunkRequest when role != RaftRole.Stopping:
                 break;   // the client retries, and the snapshot may be readable again after the recovery
             case IRefusable request:
@@ -77,7 +80,7 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
             Address = context.Address,
             StartedAt = DateTimeOffset.FromUnixTimeMilliseconds(context.StartedAt.Utc.ToUnixTimeMilliseconds()),
             Uptime = now - context.StartedAt.Monotonic,
-            Release = new RaftReleaseStatus(RaftReleaseStatus.Current, Formats.Newest, context.Machine.Version),
+            Release = new(RaftReleaseStatus.Current, context.Options.HighestFormat, context.Machine.Version),
             StateCheck = context.Machine.Check,
             Machine = context.Machine.Status,
             Actions = context.Machine.ActionStatus,

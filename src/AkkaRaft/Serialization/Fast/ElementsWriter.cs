@@ -25,6 +25,15 @@ internal static class ElementsWriter
         return Write(head, field, entries, static entry => entry.Size, EntryFormat.Write);
     }
 
+    /// <summary>Serializes one entry of any kind.</summary>
+    public static ReadOnlyMemory<byte> Write(LogEntry entry)
+    {
+        var bytes = new byte[entry.Size + Framing];
+        var writer = new BackwardWriter(bytes);
+        EntryFormat.Write(ref writer, entry);
+        return bytes.AsMemory(writer.Start);
+    }
+
     /// <summary>Serializes a batch, with the requests between its other fields, in field number order.</summary>
     public static byte[] Write(Proto.ClientRequestBatch batch, IReadOnlyList<ClientRequest> requests)
     {

@@ -31,6 +31,7 @@ internal static partial class MessageReader
     public static partial ChangesRequest Read(Proto.ChangesRequest m);
     public static partial ChangesReply Read(Proto.ChangesReply m);
     public static partial AttemptSurvived Read(Proto.AttemptSurvived m);
+    public static partial ArchiveProgress Read(Proto.ArchiveProgress m);
     public static partial RaftActionStatus Read(Proto.ActionStatus status);
 
     [MapProperty(nameof(m.Offset), nameof(m.Offset), Use = nameof(@NoteFormat.Offset))]

@@ -21,6 +21,7 @@ partial class ActionsRequest : IVersioned;
 partial class ActivityReply : IVersioned;
 partial class AppendEntries : IRaftProto;
 partial class AppendEntriesReply : IRaftProto;
+partial class ArchiveProgress : IVersioned;
 partial class AttemptSurvived : IVersioned;
 partial class BackupChunk : IVersioned;
 partial class BackupChunkRequest : IVersioned;

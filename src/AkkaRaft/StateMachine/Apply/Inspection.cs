@@ -1,3 +1,4 @@
+using Akka.Actor;
 using AkkaRaft.Serialization;
 using AkkaRaft.Storage;
 using Google.Protobuf;
@@ -7,7 +8,7 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>An operator's read of raw data. For one of the log, the node has added the entries.</summary>
 internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEntry> Entries, LogIndex First,
-    LogIndex Committed)
+    LogIndex Committed) : INoSerializationVerificationNeeded
 {
     /// <summary>Commands wait while a page is read. It has at least one row or entry, whatever its size.</summary>
     public const int PageBytes = 32 * 1024;
@@ -19,7 +20,7 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
     {
         var first = node.Log.Base.Index.Next;
         var entries = request.KindCase != Proto.Inspection.KindOneofCase.LogFrom ? []
-            : node.Log.Slice(new LogIndex(Math.Max(request.LogFrom, first.Value)), node.CommitIndex, PageRows, PageBytes);
+            : node.Log.Slice(LogIndex.Max(new(request.LogFrom), first), node.CommitIndex, PageRows, PageBytes);
         return new Inspection(request, entries, first, node.CommitIndex);
     }
 
@@ -27,7 +28,7 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
     public Payload AnswerFrom(IEnumerable<StoredTable> tables)
     {
         var page = new Proto.InspectedPage { FirstIndex = First.Value, CommitIndex = Committed.Value };
-        page.Entries.Add(Entries.Select(entry => EntryFormat.Write(entry).ToByteString()));
+        page.Entries.Add(Entries.Select(entry => UnsafeByteOperations.UnsafeWrap(ElementsWriter.Write(entry))));
         foreach (var table in tables.Where(table => Request.Tables || table.Name == Request.Rows?.Table))
         {
             page.Tables.Add(new Proto.InspectedTable

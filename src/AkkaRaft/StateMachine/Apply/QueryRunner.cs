@@ -15,7 +15,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
         try
         {
             if (query is Inspection raw)
-                return new QueryAnswered(request.ReadId, state.Applied, raw.AnswerFrom(machine.Tables?.All ?? []), null);
+                return new(request.ReadId, state.Applied, raw.AnswerFrom(machine.Tables?.All ?? []), null);
             if (machine.Queries.Find(query) is not { } handler)
                 return Failed(request,
                     $"The query {query.GetType()} has no handler in {machine.Type}. Nothing was changed. Register one "

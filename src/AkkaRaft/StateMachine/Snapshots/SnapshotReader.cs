@@ -22,6 +22,12 @@ internal sealed class SnapshotReader(
     /// <summary>The snapshot's table file, if it can be used in place. Known once the header was read.</summary>
     public Func<TableVersion?> OnDisk { get; init; } = () => null;
 
+    /// <summary>A reader of pieces that are at hand, such as those of a file.</summary>
+    public static SnapshotReader Of(StoredSnapshot snapshot, IEnumerator<ReadOnlyMemory<byte>> pieces,
+        TableVersion? tables = null) =>
+        new(snapshot, _ => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(
+            pieces.MoveNext() ? [pieces.Current] : [])) { OnDisk = () => tables };
+
     public async Task RequireEnd()
     {
         if (await Fill()) throw new SerializationException($"{_piece.Length} bytes follow its end");

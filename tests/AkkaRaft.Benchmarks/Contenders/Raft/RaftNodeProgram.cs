@@ -19,7 +19,8 @@ internal static class RaftNodeProgram
             .WithDataDir(folder);
         var machine = MachineOf(config.GetString("bench.machine"));
         await Task.WhenAll(RaftHocon.GroupsOf(config)
-            .Select(group => AkkaRaft.Raft.Get(system).Start(machine, own.WithGroupId(group)).WhenReady));
+            .Select(group => Bars.ArchivingNode
+                .Start(system, machine, own.WithGroupId(group), config.GetString("bench.archive", null)).WhenReady));
         await using var client = RaftClient.Create(system,
             RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithContactPoints(members));
         await WorkerProgram.Serve(new RaftStoreClient(client));

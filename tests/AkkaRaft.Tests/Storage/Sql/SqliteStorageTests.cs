@@ -233,7 +233,7 @@ public sealed class SqliteStorageTests : IDisposable
     public void Groups_share_a_running_system_and_a_folder()
     {
         using var host = new JournalHost(Akka.Configuration.Config.Empty);
-        Persistence.Instance.Apply(host.System).JournalFor("akka.persistence.journal.inmem");
+        Akka.Persistence.Persistence.Instance.Apply(host.System).JournalFor("akka.persistence.journal.inmem");
         string[] groups = ["main", "a.b", "..", "a-b_c"];
         var storages = groups.Select(group =>
             SqliteStorage.Open(_data.Path, Cluster, GroupId.Parse(group), NodeId.Parse("node.1"))).ToList();

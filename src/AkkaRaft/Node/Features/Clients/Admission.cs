@@ -90,7 +90,8 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             if (!HasBody(batch, request, client)) continue;
             var error = batch.Options.Inspects ? DecodeInspection(request.Body, out var decoded)
                 : Decode(request.Body, isQuery: true, out decoded);
-            if ((error is not null || decoded.Unknown is not null) && batch.Options is { AnyNode: false, Inspects: false }
+            if ((error is not null || decoded.Unknown is not null)
+                && batch.Options is { AnyNode: false, Inspects: false }
                 && Defers(client, request, error, decoded, isQuery: true)) continue;
             if (error is not null)
                 replies.Refuse(client, request.RequestId, error, isQuery: true);
@@ -151,7 +152,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     static string? DecodeInspection(Payload body, out DecodedPayload decoded)
     {
         decoded = InspectionFormat.TryRead(body) is { } inspection ? new DecodedPayload(inspection) : default;
-        return decoded.Value is null ? "This release cannot read the request. Use the tool of the nodes' release." : null;
+        return decoded.Value is null ? "The node cannot read the request. Use the tool of its release." : null;
     }
 
     /// <summary>Refuses the request if the next batch is full.</summary>

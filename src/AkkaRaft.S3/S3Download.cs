@@ -1,0 +1,45 @@
+using Amazon.S3.Model;
+
+namespace AkkaRaft.S3;
+
+/// <summary>The content of an object. The SDK's timeout ends with the headers, so each read has its own.</summary>
+internal sealed class S3Download(GetObjectResponse response) : Stream
+{
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => Length; set => throw new NotSupportedException(); }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        using var silence = new CancellationTokenSource(S3Location.Timeout, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(silence.Token, cancellationToken);
+        return await S3BackupStore.Call(() => response.ResponseStream.ReadAsync(buffer, either.Token).AsTask(),
+            cancellationToken).NoContext();
+    }
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override int Read(byte[] buffer, int offset, int count) =>
+        response.ResponseStream.Read(buffer, offset, count);
+
+    public override void Flush() { }
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing) response.Dispose();
+        base.Dispose(disposing);
+    }
+}

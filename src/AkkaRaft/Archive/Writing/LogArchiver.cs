@@ -1,0 +1,207 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Event;
+using AkkaRaft.Node;
+
+namespace AkkaRaft.Archive;
+
+/// <summary>
+/// Uploads a leader's committed entries as segments. It runs beside the node, which never waits for it.
+/// </summary>
+/// <remarks>
+/// <para>A <em>chain</em> is a series of segments of one log. The id of the history does not identify a log: after all
+/// disks were rolled back to a copy, the same history continues with other entries. So a new leader continues a chain
+/// only if it has the chain's last entry itself, and otherwise begins one.</para>
+/// <para>It lists the store first, and then reads its log linearizably. Each listed entry was committed before that
+/// read, so a leader of the same log has it, unless it is compacted. A deposed leader may upload later. Its entries are
+/// committed too, so its segments only overlap.</para>
+/// </remarks>
+internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup setup, ILoggingAdapter log)
+{
+    /// <summary>The longest that a failover, or a short outage of the store, should delay the archive.</summary>
+    public static readonly TimeSpan MaxLag = TimeSpan.FromMinutes(1);
+
+    /// <summary>An upload that hangs is retried after this, and then after twice as long, for a slow link.</summary>
+    static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(5);
+
+    readonly TimeProvider _time = setup.TimeProvider;
+    readonly Throttle _errors = new(MaxLag);
+    long _completeAt = setup.TimeProvider.GetTimestamp();
+    long _gaps;
+    TimeSpan _timeout = MinTimeout;
+    DateTimeOffset? _unarchivedSince;
+    ArchiveChain? _chain;
+    IReadOnlyList<LogEntry>? _atStepDown;
+    volatile ArchiveChain? _published;
+    volatile string? _obstacle;
+
+    /// <summary>The chain that this node is writing; null unless it leads, and has uploaded a first page.</summary>
+    public ArchiveChain? Chain => _published;
+
+    /// <summary>The time since the archive could restore all committed entries. Only a leader has a lag.</summary>
+    public TimeSpan Lag => _time.GetElapsedTime(Volatile.Read(ref _completeAt));
+
+    /// <summary>How often this node had to begin a chain after an earlier one.</summary>
+    public long Gaps => Volatile.Read(ref _gaps);
+
+    /// <summary>Why the archive lags by more than <see cref="MaxLag"/>; null if it does not.</summary>
+    public string? Problem => Lag <= MaxLag ? null
+        : $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} cannot restore the last "
+        + $"{Phrase.Time(Lag)}. " + (_obstacle ?? (Chain is { Base: null } or { NeedsBase: true }
+            ? "It waits for a backup."
+            : "The store is too slow, or does not respond."));
+
+    [SuppressMessage("Design", "CA1031", Justification = "No failure may end the archiving.")]
+    public async Task Run(CancellationToken stop)
+    {
+        // The store may be a mount that hangs: the host's start must not wait for it.
+        await Task.CompletedTask.NoContext(ConfigureAwaitOptions.ForceYielding);
+        while (true)
+        {
+            try
+            {
+                if (await Upload(stop).NoContext()) continue;
+            }
+            catch (Exception failure) when (!stop.IsCancellationRequested)
+            {
+                _obstacle = failure.Message;
+                // The outage may have begun under an earlier leader.
+                if (_time.GetUtcNow() - _unarchivedSince is { } age && age > Lag) Volatile.Write(ref _completeAt,
+                    _time.GetTimestamp() - (long)(age.TotalSeconds * _time.TimestampFrequency));
+                if (_errors.TryPass(_time.GetElapsedTime(0)))
+                    log.Error("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} "
+                        + $"has failed, and is retried. The group is not affected. {failure.Message}");
+            }
+
+            await Task.Delay(plan.SegmentInterval, _time, stop).NoContext();
+        }
+    }
+
+    /// <summary>
+    /// Uploads what the node had committed when it stepped down or stopped, because it may have no successor. It is
+    /// tried once. Call it after <see cref="Run"/> has ended.
+    /// </summary>
+    [SuppressMessage("Design", "CA1031", Justification = "A failure must not fail the shutdown.")]
+    public async Task UploadRest()
+    {
+        var (chain, committed) = (_chain, Interlocked.Exchange(ref _atStepDown, null) ?? []);
+        (_chain, _published, _obstacle) = (null, null, null);
+        List<LogEntry> rest = [.. committed.Where(entry => entry.Index >= chain?.Next)];
+        if (chain is null || rest is not [var first, ..] || first.Index != chain.Next) return;
+        try
+        {
+            await Write(chain, rest, CancellationToken.None).NoContext();
+        }
+        catch (Exception failure)
+        {
+            log.Warning("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} lacks "
+                + $"the entries from {first.Index} on, until the next leader uploads them. {failure.Message}");
+        }
+    }
+
+    /// <returns>Whether more is waiting.</returns>
+    async Task<bool> Upload(CancellationToken stop)
+    {
+        var (began, chain) = (_time.GetTimestamp(), _chain);
+        var read = new ReadCommitted(chain?.Next ?? LogIndex.Zero, SegmentFile.TargetBytes)
+            { OnStepDown = entries => Volatile.Write(ref _atStepDown, entries) };
+        if (await group.Read(read, stop).NoContext() is not { } page)
+        {
+            Volatile.Write(ref _completeAt, began);
+            await UploadRest().NoContext();
+            return false;
+        }
+
+        _unarchivedSince = page.UnarchivedSince;
+        if (chain is null || chain.Term != page.Term || chain.Next < page.First)
+        {
+            (_chain, _published) = (null, null);
+            return (_chain = await FindChain(stop).NoContext()) is not null;
+        }
+
+        if (page.Entries is [.., var last])
+        {
+            await Write(chain, page.Entries, stop).NoContext();
+            // If the log was empty, its backup preceded the first segment, and is no base of it.
+            if (!chain.HasSegments) _chain = chain = new(chain.Folder, chain.Id, chain.Term) { HasSegments = true };
+            chain.Next = last.Index.Next;
+            group.OnArchived(last.Index);
+        }
+
+        (chain.Obsolete, _published, _obstacle) = (page.Obsolete, chain, null);
+        if (chain.Next <= page.Committed) return true;
+        if (chain is { Base: not null, NeedsBase: false }) Volatile.Write(ref _completeAt, began);
+        return false;
+    }
+
+    async Task Write(ArchiveChain chain, IReadOnlyList<LogEntry> entries, CancellationToken stop)
+    {
+        var name = SegmentName.Of(chain.Folder, chain.Id, entries, _time.GetUtcNow());
+        var (began, timeout) = (_time.GetTimestamp(), _timeout);
+        using var late = new CancellationTokenSource(timeout, _time);
+        using var stopping = stop.Register(late.Cancel);
+        try
+        {
+            await SegmentFile.Write(plan.Store, name, entries, late.Token).NoContext();
+            _timeout = MinTimeout + (2 * _time.GetElapsedTime(began));
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            _timeout = timeout < MaxLag ? 2 * timeout : timeout;
+            throw new IOException($"An upload has not ended within {Phrase.Time(timeout)}.");
+        }
+    }
+
+    // Null if the node has lost its leadership, or must wait.
+    async Task<ArchiveChain?> FindChain(CancellationToken stop)
+    {
+        if (await Linearizable(LogIndex.Zero, stop).NoContext() is not { } own) return null;
+        if (own.History == 0)
+        {
+            _obstacle = $"It needs format {Formats.Archive}, which the group gets when all members run release 0.4.";
+            return null;
+        }
+
+        var folder = SegmentName.FolderOf(group.Settings.ClusterId, group.Settings.GroupId, own.History);
+        var listed = await SegmentName.List(plan.Store, folder, own.First.Value - 1, stop).NoContext();
+        foreach (var end in listed.AsEnumerable().Reverse().DistinctBy(segment => segment.Chain))
+        {
+            if (await Linearizable(new LogIndex(end.Last), stop).NoContext() is not { } page) return null;
+            if (await LastEntryOf(end, stop).NoContext() is not { } last || !Has(page, last)) continue;
+            group.OnArchived(last.Index);
+            return new ArchiveChain(folder, end.Chain, own.Term) { Next = last.Index.Next, HasSegments = true };
+        }
+
+        var chain = new ArchiveChain(folder, $"{(uint)setup.Entropy():x8}", own.Term) { Next = own.First };
+        await foreach (var _ in plan.Store.List(folder, "", stop).NoContext())
+        {
+            Interlocked.Increment(ref _gaps);
+            log.Warning("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} has a "
+                + $"gap, and continues at index {own.First} as chain {chain.Id}, from a new backup. The usual cause is "
+                + "a store that failed for longer than the nodes keep their log, or one that they do not share.");
+            break;
+        }
+
+        return chain;
+    }
+
+    Task<CommittedPage?> Linearizable(LogIndex index, CancellationToken stop) =>
+        group.Read(new ReadCommitted(index, 0) { IsLinearizable = true }, stop);
+
+    // Of an entry in a snapshot, only the id and the leader's clock are left to compare.
+    static bool Has(CommittedPage page, LogEntry archived) => page.Entries is [var own, ..]
+        ? SegmentFile.AreEqual(own, archived)
+        : page.Before is { } snapshot && snapshot.Last == archived.Id && snapshot.Moment == archived.Moment;
+
+    async Task<LogEntry?> LastEntryOf(SegmentName segment, CancellationToken stop)
+    {
+        try
+        {
+            return (await SegmentFile.Read(plan.Store, segment, stop).NoContext())[^1];
+        }
+        catch (UnusableFileException unusable)
+        {
+            log.Warning("{0}", unusable.Message);
+            return null;
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using AkkaRaft.Process.Tests.Deploy;
+
+namespace AkkaRaft.Process.Tests.Archive;
+
+/// <summary>docs/backups.md, on pods with the environment of the manifest and an S3 server.</summary>
+public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(output)
+{
+    static readonly ManualPage Manual = new("docs/backups.md");
+    static readonly int[] All = [0, 1, 2];
+
+    /// <summary>The most that a total loss may lose.</summary>
+    static readonly TimeSpan LossWindow = TimeSpan.FromSeconds(10);
+
+    [FactWith(Needs.Mounts | Needs.SeaweedFs)]
+    public Task A_bad_command_is_undone_and_a_total_loss_costs_only_the_last_seconds() => WithFolder(async folder =>
+    {
+        await using var s3 = new S3Server(folder);
+        await s3.Start();
+        await using var pods = await Machines.OfStatefulSet(folder);
+        UseSecret(pods, s3);
+        (pods.Environment["DrainTime"], pods.Environment["Release"]) = ("00:00:00", "cancels");
+        pods.Start(All);
+        await pods.WhenReady(All);
+
+        var (load, cancelledAt) = await CancelAllAfterAnOutageAndAFailover(pods, s3);
+        var index = (await Eventually.Holds("the archived command", () => pods.Tool(0, "log", s3.LocationOf("orders"),
+            "--type", "CancelAll"), run => run.ExitCode == 0)).Output.Split(' ')[0];
+        var found = await pods.Succeeds(0, Manual["find"].Replace("2030-01-31T14:00Z", $"{cancelledAt:s}Z"));
+        found.ShouldMatch($@"^group default of cluster orders\nindex [^\n]+\n{index}  term [^\n]+CancelAll");
+        await pods.Succeeds(0, Manual["fold"].Replace("48213", index));
+        await Restore(pods, "orders-2");
+        await load.VerifyAt(1, before: cancelledAt);
+
+        await LoseAllDisksUnderLoad(pods, load);
+    });
+
+    static void UseSecret(Machines pods, S3Server s3)
+    {
+        $"{DeployFiles.StatefulSet["spec"]["template"]["spec"]["containers"][0]["envFrom"][0]["secretRef"]["name"]}"
+            .ShouldBe("orders-backups");
+        var secret = Manual["backups.env"].Replace("https://s3.example.internal", s3.Endpoint)
+            .Replace("=KEY", $"={S3Server.Key}").Replace("=SECRET", $"={S3Server.Secret}");
+        foreach (var line in secret.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            pods.Environment[line.Split('=')[0]] = line.Split('=', 2)[1];
+    }
+
+    static async Task<(SeatLoad, DateTime)> CancelAllAfterAnOutageAndAFailover(Machines pods, S3Server s3)
+    {
+        await Eventually.Holds("a first range", () => pods.Tool(0, "archive", s3.LocationOf("orders")),
+            run => run.ExitCode == 0);
+        await using var load = new SeatLoad(pods);
+        await load.WhenMoreAreAcknowledged();
+        (await pods.Succeeds(0, new ManualPage("docs/tool.md")["live"]))
+            .ShouldMatch("""^tickets  \d+ rows[^"]+"1\d*"  {"Buyer":"ann".*\n(.*\n)*.*Reserve  result""");
+        s3.Pause();
+        await load.WhenMoreAreAcknowledged();
+        var leader = (await Eventually.Holds("a leader", () => pods.Ask(0, HttpMethod.Get, "leader"),
+            name => name?.StartsWith("orders-", StringComparison.Ordinal) == true))![^1] - '0';
+        await pods.Kill(leader);
+        await load.WhenMoreAreAcknowledged();
+        s3.Resume();
+        pods.Start(leader);
+        await load.WhenMoreAreAcknowledged();
+
+        var now = DateTime.UtcNow;
+        await Eventually.Holds("the bad command", () => pods.Ask((leader + 1) % 3, HttpMethod.Delete, "default"),
+            answer => long.TryParse(answer, out _));
+        await load.WhenMoreAreAcknowledged();
+        (await pods.Ask((leader + 1) % 3, HttpMethod.Get, $"default/{load.SeatsBefore(now)[0]}")).ShouldBe("");
+        return (load, now);
+    }
+
+    async Task LoseAllDisksUnderLoad(Machines pods, SeatLoad earlier)
+    {
+        var load = new SeatLoad(pods, afterSeat: 1_000_000);
+        DateTime lostAt;
+        await using (load)
+        {
+            await Eventually.Holds("writes before the window", () =>
+                load.SeatsBefore(DateTime.UtcNow - LossWindow).Count > 20);
+            lostAt = DateTime.UtcNow;
+            await Task.WhenAll(All.Select(pods.Kill));
+        }
+
+        await pods.Succeeds(0, $"rm /var/backups/orders/restore.backup\n{Manual["latest"]}");
+        await Restore(pods, "orders-3");
+        await load.VerifyAt(2, before: lostAt - LossWindow);
+        (await pods.Ask(2, HttpMethod.Get, $"default/{earlier.SeatsBefore(lostAt)[0]}")).ShouldBe("ann");
+        var kept = (await pods.Succeeds(0, "akkaraft state --table tickets --from 1000000 --limit 0")).Split('\n')
+            .Select(row => long.Parse(row.Split('"')[1])).ToHashSet();
+        var missing = Enumerable.Range(0, 101).First(tenths =>
+            kept.IsSupersetOf(load.SeatsBefore(lostAt.AddSeconds(-tenths / 10.0))));
+        Report.WriteLine($"The writes of the last {missing / 10.0} s are missing.");
+    }
+
+    static async Task Restore(Machines pods, string cluster)
+    {
+        foreach (var pod in All) await pods.LoseVolume(pod);
+        pods.Environment["Raft__ClusterId"] = cluster;
+        foreach (var pod in All) await pods.Succeeds(pod, Manual["restore"]);
+        pods.Start(All);
+        await pods.WhenReady(All);
+    }
+}
