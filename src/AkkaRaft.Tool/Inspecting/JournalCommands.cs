@@ -97,16 +97,18 @@ internal static class JournalCommands
 
     static JsonNode? ValueOf(Consensus.Payload payload)
     {
+        // The line around it must stay within the writer's depth of 64.
+        var shallow = new JsonDocumentOptions { MaxDepth = 60 };
         try
         {
-            if (payload.SerializerId == AkkaJson) return JsonNode.Parse(payload.Bytes.Span);
+            return payload.SerializerId == AkkaJson ? JsonNode.Parse(payload.Bytes.Span, documentOptions: shallow)
+                : JsonNode.Parse(PayloadText.Of(payload, raw: false), documentOptions: shallow);
         }
         catch (JsonException)
         {
-            // The bytes are still worth showing.
+            // It is still worth showing, as text.
+            return PayloadText.Of(payload, raw: false);
         }
-
-        return JsonNode.Parse(PayloadText.Of(payload, raw: false));
     }
 
     static string? TimeOf(long ticks) => ticks > 0 && ticks <= DateTime.MaxValue.Ticks

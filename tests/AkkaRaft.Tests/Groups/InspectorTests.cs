@@ -82,7 +82,25 @@ public sealed class InspectorTests
 
         (await client.Inspector.Rows("items").Select(row => row.Value.Length).ToListAsync())
             .ShouldBe([600_002, 600_002]);
-        (await client.Inspector.Entries().SingleAsync(entry => entry.IsTransaction)).Json.ShouldContain("\"items\"");
+        var large = await client.Inspector.Entries().SingleAsync(entry => entry.IsTransaction);
+        large.Json.ShouldContain("\"items\"");
+        (await client.Inspector.Entries(large.Id.Index).FirstAsync()).ShouldBe(large);
+    }
+
+    [Fact]
+    public async Task A_failure_shows_although_its_record_is_several_pages_later()
+    {
+        await using var cluster = new LocalCluster(1, more: Patient);
+        var client = await cluster.StartAll<Bank>();
+        await client.Propose(new Open("ann", 10));
+
+        // They are all appended before the first has failed, or else the record follows it directly.
+        var failing = client.Propose(new Transfer("ann", "nobody", 1));
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(i => client.Propose(new Attach($"{i}", new byte[20_000]))));
+        await Should.ThrowAsync<CommandFailedException>(failing);
+
+        (await client.Inspector.Entries().SingleAsync(entry => entry.Failure is not null))
+            .Type.ShouldBe(typeof(Transfer).FullName);
     }
 
     [Fact]

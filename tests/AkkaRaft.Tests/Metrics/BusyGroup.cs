@@ -32,7 +32,8 @@ public sealed class BusyGroup : IAsyncLifetime
         foreach (var node in Nodes.Groups.Values) await node.WhenReady.WaitAsync(Patience);
         var group = Nodes.Groups[1];
         // As a host with scheduled backups does.
-        _backups = new(group.Settings, TimeProvider.System, DateTimeOffset.UnixEpoch);
+        _backups = new(group.Settings, TimeProvider.System, DateTimeOffset.UnixEpoch)
+            { Archive = () => (TimeSpan.Zero, 0) };
         _backups.Set(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch);
         for (var i = 0; i < Commands; i++) await group.Propose<long>(new Increase(1), Patience);
         for (var i = 0; i < Queries; i++) await group.Query<long>(new HowMany(), timeout: Patience);

@@ -14,6 +14,8 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
     [
         "akkaraft_access_denials_total counter",
         "akkaraft_apply_lag gauge",
+        "akkaraft_archive_gaps_total counter",
+        "akkaraft_archive_lag_seconds gauge",
         "akkaraft_backup_age_seconds gauge",
         "akkaraft_backup_overdue_seconds gauge",
         "akkaraft_client_operation_duration_seconds histogram",

@@ -43,7 +43,8 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSet
 
         async Task Finish()
         {
-            await loops.NoContext(ConfigureAwaitOptions.SuppressThrowing);
+            // A mount that hangs blocks its caller, so the delay must be running before the upload begins.
+            await loops.NoContext(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
             if (Archiver is not null) await Archiver.UploadRest().NoContext();
         }
     }
@@ -85,6 +86,9 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSet
         metrics.Set(newest?.Time, newest is null ? _started : _listed.Due);
         if (chain is { Base: null }) chain.Base = await BaseOf(chain, newest, stop).NoContext();
         if (now < _listed.Due && chain is not { NeedsBase: true }) return Pause(now);
+        // Names have whole seconds, and another history's backup may have the same index: it must not be replaced.
+        if (files.Exists(file => file.Index is not null && file.Time.ToUnixTimeSeconds() == now.ToUnixTimeSeconds()))
+            return TimeSpan.FromMilliseconds(1000 - now.Millisecond);
         if ((await group.GetProgress(stop).NoContext()).Status.Role != RaftRole.Leader) return plan.CheckInterval;
 
         foreach (var remains in files.Where(file => file.Index is null))

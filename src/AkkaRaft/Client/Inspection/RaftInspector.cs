@@ -79,24 +79,25 @@ public sealed class RaftInspector
         TimeSpan? timeout = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         await RequireRelease(timeout, cancellationToken).NoContext();
-        var first = await Read(new() { LogFrom = from.Value }, timeout, cancellationToken).NoContext();
-        var fragments = new FragmentSection();
-        for (var page = EntriesOf(first); page is [var start, ..] && start.Index.Value <= first.CommitIndex;)
+        var page = await PageFrom(from.Value).NoContext();
+        var (last, fragments) = (page.CommitIndex, new FragmentSection());
+        if (page.FragmentsFrom > 0) page = await PageFrom(page.FragmentsFrom).NoContext();
+        while (EntriesOf(page.Entries) is [.., var end] entries)
         {
-            // One page ahead, because a later entry records the failure of a deterministic handler.
-            var wanted = page[^1].Index.Next;
-            var next = EntriesOf(await Read(new() { LogFrom = wanted.Value }, timeout, cancellationToken).NoContext());
-            foreach (var entry in StoredEntries.Of(page, next, fragments, raw)
-                .TakeWhile(entry => entry.Id.Index.Value <= first.CommitIndex)) yield return entry;
-            if (wanted.Value <= first.CommitIndex && (next is not [var following, ..] || following.Index != wanted))
+            foreach (var entry in StoredEntries.Of(entries, EntriesOf(page.Failures), fragments, raw)
+                .Where(entry => entry.Id.Index >= from && entry.Id.Index.Value <= last)) yield return entry;
+            if (end.Index.Value >= last) break;
+            page = await PageFrom(end.Index.Next.Value).NoContext();
+            if (page.FirstIndex > end.Index.Next.Value)
                 throw new QueryFailedException("The leader has compacted its log while it was read, and no longer "
-                    + $"has entry {wanted}. Nothing was changed. Read from a later index.");
-            page = next;
+                    + $"has entry {end.Index.Next}. Nothing was changed. Read from a later index.");
         }
+
+        Task<Proto.InspectedPage> PageFrom(long index) => Read(new() { LogFrom = index }, timeout, cancellationToken);
     }
 
-    static LogEntry[] EntriesOf(Proto.InspectedPage page) =>
-        [.. page.Entries.Select(entry => EntryFormat.Read(entry.Memory))];
+    static LogEntry[] EntriesOf(IEnumerable<Google.Protobuf.ByteString> entries) =>
+        [.. entries.Select(entry => EntryFormat.Read(entry.Memory))];
 
     // An older leader would drop the request without a reply.
     async Task RequireRelease(TimeSpan? timeout, CancellationToken cancellation)

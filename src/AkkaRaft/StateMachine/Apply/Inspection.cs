@@ -15,20 +15,34 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
 
     public const int PageRows = 1024;
 
+    /// <summary>How far from a page its failure records and fragments are sought: more than a leader admits.</summary>
+    const int Vicinity = 32 * 1024;
+
+    IReadOnlyList<LogEntry> Failures { get; init; } = [];
+
+    LogIndex FragmentsFrom { get; init; }
+
     /// <summary>Binds a request to the log as it is when the read is confirmed.</summary>
     public static Inspection Of(Proto.Inspection request, NodeState node)
     {
         var first = node.Log.Base.Index.Next;
         var entries = request.KindCase != Proto.Inspection.KindOneofCase.LogFrom ? []
             : node.Log.Slice(LogIndex.Max(new(request.LogFrom), first), node.CommitIndex, PageRows, PageBytes);
-        return new Inspection(request, entries, first, node.CommitIndex);
+        var inspection = new Inspection(request, entries, first, node.CommitIndex);
+        return entries is not [var start, ..] ? inspection : inspection with
+        {
+            Failures = FailuresOf(start.Index, entries[^1].Index, node),
+            FragmentsFrom = FragmentsBefore(start.Index, node.Log),
+        };
     }
 
     /// <param name="tables">The machine's tables; none if its state has another form.</param>
     public Payload AnswerFrom(IEnumerable<StoredTable> tables)
     {
         var page = new Proto.InspectedPage { FirstIndex = First.Value, CommitIndex = Committed.Value };
-        page.Entries.Add(Entries.Select(entry => UnsafeByteOperations.UnsafeWrap(ElementsWriter.Write(entry))));
+        page.Entries.Add(Entries.Select(BytesOf));
+        page.Failures.Add(Failures.Select(BytesOf));
+        page.FragmentsFrom = FragmentsFrom.Value;
         foreach (var table in tables.Where(table => Request.Tables || table.Name == Request.Rows?.Table))
         {
             page.Tables.Add(new Proto.InspectedTable
@@ -37,6 +51,32 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
         }
 
         return InspectionFormat.Write(page);
+    }
+
+    static ByteString BytesOf(LogEntry entry) => UnsafeByteOperations.UnsafeWrap(ElementsWriter.Write(entry));
+
+    static List<LogEntry> FailuresOf(LogIndex first, LogIndex last, NodeState node)
+    {
+        List<LogEntry> records = [];
+        for (var index = last.Next; index <= LogIndex.Min(node.CommitIndex, last + Vicinity); index = index.Next)
+        {
+            if (node.Log[index] is NoteEntry { Note: FailureRecord record } entry
+                && record.Commands.Where(one => first <= one.Index && one.Index <= last).ToList() is [_, ..] own)
+                records.Add(entry with { Note = new FailureRecord(own) });
+        }
+
+        return records;
+    }
+
+    static LogIndex FragmentsBefore(LogIndex first, RaftLog log)
+    {
+        for (var index = first.Previous; index > log.Base.Index && first - index <= Vicinity; index = index.Previous)
+        {
+            if (log[index] is NoteEntry { Note: Fragment { Offset: 0 } }) return index;
+            if (log[index] is CommandEntry entry && PayloadReference.In(entry.Command) is not null) break;
+        }
+
+        return LogIndex.Zero;
     }
 
     static void AddRows(Proto.InspectedPage page, StoredTable table, KeyRange range)

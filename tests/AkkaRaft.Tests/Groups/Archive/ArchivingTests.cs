@@ -119,6 +119,7 @@ public sealed class ArchivingTests
         await group.Archived();
 
         group.ArchiverOf(1).Gaps.ShouldBeGreaterThan(0);
+        (await BackupName.List(group.Store, "", default)).Select(backup => backup.Time).ShouldBeUnique();
         (await group.AccountsAt(Latest)).Split(' ').Length.ShouldBe(81);
         (await group.AccountsAt(At(first))).ShouldBe("first=10");
         await group.Refuses(At(new LogIndex(first.Value + 2)));

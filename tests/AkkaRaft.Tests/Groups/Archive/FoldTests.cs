@@ -163,6 +163,24 @@ public sealed class FoldTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_flipped_bit_anywhere_in_a_segment_is_noticed()
+    {
+        await Begin();
+        var file = _group.SegmentWith((await _group.OpenAccounts("ann"))[0]);
+        await _group.Stop();
+        var folder = Path.GetFileName(Path.GetDirectoryName(file)) + "/";
+        var name = (await SegmentName.List(_group.Store, folder, 0, default))
+            .Single(segment => $"{segment}" == folder + Path.GetFileName(file));
+        var bytes = File.ReadAllBytes(file);
+
+        foreach (var place in Enumerable.Range(0, bytes.Length))
+        {
+            File.WriteAllBytes(file, [.. bytes[..place], (byte)(bytes[place] ^ 1), .. bytes[(place + 1)..]]);
+            await Should.ThrowAsync<UnusableFileException>(SegmentFile.Read(_group.Store, name, default));
+        }
+    }
+
+    [Fact]
     public async Task A_point_outside_the_archive_gets_an_error_with_the_ranges_and_no_file()
     {
         await Begin();

@@ -6,8 +6,8 @@ namespace AkkaRaft.Node;
 /// complete when all initial members have accepted it; only then may its cluster hold an election.
 /// </summary>
 /// <remarks>
-/// <para>Of two complete attempts the earlier one never commits an entry, if one initial member keeps its storage. That
-/// holds whatever is delayed or restarted, also while a replaced process still runs under its node id:</para>
+/// <para>Of two complete attempts the earlier one never commits an entry, if one initial member never gets a second
+/// storage. That holds whatever is delayed or restarted, also while replaced processes of others still run:</para>
 /// <list type="number">
 /// <item>A node accepts an attempt only if it has accepted none since the report that the attempt was made from. So all
 /// nodes that accept both X and Y do it in the same order; say X first.</item>
