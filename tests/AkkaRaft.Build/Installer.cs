@@ -24,6 +24,7 @@ internal sealed class Installer(Shell shell)
                 Needs.Systemd => Debian(["systemd"]),
                 Needs.OpenSsl => Debian(["openssl"]),
                 Needs.Curl => Debian(["curl"]),
+                Needs.Spin => Debian(["spin", "gcc", "libc6-dev"]),
                 Needs.Wine => Debian(["wine", "wine64"]),
                 Needs.Etcd => Debian(["etcd-server"], service: "etcd"),
                 Needs.Nats => Debian(["nats-server"], service: "nats-server"),

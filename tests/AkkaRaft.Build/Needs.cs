@@ -75,4 +75,7 @@ public enum Needs
 
     /// <summary>SeaweedFS, as an S3 server.</summary>
     SeaweedFs = 1 << 22,
+
+    /// <summary>The model checker Spin, and the C compiler that it uses.</summary>
+    Spin = 1 << 23,
 }

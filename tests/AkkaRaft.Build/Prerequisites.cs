@@ -66,6 +66,7 @@ public sealed class Prerequisites(string root)
         Needs.Actionlint => Program("actionlint"),
         Needs.Etcd => Program("etcd"),
         Needs.SeaweedFs => (Has("weed"), "SeaweedFS (weed), or micromamba to install it"),
+        Needs.Spin => (Has("spin", "gcc", "sh"), "Spin (spin) and gcc"),
         Needs.Nats => Program("nats-server"),
         _ => throw new ArgumentOutOfRangeException(nameof(need), need, null),
     };

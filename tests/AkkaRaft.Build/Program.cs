@@ -15,7 +15,7 @@ var (verb, arguments) = args is [var first, .. var rest] ? (first, rest) : ("hel
 using var shell = new Shell();
 var installer = new Installer(shell);
 var targets = new Targets();
-string[] verbs = ["demo", "test", "smoke", "bench", "soak", "simulate", "mutants", "pack", "clean"];
+string[] verbs = ["demo", "test", "smoke", "bench", "soak", "simulate", "mutants", "models", "pack", "clean"];
 
 targets.Add("launcher", () =>
 {
@@ -33,6 +33,7 @@ targets.Add("bench", () => new Benchmarks(shell, installer).Run(arguments));
 targets.Add("soak", () => new Soak(shell, installer).Run(arguments));
 targets.Add("simulate", ["simulator"], () => shell.Dotnet([Shell.Assembly(Soak.Simulator), .. arguments]));
 targets.Add("mutants", ["mutator"], () => shell.Dotnet([Shell.Assembly(TestRun.Mutants, "mutants"), .. arguments]));
+targets.Add("models", () => new Models(shell, installer).Run(arguments));
 targets.Add("pack", () => Outputs.Pack(shell));
 targets.Add("clean", Outputs.Clean);
 

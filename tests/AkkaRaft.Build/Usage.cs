@@ -19,8 +19,8 @@ internal static class Usage
           bench [OPTIONS]        measure AkkaRaft and its peers (half an hour), and write docs/benchmarks
           bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (two hours)
           bench one NAME [OPTIONS]
-                                 load one of akkaraft, etcd, dotnext, dotnext-sync, kommander, nats, akka-singleton,
-                                 akka-ddata
+                                 load one of akkaraft, akkaraft-tx, etcd, dotnext, dotnext-sync, kommander, nats,
+                                 akka-singleton, akka-ddata
           bench fail-over NAME... [OPTIONS]
                                  kill each leader repeatedly, and measure the time to the next acknowledged write
           bench floors [OPTIONS] measure the baselines: disk, journal, Akka.Remote, idle CPU and allocations
@@ -45,6 +45,9 @@ internal static class Usage
                                  (defaults: 1000000 and 100); needs root on Linux
           simulate [OPTIONS]     run simulated clusters: --seed S repeats a failure, --html FILE shows a run
           mutants [OPTIONS]      inject bugs into the source, and see which tests catch them (tests/mutants/README.md)
+          models [--quick] [NAME...]
+                                 check the models of tests/models with Spin, and their negative controls;
+                                 --quick: only at the smallest bounds
           pack                   build the NuGet packages into artifacts/packages, and drop their versions from NuGet's cache
           clean                  delete bin, obj and artifacts
           help                   print this text
@@ -57,7 +60,7 @@ internal static class Usage
     /// <summary>False also for the verbs whose own program prints their help.</summary>
     public static bool IsAskedBy(string verb, string[] arguments) => (verb, arguments) switch
     {
-        ("test" or "smoke" or "pack" or "clean", _)
+        ("test" or "smoke" or "models" or "pack" or "clean", _)
             or ("soak", ["process" or "properties" or "leases" or "persistence", ..]) => arguments.Any(IsHelp),
         _ => verb == "help" || IsHelp(verb),
     };

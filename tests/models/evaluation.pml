@@ -1,0 +1,206 @@
+/*
+ * Evaluation on the leader: handlers run there, and only their writes are replicated. With failovers, deposed leaders
+ * that continue, lagging state machines, and clients that retry.
+ *
+ * Guarantee: the committed log is what a single machine would have computed. Each transaction has the writes and the
+ * index that its handler would have produced there, no command has run twice, and every node's state is that of its
+ * applied entries. Answers are not modeled: each is the result in a committed entry.
+ *
+ * The state is one number. Raft is assumed: a node with all committed entries can become the leader of a new term, and
+ * that leader commits. So two nodes suffice. A step is one append, copy, commit or apply. A command that was sent once
+ * can be offered to any leader any number of times, which covers all retries and all queues of proposals. Left out
+ * are timers and deliveries, which use the same overlay, failed and large commands, and the end of sessions.
+ *
+ * Bounds: MAX_TERM=3 MAX_LOG=4
+ * Bounds: MAX_TERM=3 MAX_LOG=5
+ */
+
+#define MAX_BATCH 2
+
+/* The rules. With -DWITHOUT=RULE one of them is missing, and Spin must find a violation. */
+#define SAME_TERM 1   /* Proposals.OnBatch: a batch is appended only in the term of its evaluation... */
+#define SAME_INDEX 2  /* Proposals.OnBatch: ...and only if the log has not grown since. */
+#define ROLLBACK 3    /* BatchEvaluator.Evaluate: an evaluation leaves the state unchanged. */
+#define STAGING 4     /* BatchEvaluator.Stage: it sees the transactions that are appended and not yet applied. */
+#define BARRIER 5     /* LeaderEvaluation.MayEvaluate: it waits until all entries that cannot be staged are applied. */
+#define BATCH_ENDS 6  /* BatchEvaluator.Run: a batch ends after such an entry. */
+#define SESSIONS 7    /* SessionTable.IsNew: a command that was applied does not run again. */
+#define OVERLAY 8     /* BatchOverlay.IsNew: nor does one that is staged, or earlier in the batch. */
+#define VIA_LOG 9     /* BatchEvaluator.Decide: a command that writes nothing is an entry too, and is answered then. */
+#define GOAL 10       /* A retry is skipped under another leader. */
+
+#include "rules.h"
+
+/* The kinds of entries. Two commands add to the state. A step, such as that of a new version, changes it when it is
+   applied. The core appends no-ops and configurations by itself. */
+#define ADD_1 1
+#define ADD_2 2
+#define STEP 3
+#define OF_CORE 4
+#define SKIPPED 5
+
+#define IsCommand(k) (k == ADD_1 || k == ADD_2)
+
+/* Value is the row that a command writes, and its result. Index is what its handler saw, as in a revision. */
+typedef Entry { byte term; byte kind; byte value; byte index }
+
+typedef Machine { byte value; byte done /* a bit for each command, as in its session */ }
+
+typedef Node {
+    byte term; byte length; Entry log[MAX_LOG + 1];
+    byte applied; Machine state;
+    bool leads; byte barrier;
+
+    /* The evaluated batch, on its way from the state machine to the core. */
+    byte batchTerm; byte batchAfter; byte batchLength; Entry batch[MAX_BATCH]
+}
+
+Node node[2];
+byte lastTerm;
+
+/* The single machine, and the committed log by its terms. */
+Machine truth;
+byte commitIndex, committedTerm[MAX_LOG + 1], valueAt[MAX_LOG + 1];
+
+hidden byte i, sum, seen, next, isOpen;
+
+#define me node[_pid]
+#define other node[1 - _pid]
+#define Bit(k) (1 << k)
+#define Has(it, at) (it.log[at].term == committedTerm[at])
+
+inline Set(entry, newTerm, newKind, newValue, newIndex) {
+    entry.term = newTerm; entry.kind = newKind; entry.value = newValue; entry.index = newIndex
+}
+
+inline Copy(target, source) { Set(target, source.term, source.kind, source.value, source.index) }
+
+/* Every replica applies a committed transaction unconditionally. */
+inline Apply(machine, entry) {
+    if
+    :: IsCommand(entry.kind) ->
+        machine.value = entry.value;
+        machine.done = machine.done | Bit(entry.kind)
+    :: entry.kind == STEP -> machine.value = machine.value + STEP
+    :: else
+    fi
+}
+
+inline AppendOfCore() {
+    me.length++;
+    Set(me.log[me.length], me.term, OF_CORE, 0, 0);
+    me.barrier = me.length
+}
+
+inline Commit() {
+    for (i : commitIndex + 1 .. first) {
+        next = me.log[i].kind;
+        if
+        :: IsCommand(next) ->
+            assert((truth.done & Bit(next)) == 0);
+            assert(me.log[i].value == truth.value + next && me.log[i].index == i)
+        :: else -> assert(next != SKIPPED || (truth.done & Bit(me.log[i].value)) != 0)
+        fi;
+        REACHES(next == SKIPPED && me.log[2].kind == me.log[i].value && me.log[2].term < me.log[i].term);
+        Apply(truth, me.log[i]);
+        committedTerm[i] = me.log[i].term; valueAt[i] = truth.value
+    }
+    commitIndex = first
+}
+
+inline EvaluateOne(candidate) {
+    i = me.batchLength;
+    isOpen = isOpen && candidate > 0 && me.length + i < MAX_LOG;
+    me.batchLength = i + isOpen;
+    if
+    :: !isOpen
+    :: isOpen && candidate == STEP -> Set(me.batch[i], 0, STEP, 0, 0); isOpen = !HAS(BATCH_ENDS)
+    :: isOpen && IsCommand(candidate) && (seen & Bit(candidate)) != 0 -> Set(me.batch[i], 0, SKIPPED, candidate, 0)
+    :: else ->
+        /* Without the rule, a refusal is answered from this state. Its command may have been sent just now. */
+        assert(HAS(VIA_LOG) || sum >= truth.value);
+        sum = sum + candidate;
+        Set(me.batch[i], 0, candidate, sum, me.length + i + 1);
+        seen = seen | (HAS(OVERLAY) -> Bit(candidate) : 0)
+    fi
+}
+
+/* One message of the state machine, which has applied all that it was given before. */
+inline Evaluate() {
+    sum = me.state.value;
+    seen = (HAS(SESSIONS) -> me.state.done : 0);
+    for (i : me.applied + 1 .. me.length) {
+        next = me.log[i].kind;
+        sum = (HAS(STAGING) && IsCommand(next) -> me.log[i].value : sum);
+        seen = seen | (HAS(OVERLAY) && IsCommand(next) -> Bit(next) : 0)
+    }
+    me.batchTerm = me.term; me.batchAfter = me.length;
+    isOpen = true;
+    EvaluateOne(first); EvaluateOne(second);
+    me.state.value = (HAS(ROLLBACK) -> me.state.value : sum)
+}
+
+inline AppendBatch() {
+    isOpen = me.leads && me.length + me.batchLength <= MAX_LOG &&
+        (me.batchTerm == me.term || !HAS(SAME_TERM)) && (me.batchAfter == me.length || !HAS(SAME_INDEX));
+    for (i : 0 .. me.batchLength - 1) {
+        if
+        :: isOpen ->
+            me.length++;
+            Copy(me.log[me.length], me.batch[i]);
+            me.log[me.length].term = me.term;
+            me.barrier = (me.batch[i].kind == STEP -> me.length : me.barrier)
+        :: else
+        fi;
+        Set(me.batch[i], 0, 0, 0, 0)
+    }
+    me.batchTerm = 0; me.batchAfter = 0; me.batchLength = 0
+}
+
+/* The node follows the other one, and has its log up to the index first. */
+inline Follow() {
+    me.term = other.term; me.leads = false; me.barrier = 0;
+    for (i : 1 .. first) {
+        if
+        :: me.log[i].term != other.log[i].term ->
+            do
+            :: me.length >= i -> Set(me.log[me.length], 0, 0, 0, 0); me.length--
+            :: else -> break
+            od;
+            Copy(me.log[i], other.log[i]); me.length = i
+        :: else
+        fi
+    }
+    skip
+}
+
+#define MayEvaluate (me.leads && me.batchTerm == 0 && me.length < MAX_LOG \
+    && (me.applied >= me.barrier || !HAS(BARRIER)))
+
+active [2] proctype Member() {
+    byte first, second;
+end:
+    do
+    /* By symmetry, node 0 leads first. */
+    :: d_step { lastTerm < MAX_TERM && lastTerm >= _pid && me.length < MAX_LOG && Has(me, commitIndex) ->
+            lastTerm++; me.term = lastTerm; me.leads = true; AppendOfCore() }
+    :: d_step { me.leads && me.length < MAX_LOG -> AppendOfCore() }
+    :: atomic { MayEvaluate ->
+        select (first : ADD_1 .. STEP); select (second : 0 .. STEP);
+        d_step { Evaluate(); first = 0; second = 0 } }
+    :: d_step { me.batchTerm > 0 -> AppendBatch() }
+    :: atomic { other.leads && other.term >= me.term ->
+        select (first : 0 .. other.length);
+        d_step { Follow(); first = 0 } }
+    :: atomic { me.leads && me.term == lastTerm && me.length > commitIndex ->
+        select (first : commitIndex + 1 .. me.length);
+        if
+        :: d_step { me.log[first].term == me.term -> Commit() }
+        :: else
+        fi;
+        first = 0 }
+    :: d_step { me.applied < commitIndex && Has(me, me.applied + 1) ->
+            me.applied++; Apply(me.state, me.log[me.applied]);
+            assert(me.state.value == valueAt[me.applied]) }
+    od
+}
