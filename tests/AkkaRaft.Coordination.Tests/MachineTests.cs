@@ -63,11 +63,13 @@ public sealed class MachineTests : IDisposable
         var lease = Grant();
         var bound = new[] { "gone", "kept" }.Select(key => new KeyOperation(KeyOperationKind.Put, key, [1], lease));
         _machine.Apply(new Transact([], [.. bound, KeyOperation.Put("kept", "2")], []));
+        _machine.Apply(new Transact([], [new KeyOperation(KeyOperationKind.Put, "late", [1], lease)], []));
+        _machine.Apply(new Transact([], [KeyOperation.Put("late", "2")], []));
 
         _machine.AdvanceTime(Duration);
 
-        _machine.Query(new GetKeys("", "", null, 10)).Entries.Select(entry => entry.Key).ShouldBe(["kept"]);
-        _machine.Query(new GetQuota()).UsedBytes.ShouldBe(128 + 4 + 1);
+        _machine.Query(new GetKeys("", "", null, 10)).Entries.Select(entry => entry.Key).ShouldBe(["kept", "late"]);
+        _machine.Query(new GetQuota()).UsedBytes.ShouldBe(2 * (128 + 4 + 1));
     }
 
     [Fact]

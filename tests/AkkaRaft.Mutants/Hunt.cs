@@ -48,9 +48,10 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
             _model.Prune(_files);
         }
 
-        var source = Hash("src/AkkaRaft/");
+        var source = Hash("src/");
         var known = mutants.Select(mutant => results.Of(mutant, source)).ToArray();
-        var open = Enumerable.Range(0, mutants.Count).Where(i => options.Again || !IsDecided(known[i])).ToArray();
+        var open = Enumerable.Range(0, mutants.Count)
+            .Where(i => options.Again || !IsDecided(mutants[i], known[i])).ToArray();
         var found = new ConcurrentDictionary<int, MutantResult>();
         foreach (var i in Enumerable.Range(0, mutants.Count).Except(open)) found[i] = known[i]!;
         Report.Say($"{mutants.Count} mutants, {found.Count} of them known, {open.Length} to try with {options.Jobs} jobs");
@@ -77,14 +78,17 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         [.. found.OrderBy(pair => pair.Key).Select(pair => pair.Value)];
 
     // A caught mutant stays caught when tests are added. Changed tests try survivors again; errors are always retried.
-    bool IsDecided(MutantResult? known) => known is { Error: null }
-        && ((options.FirstCatch && known.IsCaught) || options.Stages.All(stage => IsDecided(known, stage)));
+    bool IsDecided(Mutant mutant, MutantResult? known) => known is { Error: null }
+        && ((options.FirstCatch && known.IsCaught) || StagesOf(mutant).All(stage => IsDecided(known, stage)));
+
+    IEnumerable<Stage> StagesOf(Mutant mutant) => options.Stages.Where(stage => stage.Library == mutant.Library);
 
     bool IsDecided(MutantResult known, Stage stage) => known.Stages.TryGetValue(stage.Name, out var result)
         && (result.Verdict.Outcome == Outcome.Caught || (result.Verdict.Outcome != Outcome.Undecided && result.Tests == Hash([.. stage.TestFolders])));
 
     string Hash(params string[] folders) => _hashes.GetOrAdd(string.Join(' ', folders), _ =>
-        Hashing.Of(_model.Root, _files.Where(file => folders.Any(folder => file.StartsWith(folder, StringComparison.Ordinal)))));
+        Hashing.Of(_model.Root, _files.Where(file => !file.EndsWith(".md", StringComparison.Ordinal)
+            && folders.Any(folder => file.StartsWith(folder, StringComparison.Ordinal)))));
 
     /// <summary>Tests that fail without a mutant catch nothing.</summary>
     async Task BuildModel(CancellationToken stop)
@@ -95,10 +99,10 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
             var build = await _model.BuildTests(stage.Project, LongestBuild, stop);
             if (!build.Succeeded) throw new MutantsException($"{stage.Project} does not build without a mutant:\n{build.LastLines(15)}");
 
-            var passed = Path.Combine(folder, $"passed-{stage.Name}");
+            var passed = Path.Combine(folder, $"passed-{stage.Project}");
             var state = Hash(["src/", "samples/", .. stage.TestFolders]);
             if (File.Exists(passed) && await File.ReadAllTextAsync(passed, stop) == state) continue;
-            Report.Say($"running the stage {stage.Name} without a mutant");
+            Report.Say($"running {stage.Project} without a mutant");
             var verdict = await stage.Run(_model, null, null, Unbounded, stop);
             if (verdict.Outcome == Outcome.Caught)
                 throw new MutantsException(
@@ -113,10 +117,10 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         Directory.CreateDirectory(tree.Root);
         tree.Copy(_model, _files);
         tree.Prune(_files);
-        var restored = await tree.Restore(LongestBuild, stop);
-        if (!restored.Succeeded) throw new MutantsException($"The packages of the library cannot be restored in {tree.Root}:\n{restored.LastLines(5)}");
         foreach (var stage in options.Stages)
         {
+            if (await tree.Restore(stage.Library, LongestBuild, stop) is { Succeeded: false } failed)
+                throw new MutantsException($"The packages cannot be restored in {tree.Root}:\n{failed.LastLines(5)}");
             if (!_model.IsBuilt(stage.Project))
                 throw new MutantsException($"{stage.Project} is not built in {_model.Root}. Build the solution first (Release), or leave --built out.");
             tree.CopyTests(_model, stage.Project);
@@ -134,12 +138,12 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         try
         {
             foreach (var (file, text) in changed) await File.WriteAllTextAsync(tree.PathOf(file), text, stop);
-            var build = await tree.BuildLibrary(Left(), stop);
+            var build = await tree.BuildLibrary(mutant.Library, Left(), stop);
             if (build.OutOfTime) return OutOfTime(result, watch.Elapsed);
             if (!build.Succeeded) return Failed(result, "does not build", build.LastLines(8));
 
-            var isSeen = !tree.Surface.AsSpan().SequenceEqual(_model.Surface);
-            var stages = options.Stages.Where(stage => known is null || !IsDecided(known, stage))
+            var isSeen = !tree.SurfaceOf(mutant.Library).AsSpan().SequenceEqual(_model.SurfaceOf(mutant.Library));
+            var stages = StagesOf(mutant).Where(stage => known is null || !IsDecided(known, stage))
                 .OrderBy(stage => results.CaughtBy(mutant, stage) is null);
             foreach (var stage in stages)
             {
@@ -147,7 +151,7 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
                 if (!isSeen)
                 {
                     tree.CopyTests(_model, stage.Project);
-                    tree.PlaceLibrary(stage.Project);
+                    tree.PlaceLibrary(mutant.Library, stage.Project);
                 }
                 else
                 {

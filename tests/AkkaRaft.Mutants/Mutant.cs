@@ -11,6 +11,9 @@ internal sealed record Mutant(
 {
     const string RuleMark = "# Rule: ";
 
+    /// <summary>The project below src that it changes.</summary>
+    public string Library => Changes[0].Library;
+
     public static IReadOnlyList<Mutant> ReadAll(string folder) =>
         [.. Directory.GetFiles(folder, "*.patch").Order(StringComparer.Ordinal).Select(Read)];
 
@@ -28,6 +31,8 @@ internal sealed record Mutant(
         if (old.Length + @new.Length == 0)
             throw new MutantsException(
                 $"{file} changes no code. Write below its first two lines what \"git diff -U1\" says.");
+        if (changes.Any(change => change.Library != changes[0].Library))
+            throw new MutantsException($"{file} changes several packages. Write a mutant for each.");
         return new Mutant(
             name, id, lines[0][mark.Length..].Trim(), lines[1][RuleMark.Length..].Trim(), changes,
             Hashing.Of($"{old}\n{@new}"));

@@ -61,7 +61,9 @@ internal static class MutantsProgram
         }
 
         using var alone = Alone(folder);
-        var options = request.Options with { Stages = StagesOf(request), Again = request.Options.Again || request.Rotate };
+        var stages = StagesOf(request, chosen);
+        chosen = [.. chosen.Where(mutant => stages.Any(stage => stage.Library == mutant.Library))];
+        var options = request.Options with { Stages = stages, Again = request.Options.Again || request.Rotate };
         var found = await new Hunt(repository, folder, options, results).Run(chosen, stop);
         Report.Print(chosen, found);
         return found.Any(result => result.HasSurvived || result.Error is not null) ? NotCaught : Fine;
@@ -81,16 +83,17 @@ internal static class MutantsProgram
         }
     }
 
-    static IReadOnlyList<Stage> StagesOf(Request request)
+    static IReadOnlyList<Stage> StagesOf(Request request, IReadOnlyList<Mutant> mutants)
     {
-        Stage[] all = [new UnitStage(), new SimulationStage(request.Seeds)];
+        var libraries = mutants.Select(mutant => mutant.Library).Distinct().ToList();
+        Stage[] all = [.. libraries.Select(library => new UnitStage(library)), new SimulationStage(request.Seeds)];
         var names = request.Stages.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         foreach (var name in names)
         {
             if (all.All(stage => stage.Name != name)) throw new MutantsException($"There is no stage \"{name}\"; --stages knows unit and sim.");
         }
 
-        return [.. all.Where(stage => names.Contains(stage.Name))];
+        return [.. all.Where(stage => names.Contains(stage.Name) && libraries.Contains(stage.Library))];
     }
 
     static string FindRoot()

@@ -6,26 +6,31 @@ namespace AkkaRaft.Mutants;
 /// Only the code of the marked lines is compared: mutants survive moved files, new indentation and new comments. A
 /// hunk's lines follow each other, marked ' ' (stays), '-' (goes) or '+' (new).
 /// </summary>
-internal sealed record SourceChange(string File, IReadOnlyList<IReadOnlyList<string>> Hunks)
+internal sealed record SourceChange(string Library, string File, IReadOnlyList<IReadOnlyList<string>> Hunks)
 {
+    public const string MainLibrary = "AkkaRaft";
+
     const string NewFile = "+++ ";
     const string OldFile = "--- ";
     const string NewHunk = "@@";
 
-    /// <summary>Ignores git's folders and line numbers.</summary>
+    /// <summary>Ignores line numbers, and all of git's folders but a package's.</summary>
     public static IReadOnlyList<SourceChange> ReadAll(IEnumerable<string> patch)
     {
-        var changes = new List<(string File, List<List<string>> Hunks)>();
+        var changes = new List<(string[] Path, List<List<string>> Hunks)>();
         foreach (var line in patch)
         {
             if (line.StartsWith(NewFile, StringComparison.Ordinal))
-                changes.Add((line[NewFile.Length..].Trim().Split('/')[^1], []));
+                changes.Add((line[NewFile.Length..].Trim().Split('/'), []));
             else if (changes.Count == 0 || line.StartsWith(OldFile, StringComparison.Ordinal)) continue;
             else if (line.StartsWith(NewHunk, StringComparison.Ordinal)) changes[^1].Hunks.Add([]);
             else if (line is [' ' or '-' or '+', ..] && changes[^1].Hunks is [.., var hunk]) hunk.Add(line);
         }
 
-        return [.. changes.Select(change => new SourceChange(change.File, change.Hunks))];
+        return [.. changes.Select(change => new SourceChange(LibraryIn(change.Path), change.Path[^1], change.Hunks))];
+
+        static string LibraryIn(string[] path) => Array.Find(path[..^1],
+            folder => folder.StartsWith($"{MainLibrary}.", StringComparison.Ordinal)) ?? MainLibrary;
     }
 
     public string Code(char mark) =>

@@ -3,25 +3,26 @@ namespace AkkaRaft.Mutants;
 /// <summary>A checkout, or a copy of one.</summary>
 internal sealed class Tree(string root)
 {
-    const string Library = "src/AkkaRaft";
     const string Output = "bin/Release/net10.0";
 
     public string Root { get; } = root;
 
     // Listed once, at the first use: mutants change files, and add none.
-    ILookup<string, string> Sources => field ??= Directory.GetFiles(PathOf(Library), "*", SearchOption.AllDirectories)
+    ILookup<(string Library, string Name), string> Sources => field ??= Directory
+        .GetFiles(PathOf("src"), "*", SearchOption.AllDirectories)
         .Select(file => Path.GetRelativePath(Root, file).Replace('\\', '/'))
-        .Where(file => !file.StartsWith($"{Library}/obj/", StringComparison.Ordinal))
-        .ToLookup(file => Path.GetFileName(file));
+        .Where(file => !file.Contains("/obj/", StringComparison.Ordinal))
+        .ToLookup(file => (file.Split('/')[1], Path.GetFileName(file)));
 
     public string PathOf(string relative) => Path.Combine(Root, relative);
 
     public string TestsOf(string project) => PathOf($"tests/{project}/{Output}/{project}.dll");
 
     /// <summary>While this is the same, other projects need not be built again.</summary>
-    public byte[] Surface => LibrarySurface.Read(PathOf($"{Library}/obj/Release/net10.0/ref/AkkaRaft.dll"));
+    public byte[] SurfaceOf(string library) =>
+        LibrarySurface.Read(PathOf($"src/{library}/obj/Release/net10.0/ref/{library}.dll"));
 
-    public bool IsBuilt(string project) => File.Exists(TestsOf(project)) && File.Exists(PathOf($"{Library}/obj/Release/net10.0/ref/AkkaRaft.dll"));
+    public bool IsBuilt(string project) => File.Exists(TestsOf(project));
 
     /// <summary>Tracked and new files, whatever state the working tree is in.</summary>
     public async Task<IReadOnlyList<string>> Files(CancellationToken stop)
@@ -71,33 +72,34 @@ internal sealed class Tree(string root)
         }
     }
 
-    public void PlaceLibrary(string project)
+    public void PlaceLibrary(string library, string project)
     {
-        foreach (var file in (ReadOnlySpan<string>)["AkkaRaft.dll", "AkkaRaft.pdb"])
-            File.Copy(PathOf($"{Library}/{Output}/{file}"), Path.Combine(Path.GetDirectoryName(TestsOf(project))!, file), overwrite: true);
+        var target = Path.GetDirectoryName(TestsOf(project))!;
+        foreach (var file in (string[])[$"{library}.dll", $"{library}.pdb"])
+            File.Copy(PathOf($"src/{library}/{Output}/{file}"), Path.Combine(target, file), overwrite: true);
     }
 
-    /// <summary>Found by its name alone, since files move. Throws if not exactly one file has the name.</summary>
-    public string SourceOf(string name)
+    /// <summary>Found by its name alone, since files move. Throws unless one file of its library has that.</summary>
+    public string SourceOf(SourceChange change)
     {
-        var found = Sources[name].ToList();
+        var found = Sources[(change.Library, change.File)].ToList();
         return found is [var file]
             ? file
-            : throw new DoesNotApplyException($"{Library} has {found.Count} files of the name {name}.");
+            : throw new DoesNotApplyException($"{change.Library} has {found.Count} files of the name {change.File}.");
     }
 
     /// <summary>The changed files, by path.</summary>
     public IReadOnlyDictionary<string, string> With(Mutant mutant) => mutant.Changes
-        .Select(change => (Path: SourceOf(change.File), Change: change))
+        .Select(change => (Path: SourceOf(change), Change: change))
         .ToDictionary(file => file.Path, file => file.Change.ApplyTo(File.ReadAllText(PathOf(file.Path))));
 
     /// <summary>Once: no mutant changes what the library is built with.</summary>
-    public Task<CommandResult> Restore(TimeSpan time, CancellationToken stop) =>
-        Command.Run(Root, time, Quiet, stop, "dotnet", "restore", Library, "-m:1", "-nodeReuse:false", "-v:quiet");
+    public Task<CommandResult> Restore(string library, TimeSpan time, CancellationToken stop) => Command.Run(
+        Root, time, Quiet, stop, "dotnet", "restore", $"src/{library}", "-m:1", "-nodeReuse:false", "-v:quiet");
 
     /// <summary>Without XML documentation and nullable warnings, which slow it down and change no code.</summary>
-    public Task<CommandResult> BuildLibrary(TimeSpan time, CancellationToken stop) =>
-        Build(Library, time, stop, "--no-restore", "-p:GenerateDocumentationFile=false", "-p:Nullable=annotations");
+    public Task<CommandResult> BuildLibrary(string library, TimeSpan time, CancellationToken stop) => Build(
+        $"src/{library}", time, stop, "--no-restore", "-p:GenerateDocumentationFile=false", "-p:Nullable=annotations");
 
     public Task<CommandResult> BuildTests(string project, TimeSpan time, CancellationToken stop) => Build($"tests/{project}", time, stop);
 

@@ -70,5 +70,11 @@ public sealed class SourceChangeTests
         changes[1].Hunks.ShouldBe([["-three"]]);
     }
 
-    static SourceChange Change(params string[] hunk) => new("A.cs", [hunk]);
+    [Theory]
+    [InlineData("A.cs", "AkkaRaft"), InlineData("b/src/AkkaRaft/Node/A.cs", "AkkaRaft")]
+    [InlineData("b/src/AkkaRaft.Persistence/Machine/A.cs", "AkkaRaft.Persistence")]
+    public void The_path_names_the_library(string path, string library) =>
+        SourceChange.ReadAll([$"+++ {path}", "@@", "-one"]).ShouldHaveSingleItem().Library.ShouldBe(library);
+
+    static SourceChange Change(params string[] hunk) => new("AkkaRaft", "A.cs", [hunk]);
 }

@@ -1,0 +1,92 @@
+using System.Text.RegularExpressions;
+
+namespace AkkaRaft.Mutants;
+
+/// <summary>First the test that caught the mutant last, then those of the changed folder, then the cheapest.</summary>
+internal sealed partial class UnitStage(string library) : Stage
+{
+    static readonly Part[] OfPackage =
+    [
+        new("FullyQualifiedName~MachineTests", [], IsTimed: false),
+        new("FullyQualifiedName!~MachineTests&FullyQualifiedName!~OperatorTests", [], IsTimed: true),
+    ];
+
+    static readonly Part[] OfMainLibrary =
+    [
+        new("FullyQualifiedName~Tests.Consensus&FullyQualifiedName!~Consensus.Properties", ["Consensus"],
+            IsTimed: false),
+        new("FullyQualifiedName~Tests.Consensus.Properties", ["Consensus"], IsTimed: false),
+        new("FullyQualifiedName~Tests.Client|FullyQualifiedName~Tests.StateMachine", ["Client", "StateMachine"],
+            IsTimed: true),
+        new("FullyQualifiedName~Tests.Groups.Archive", ["Archive"], IsTimed: true),
+        new("FullyQualifiedName~Tests.Transport.Roles", ["Authorization", "Transport"], IsTimed: true),
+        new("FullyQualifiedName~Tests.Node|FullyQualifiedName~Tests.Groups", ["Node"], IsTimed: true),
+        new("FullyQualifiedName~Tests.Serialization|FullyQualifiedName~Tests.Settings", ["Serialization", "Settings"],
+            IsTimed: true),
+        new("(FullyQualifiedName~Tests.Journals|FullyQualifiedName~Tests.Storage)&FullyQualifiedName!~Postgres",
+            ["Journals", "Storage"], IsTimed: true),
+    ];
+
+    public override string Name => "unit";
+
+    public override string Project => $"{library}.Tests";
+
+    public override string Library => library;
+
+    public override IReadOnlyList<string> TestFolders => [$"tests/{Project}/", "tests/AkkaRaft.TestSupport/"];
+
+    public override async Task<Verdict> Run(
+        Tree tree, Mutant? mutant, string? caughtBy, TimeSpan time, CancellationToken stop)
+    {
+        var seconds = 0.0;
+        if (TestName().Match(caughtBy ?? "") is { Success: true, Value: var test })
+        {
+            var isTimed = !test.StartsWith("AkkaRaft.Tests.Consensus.", StringComparison.Ordinal);
+            var verdict = await Run(tree, new Part($"FullyQualifiedName={test}", [], isTimed), time, stop);
+            if (verdict.Outcome == Outcome.Caught) return verdict;
+            seconds = verdict.Seconds;
+        }
+
+        var parts = library == SourceChange.MainLibrary ? OfMainLibrary : OfPackage;
+        foreach (var part in parts.OrderBy(part => mutant is not null && part.IsAbout(tree, mutant) ? 0 : 1))
+        {
+            var verdict = await Run(tree, part, time - TimeSpan.FromSeconds(seconds), stop);
+            if (verdict.Outcome == Outcome.Absent)
+                throw new MutantsException($"{Project} has no tests \"{part.Filter}\": fix the list of parts.");
+            seconds += verdict.Seconds;
+            if (verdict.Outcome != Outcome.Survived) return verdict with { Seconds = seconds };
+        }
+
+        return new Verdict(Outcome.Survived, "", null, seconds);
+    }
+
+    // Tests with real time can fail on a busy machine: such a failure counts when it comes twice.
+    async Task<Verdict> Run(Tree tree, Part part, TimeSpan time, CancellationToken stop)
+    {
+        var first = await Test(tree, part.Filter, LongHunt, time, stop);
+        if (first.Outcome != Outcome.Caught || !part.IsTimed) return first;
+        var rest = time - TimeSpan.FromSeconds(first.Seconds);
+        if (TestName().Match(first.By) is { Success: true } name)
+        {
+            var alone = await Test(tree, $"FullyQualifiedName={name.Value}", LongHunt, rest, stop);
+            if (alone.Outcome == Outcome.Caught) return first with { Seconds = first.Seconds + alone.Seconds };
+            rest -= TimeSpan.FromSeconds(alone.Seconds);
+        }
+
+        var again = await Test(tree, part.Filter, LongHunt, rest, stop);
+        return again with { Seconds = again.Seconds + (time - rest).TotalSeconds };
+    }
+
+    // Ten times the normal inputs.
+    static IReadOnlyDictionary<string, string> LongHunt { get; } =
+        new Dictionary<string, string> { ["AKKARAFT_HUNT"] = "10" };
+
+    [GeneratedRegex(@"^AkkaRaft\.[\w.+]+")]
+    private static partial Regex TestName();
+
+    sealed record Part(string Filter, IReadOnlyList<string> Folders, bool IsTimed)
+    {
+        public bool IsAbout(Tree tree, Mutant mutant) => mutant.Changes.Select(tree.SourceOf)
+            .Any(file => Folders.Any(folder => file.StartsWith($"src/AkkaRaft/{folder}/", StringComparison.Ordinal)));
+    }
+}
