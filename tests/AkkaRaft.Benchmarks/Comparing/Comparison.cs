@@ -131,7 +131,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
         {
             await one.Resume();
             await Measure(one, round);
-            if (one.Cluster is RaftCluster ours) await MeasureInside(ours, round);
+            if (OurCluster(one) is { } ours) await MeasureInside(ours, round);
         }
         catch (Exception problem)
         {
@@ -145,7 +145,11 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
 
     Task Measure(RunningContender one, int round) =>
         Measure(one.Contender.Name, one.Client, plan.Full ? [.. Work.All, .. Work.Sweep] : Work.All, round,
-            one.Cluster as RaftCluster);
+            OurCluster(one));
+
+    // Only the first contender is measured from inside, and has its costs counted.
+    RaftCluster? OurCluster(RunningContender one) =>
+        one.Contender == plan.Contenders[0] ? one.Cluster as RaftCluster : null;
 
     async Task Measure(string contender, WorkerProcess worker, IReadOnlyList<Work> works, int round,
         RaftCluster? costed)
@@ -215,7 +219,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     async Task<IReadOnlyList<FailOverResult>> FailOvers()
     {
         IContender[] some = [.. plan.Contenders.Where(contender =>
-            contender is RaftContender or EtcdContender && !_missing.ContainsKey(contender.Name))
+            (contender == plan.Contenders[0] || contender is EtcdContender) && !_missing.ContainsKey(contender.Name))
             .Select(contender => FailOver.WithTimeout(contender, FailOver.DefaultTimeout))];
         try
         {

@@ -12,7 +12,10 @@ internal static class AllContenders
 {
     public static IReadOnlyList<IContender> InOrder { get; } =
     [
-        new RaftContender(), new EtcdContender(), new DotNextContender(followersFlush: false),
+        new RaftContender { Title = "AkkaRaft with a RaftStateMachine" },
+        new RaftContender("akkaraft-tx", $"bench.machine = {TransactionalValues.Name}")
+            { Title = "AkkaRaft with a TransactionalStateMachine" },
+        new EtcdContender(), new DotNextContender(followersFlush: false),
         new DotNextContender(followersFlush: true), new KommanderContender(), new NatsContender(),
         new SingletonContender(), new DistributedDataContender(),
     ];

@@ -36,6 +36,7 @@ internal static class RaftNodeProgram
         CoordinationClient.Machine => Props.Create(() => new Coordination.CoordinationMachine()),
         DeterministicLedger.Name => Props.Create(() => new DeterministicLedger()),
         TransactionalLedger.Name => Props.Create(() => new TransactionalLedger()),
+        TransactionalValues.Name => Props.Create(() => new TransactionalValues()),
         _ => Props.Create(() => new ValueMachine()),
     };
 }
