@@ -70,6 +70,14 @@ public sealed partial class ManualTests
     public void A_search_for_a_standard_term_finds_a_heading(string term) => ManualPage.All.ShouldContain(page =>
         Regex.IsMatch(page.Prose, $"^#+ .*{term}", RegexOptions.Multiline | RegexOptions.IgnoreCase));
 
+    [Theory]
+    [InlineData("README.md"), InlineData("docs/concepts.md"), InlineData("docs/tutorial.md")]
+    [InlineData("docs/state-machines.md"), InlineData("docs/client.md"), InlineData("docs/hosting.md")]
+    [InlineData("docs/deployment.md"), InlineData("docs/security.md"), InlineData("docs/backups.md")]
+    public void The_path_to_production_mentions_no_format_or_old_release_or_determinism_rule(string page) =>
+        new ManualPage(page).Prose
+            .ShouldNotMatch(@"(?i)\bformats? \d|(?<![.\d])0\.[1-3]\b(?!\.\d)|determinis(?!tic sim)");
+
     [Fact]
     public void The_index_lists_every_page() => RepositoryRoot.Files("docs", "*.md")
         .Where(page => !RepositoryRoot.Read("docs/README.md").Contains($"]({page["docs/".Length..]})"))
