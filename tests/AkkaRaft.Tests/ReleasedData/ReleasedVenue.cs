@@ -1,0 +1,98 @@
+using System.Diagnostics;
+using System.Formats.Tar;
+using System.IO.Compression;
+using AkkaRaft.Archive;
+
+namespace AkkaRaft.Tests.ReleasedData;
+
+/// <summary>The single node that opens, or once wrote, the data of the theatre or the cinema.</summary>
+/// <param name="name">The folder in tests/released, and the cluster that wrote it.</param>
+/// <param name="store">Where the node keeps its tables.</param>
+internal sealed class ReleasedVenue(string name, string store) : IDisposable
+{
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory($"akkaraft-{name}-");
+    readonly int _port = FreePort.Next();
+
+    public bool IsWriting => Environment.GetEnvironmentVariable($"AKKARAFT_WRITE_{name.ToUpperInvariant()}") == "1";
+
+    public string Backup => Released("backup");
+
+    public static BookSeat Booking(int number) => new("A", number, number + 0.5m);
+
+    public static async Task HoldsSeats(RaftClient client, int count)
+    {
+        var numbers = Enumerable.Range(1, count).ToList();
+        (await client.Query(new ListSeats())).ShouldBe(string.Join(' ', numbers.Select(n => $"A{n}={n}.5")));
+        (await client.ListTimers().ToListAsync()).Select(timer => timer.Name)
+            .ShouldBe(numbers.Select(n => $"release {n}"), ignoreOrder: true);
+        (await client.ListOutbox().ToListAsync()).Select(message => message.Json)
+            .ShouldBe(numbers.Select(n => $"""[["Number"],{n}]"""), ignoreOrder: true);
+    }
+
+    public static async Task HoldsChanges(RaftClient client, int count)
+    {
+        using var limit = new CancellationTokenSource(Patience);
+        var changes = await client.Changes<BookSeat>("bookings").Take(count).ToListAsync(limit.Token);
+        changes.Select(change => change.Value).ShouldBe(Enumerable.Range(1, count).Select(Booking));
+    }
+
+    public string PathOf(string file) => Path.Combine(_folder.FullName, file);
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    /// <summary>Call it while the node runs, because a clean stop would put all entries into a snapshot.</summary>
+    public async Task Pack(params string[] folders)
+    {
+        using var tar = Process.Start("tar", ["-C", _folder.FullName, "-czf", Released("tar.gz"), .. folders]);
+        await tar.WaitForExitAsync();
+        tar.ExitCode.ShouldBe(0);
+    }
+
+    public async Task Unpack()
+    {
+        foreach (var written in _folder.GetDirectories()) written.Delete(recursive: true);
+        await using var tar = new GZipStream(File.OpenRead(Released("tar.gz")), CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(tar, _folder.FullName, overwriteFiles: false);
+    }
+
+    public Task Restore(string cluster, string file) => WithSystem(cluster, async system =>
+        await (await RaftOfflineNode.Restore(system, RaftSettings.Create(system), file)).DisposeAsync());
+
+    public Task Run(string cluster, Props machine, Func<RaftClient, Task> work, BackupPlan? backups = null) =>
+        WithSystem(cluster, system =>
+        {
+            var group = Raft.Get(system).StartWith(machine, RaftSettings.Create(system),
+                new OutboxHandlers().Add(new Theatre.Post()), backups?.ArchiveBytes ?? 0);
+            if (backups is not null)
+                group.Backups = new ScheduledBackups(group, backups, RaftSetup.Of(system), system.Log).Run();
+            return work(group.Client);
+        });
+
+    public async Task WithSystem(string cluster, Func<ActorSystem, Task> work)
+    {
+        // The data has the address of the initial member, but the node may listen elsewhere.
+        var system = ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
+            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{(IsWriting ? 4731 : _port)}} }
+            akka.raft {
+              cluster-id = {{cluster}}, node-id = "1", members = ["1=127.0.0.1:4731"]
+              data-dir = "{{_folder.FullName}}/{{cluster}}"
+              table-store = {{store}}
+              max-payload-size = 1MiB
+              client.request-timeout = 60s
+            }
+            """));
+        try
+        {
+            await work(system);
+        }
+        finally
+        {
+            await system.Terminate();
+        }
+    }
+
+    string Released(string extension) => RepositoryRoot.PathOf("tests", "released", name, $"{store}.{extension}");
+}
