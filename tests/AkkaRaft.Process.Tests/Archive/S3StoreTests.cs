@@ -86,8 +86,20 @@ public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
     static async Task<List<string>> Names(IBackupStore store, string prefix, string after = "") =>
         await store.List(prefix, after, default).ToListAsync();
 
-    static Task Write(IBackupStore store, string name, byte[] content) =>
-        store.Write(name, file => file.WriteAsync(content).AsTask(), default);
+    // S3 may answer any request with "try again", more often than the SDK does that. Nodes retry too.
+    static Task Write(IBackupStore store, string name, byte[] content) => Eventually.Holds($"{name} is stored",
+        async () =>
+        {
+            try
+            {
+                await store.Write(name, file => file.WriteAsync(content).AsTask(), default);
+                return true;
+            }
+            catch (IOException busy) when (busy.Message.Contains("InternalError", StringComparison.Ordinal))
+            {
+                return false;
+            }
+        });
 
     static async Task<byte[]> Read(IBackupStore store, string name)
     {

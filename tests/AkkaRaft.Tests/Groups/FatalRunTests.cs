@@ -14,17 +14,26 @@ public sealed class FatalRunTests
     [Theory, InlineData("on"), InlineData("off")]
     public async Task A_command_that_blocks_two_leaders_fails_and_the_third_serves(string sessions)
     {
+        // Without a session the outcome is rightly unknown if the client learns of the next leader before it has the
+        // old one's refusal. That run shows nothing, and its leaders stay blocked.
+        for (var run = 1; !await new FatalRunTests().BlocksTwoLeaders(sessions); run++) run.ShouldBeLessThan(5);
+    }
+
+    async Task<bool> BlocksTwoLeaders(string sessions)
+    {
         await using var cluster = new LocalCluster(3, more: $"{ShortStalls}\nakka.raft.client.sessions = {sessions}");
         var client = await StartBlocking(cluster);
         try
         {
-            var failed = await Should.ThrowAsync<CommandFailedException>(() => client.Propose(new Work("a"), Patience));
+            var failed = await Record.ExceptionAsync(() => client.Propose(new Work("a"), Patience));
+            if (failed is OutcomeUnknownException && sessions == "off") return false;
 
-            failed.Message.ShouldContain("Two leaders have died or hung");
+            failed.ShouldBeOfType<CommandFailedException>().Message.ShouldContain("Two leaders have died or hung");
             _runs.ShouldBe(2);
             (await client.Propose(new Schedule([]), Patience)).ShouldBeTrue();
             (await TroubleOf(cluster, status => status.Role == RaftRole.Leader))
                 .ShouldContain($"died or hung in one run of the handler of command {typeof(Work)}");
+            return true;
         }
         finally
         {
