@@ -97,7 +97,7 @@ internal sealed class FoldCommand
                 point with { Chain = result.GetValue(Chain) }, file, options, cancellation).NoContext();
             foreach (var warning in folded.Warnings) bar.Say($"Warning: {warning}");
             Console.WriteLine($"{file}: {folded}");
-            bar.Say($"To check it before a restore: akkaraft state {file}");
+            bar.Say($"To check it before a restore: akkaraft state {file} --table NAME");
             return Done;
         }
         catch (Exception failed) when (failed is RaftException or FormatException or ArgumentException

@@ -64,7 +64,7 @@ internal sealed class StateCommand(OperatorProgram app)
         StderrLogger.Say(data.SnapshotLast is not { Index: var index }
             ? "The node has no snapshot yet. The command log prints its entries; a backup has its state."
             : $"{count} rows at index {index}"
-            + (count == 0 ? $"; the tables with rows are [{string.Join(", ", tables)}]" : "")
+            + (count == 0 && wanted is not null ? $"; other tables with rows: [{string.Join(", ", tables)}]" : "")
             + (data.Log?.Last.Index is { } last && last > index
                 ? $"; the entries {index.Next} to {last} are not applied to them" : ""));
         return count > 0;

@@ -13,7 +13,7 @@ public static class BackupStore
     public static IBackupStore Open(string location)
     {
         ArgumentNullException.ThrowIfNull(location);
-        if (string.IsNullOrWhiteSpace(location)) throw new FormatException("The location is empty.");
+        if (string.IsNullOrWhiteSpace(location)) throw new FormatException("No location was given.");
         if (!IsUrl(location)) return new FolderStore(Path.GetFullPath(location));
         if (!location.StartsWith("s3://", StringComparison.OrdinalIgnoreCase))
             throw new FormatException("The location must be a folder, or begin with s3://.");

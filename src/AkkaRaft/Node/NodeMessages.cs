@@ -77,8 +77,11 @@ internal sealed record ReadCommitted(LogIndex From, int MaxBytes) : INoSerializa
     /// <summary>Whether it is a linearizable read, which sees all that any leader had committed before.</summary>
     public bool IsLinearizable { get; init; }
 
-    /// <summary>Until the next read: gets the committed entries from <c>From</c> on if the leadership ends.</summary>
-    public Action<IReadOnlyList<LogEntry>>? OnStepDown { get; init; }
+    /// <summary>
+    /// From now on, whenever the node steps down or stops: gets the id of its history, and its applied entries from the
+    /// last archived one on.
+    /// </summary>
+    public Action<ulong, IReadOnlyList<LogEntry>>? OnStepDown { get; init; }
 
     public TaskCompletionSource<CommittedPage?> Answer { get; } =
         new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -30,7 +30,7 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
     TimeSpan _timeout = MinTimeout;
     DateTimeOffset? _unarchivedSince;
     ArchiveChain? _chain;
-    IReadOnlyList<LogEntry>? _atStepDown;
+    Tuple<ulong, IReadOnlyList<LogEntry>>? _atStepDown;
     volatile ArchiveChain? _published;
     volatile string? _obstacle;
 
@@ -77,24 +77,29 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
     }
 
     /// <summary>
-    /// Uploads what the node had committed when it stepped down or stopped, because it may have no successor. It is
-    /// tried once. Call it after <see cref="Run"/> has ended.
+    /// Uploads what the node had applied when it stepped down or stopped, because no leader may follow. It needs no
+    /// leadership: a chain whose last entry is among these is of the same log. It is tried once.
     /// </summary>
     [SuppressMessage("Design", "CA1031", Justification = "A failure must not fail the shutdown.")]
-    public async Task UploadRest()
+    public async Task UploadRest(CancellationToken stop)
     {
-        var (chain, committed) = (_chain, Interlocked.Exchange(ref _atStepDown, null) ?? []);
-        (_chain, _published, _obstacle) = (null, null, null);
-        List<LogEntry> rest = [.. committed.Where(entry => entry.Index >= chain?.Next)];
-        if (chain is null || rest is not [var first, ..] || first.Index != chain.Next) return;
+        if (Interlocked.Exchange(ref _atStepDown, null) is not var (history, entries)) return;
+        var (folder, first) = (FolderOf(history), entries[0].Index.Value);
         try
         {
-            await Write(chain, rest, CancellationToken.None).NoContext();
+            foreach (var end in await ChainEnds(folder, first, stop).NoContext())
+            {
+                if (entries.Skip((int)(end.Last - first)).ToList() is not [var own, .. var rest]
+                    || await LastEntryOf(end, stop).NoContext() is not { } last
+                    || !SegmentFile.AreEqual(own, last)) continue;
+                if (rest.Count > 0) await Write(folder, end.Chain, rest, stop).NoContext();
+                return;
+            }
         }
-        catch (Exception failure)
+        catch (Exception failure) when (!stop.IsCancellationRequested)
         {
-            log.Warning("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} lacks "
-                + $"the entries from {first.Index} on, until the next leader uploads them. {failure.Message}");
+            log.Warning("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} may "
+                + $"lack the entries after {first}, until the next leader uploads them. {failure.Message}");
         }
     }
 
@@ -102,12 +107,11 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
     async Task<bool> Upload(CancellationToken stop)
     {
         var (began, chain) = (_time.GetTimestamp(), _chain);
-        var read = new ReadCommitted(chain?.Next ?? LogIndex.Zero, SegmentFile.TargetBytes)
-            { OnStepDown = entries => Volatile.Write(ref _atStepDown, entries) };
-        if (await group.Read(read, stop).NoContext() is not { } page)
+        if (await Read(new(chain?.Next ?? LogIndex.Zero, SegmentFile.TargetBytes), stop).NoContext() is not { } page)
         {
+            (_chain, _published, _obstacle) = (null, null, null);
             Volatile.Write(ref _completeAt, began);
-            await UploadRest().NoContext();
+            await UploadRest(stop).NoContext();
             return false;
         }
 
@@ -120,7 +124,7 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
 
         if (page.Entries is [.., var last])
         {
-            await Write(chain, page.Entries, stop).NoContext();
+            await Write(chain.Folder, chain.Id, page.Entries, stop).NoContext();
             // If the log was empty, its backup preceded the first segment, and is no base of it.
             if (!chain.HasSegments) _chain = chain = new(chain.Folder, chain.Id, chain.Term) { HasSegments = true };
             chain.Next = last.Index.Next;
@@ -133,9 +137,9 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
         return false;
     }
 
-    async Task Write(ArchiveChain chain, IReadOnlyList<LogEntry> entries, CancellationToken stop)
+    async Task Write(string folder, string chain, IReadOnlyList<LogEntry> entries, CancellationToken stop)
     {
-        var name = SegmentName.Of(chain.Folder, chain.Id, entries, _time.GetUtcNow());
+        var name = SegmentName.Of(folder, chain, entries, _time.GetUtcNow());
         var (began, timeout) = (_time.GetTimestamp(), _timeout);
         using var late = new CancellationTokenSource(timeout, _time);
         using var stopping = stop.Register(late.Cancel);
@@ -161,9 +165,8 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
             return null;
         }
 
-        var folder = SegmentName.FolderOf(group.Settings.ClusterId, group.Settings.GroupId, own.History);
-        var listed = await SegmentName.List(plan.Store, folder, own.First.Value - 1, stop).NoContext();
-        foreach (var end in listed.AsEnumerable().Reverse().DistinctBy(segment => segment.Chain))
+        var folder = FolderOf(own.History);
+        foreach (var end in await ChainEnds(folder, own.First.Value - 1, stop).NoContext())
         {
             if (await Linearizable(new LogIndex(end.Last), stop).NoContext() is not { } page) return null;
             if (await LastEntryOf(end, stop).NoContext() is not { } last || !Has(page, last)) continue;
@@ -184,8 +187,18 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
         return chain;
     }
 
+    string FolderOf(ulong history) => SegmentName.FolderOf(group.Settings.ClusterId, group.Settings.GroupId, history);
+
+    // The last segment of each chain that reaches an index, the longest chain first.
+    async Task<IEnumerable<SegmentName>> ChainEnds(string folder, long from, CancellationToken stop) =>
+        (await SegmentName.List(plan.Store, folder, from, stop).NoContext()).AsEnumerable().Reverse()
+            .DistinctBy(segment => segment.Chain);
+
     Task<CommittedPage?> Linearizable(LogIndex index, CancellationToken stop) =>
-        group.Read(new ReadCommitted(index, 0) { IsLinearizable = true }, stop);
+        Read(new ReadCommitted(index, 0) { IsLinearizable = true }, stop);
+
+    Task<CommittedPage?> Read(ReadCommitted read, CancellationToken stop) => group.Read(
+        read with { OnStepDown = (history, entries) => Volatile.Write(ref _atStepDown, new(history, entries)) }, stop);
 
     // Of an entry in a snapshot, only the id and the leader's clock are left to compare.
     static bool Has(CommittedPage page, LogEntry archived) => page.Entries is [var own, ..]

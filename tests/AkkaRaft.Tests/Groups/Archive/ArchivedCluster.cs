@@ -160,6 +160,9 @@ internal sealed class FaultyStore(IBackupStore inner) : IBackupStore
 {
     public static readonly Func<string, CancellationToken, Task> Down = (_, _) => throw new IOException("It is down.");
 
+    public static readonly Func<string, CancellationToken, Task> Hangs = (_, cancellation) =>
+        new TaskCompletionSource().Task.WaitAsync(cancellation);
+
     /// <summary>Gets the name or prefix of each call.</summary>
     public Func<string, CancellationToken, Task>? Fault { get; set; }
 

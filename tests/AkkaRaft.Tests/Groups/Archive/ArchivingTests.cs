@@ -125,24 +125,45 @@ public sealed class ArchivingTests
         await group.Refuses(At(new LogIndex(first.Value + 2)));
     }
 
-    [Theory, InlineData(1), InlineData(3)]
-    public async Task A_clean_stop_archives_the_last_writes(int nodes)
+    [Fact]
+    public async Task A_clean_stop_archives_the_last_writes()
     {
-        await using var group = new ArchivedCluster(nodes);
-        await group.Start<Bank>([.. Enumerable.Range(1, nodes)]);
+        await using var group = new ArchivedCluster();
+        await group.Start<Bank>(1);
         await group.Archived();
-        await group.Cluster.Lead(1);
-        await group.Archived();
-        // The regular upload is still in flight at the stop, and only the leader can reach the store.
+        // The regular upload is still in flight at the stop.
         TaskCompletionSource began = new();
-        group.Store.Fault = (name, cancellation) => name.EndsWith(".segment", StringComparison.Ordinal)
-            ? began.TrySetResult() ? new TaskCompletionSource().Task.WaitAsync(cancellation) : Task.CompletedTask
-            : FaultyStore.Down(name, cancellation);
+        group.Store.Fault = (name, cancellation) =>
+            name.EndsWith(".segment", StringComparison.Ordinal) && began.TrySetResult()
+                ? FaultyStore.Hangs(name, cancellation)
+                : Task.CompletedTask;
         await group.Propose(new Open("ann", 10));
         await began.Task;
         await group.Propose(new Open("bob", 10));
 
-        foreach (var node in Enumerable.Range(1, nodes)) await group.Stop(node);
+        await group.Stop();
+
+        (await group.AccountsAt(Latest)).ShouldBe("ann=10 bob=10");
+    }
+
+    [Fact]
+    public async Task So_does_that_of_a_leader_that_has_not_yet_found_its_chain()
+    {
+        await using var group = new ArchivedCluster(3);
+        await group.Start<Bank>(1, 2, 3);
+        await group.Archived();
+        await group.Cluster.Lead(1);
+        await group.OpenAccounts("ann");
+        // Only the listing at the stop, which cannot be canceled, returns.
+        group.Store.Fault = (name, cancellation) => name.EndsWith('/') && cancellation.CanBeCanceled
+            ? FaultyStore.Hangs(name, cancellation)
+            : Task.CompletedTask;
+        await group.Stop(1);
+        await group.Cluster.Lead(2);
+        await group.Propose(new Open("bob", 10));
+
+        await group.Stop(3);
+        await group.Stop(2);
 
         (await group.AccountsAt(Latest)).ShouldBe("ann=10 bob=10");
     }
@@ -151,7 +172,7 @@ public sealed class ArchivingTests
     public async Task A_store_that_hangs_delays_neither_the_start_nor_writes_nor_the_stop()
     {
         await using var group = new ArchivedCluster();
-        group.Store.Fault = (_, cancellation) => new TaskCompletionSource().Task.WaitAsync(cancellation);
+        group.Store.Fault = FaultyStore.Hangs;
 
         await group.Start<Bank>(1);
         await OpenMany(group, 3);

@@ -13,8 +13,10 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
     const int MaxLastBytes = 32 * 1024 * 1024;
 
     // The archiver has one read in flight.
-    ReadCommitted? _read, _answered;
+    ReadCommitted? _read;
     bool _isReady;
+    Action<ulong, IReadOnlyList<LogEntry>>? _onStepDown;
+    (ulong History, LogIndex Applied) _settled;
 
     public bool OnMessage(object message, IActorRef sender)
     {
@@ -28,13 +30,15 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
     // Not in the read's callback: the machine's history is known only after all features have seen the applied batch.
     public void AfterMessage()
     {
-        if (!_isReady || _read is not { } read) return;
+        if (_onStepDown is null) return;
         var state = node.State;
-        var first = state.Log.Base.Index.Next;
         // An older member would not know ArchiveProgress.
         var history = state.LastMoment.Format >= Formats.Archive ? context.Machine.Actions.History : 0;
-        var entries = Committed(read.From, read.MaxBytes);
-        _answered = read;
+        _settled = (history, state.Applied);
+        if (!_isReady || _read is not { } read) return;
+        var first = state.Log.Base.Index.Next;
+        var entries = read.From < first ? []
+            : state.Log.Slice(read.From, state.CommitIndex, int.MaxValue, read.MaxBytes);
         var unarchived = LogIndex.Max(state.Archive.Last.Next, first);
         Answer(new CommittedPage(state.Term, history, first, state.CommitIndex, state.Obsolete, entries)
         {
@@ -47,18 +51,17 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
 
     public void OnLeadershipLost(string why)
     {
-        _answered?.OnStepDown?.Invoke(Committed(_answered.From, MaxLastBytes));
-        _answered = null;
+        var log = node.State.Log;
+        var from = LogIndex.Max(node.State.Archive.Last, log.Base.Index.Next);
+        if (_settled.History != 0 && from < _settled.Applied)
+            _onStepDown!(_settled.History, log.Slice(from, _settled.Applied, int.MaxValue, MaxLastBytes));
         Answer(null);
     }
-
-    IReadOnlyList<LogEntry> Committed(LogIndex from, int maxBytes) => from <= node.State.Log.Base.Index ? []
-        : node.State.Log.Slice(from, node.State.CommitIndex, int.MaxValue, maxBytes);
 
     void OnRead(ReadCommitted read)
     {
         Answer(null);
-        (_read, _isReady) = (read, !read.IsLinearizable);
+        (_read, _isReady, _onStepDown) = (read, !read.IsLinearizable, read.OnStepDown);
         if (node.State.Role != RaftRole.Leader) Answer(null);
         else if (read.IsLinearizable) requests.Read(outcome => OnConfirmed(read, outcome));
     }
