@@ -38,7 +38,7 @@ internal sealed class Models(Shell shell, Installer installer)
         // Each step is atomic and shares state with all others, so partial-order reduction would save nothing.
         await shell.Run("sh",
         [
-            "-c", "cd \"$0\" && exec spin \"$@\"", folder, .. constants, "-run", one.Without is null ? "-O2" : "-O0",
+            "-c", "cd \"$0\" && exec spin \"$@\"", folder, .. constants, "-run", one.Without is null ? "-O2" : "-O1",
             "-DSAFETY", "-DNOFAIR", "-DNOREDUCE", "-DCOLLAPSE", "-DMEMLIM=6000", "-m1000000", "-n",
             Path.GetFileName(one.Model),
         ], output);

@@ -6,7 +6,7 @@ namespace AkkaRaft.TestSupport;
 internal static class Bash
 {
     /// <summary>Stops at the first command that fails.</summary>
-    public static async Task<(int ExitCode, string Output)> Run(string folder, string commands)
+    public static async Task<(int ExitCode, string Output)> Run(string folder, string commands, int minutes = 3)
     {
         var tool = Path.Combine(AppContext.BaseDirectory, "AkkaRaft.Tool.dll");
         var script = $"exec 2>&1 </dev/null; akkaraft() {{ dotnet '{tool}' \"$@\"; }}\n{commands}";
@@ -14,7 +14,7 @@ internal static class Bash
             { WorkingDirectory = folder, RedirectStandardOutput = true })!;
         try
         {
-            var output = await bash.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(3));
+            var output = await bash.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(minutes));
             await bash.WaitForExitAsync();
             return (bash.ExitCode, output);
         }
@@ -25,9 +25,9 @@ internal static class Bash
     }
 
     /// <summary>Returns the output.</summary>
-    public static async Task<string> Succeeds(string folder, string commands)
+    public static async Task<string> Succeeds(string folder, string commands, int minutes = 3)
     {
-        var (exitCode, output) = await Run(folder, commands);
+        var (exitCode, output) = await Run(folder, commands, minutes);
         exitCode.ShouldBe(0, $"{commands}\n{output}");
         return output;
     }

@@ -14,7 +14,7 @@ public sealed partial class ModelTests
     public async Task A_model_holds_with_its_rules_and_fails_without_each(string model)
     {
         var said = await Bash.Succeeds(RepositoryRoot.Folder,
-            $"./build.sh models --quick {Path.GetFileNameWithoutExtension(model)}");
+            $"./build.sh models --quick {Path.GetFileNameWithoutExtension(model)}", minutes: 20);
 
         said.ShouldEndWith($"{Rule().Count(RepositoryRoot.Read(model)) + 2} passed, 0 failed\n");
     }

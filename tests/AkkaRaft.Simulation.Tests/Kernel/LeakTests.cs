@@ -21,9 +21,17 @@ public sealed class LeakTests
     {
         // The test runner's work in the thread pool may count as an actor's. One undisturbed run is enough.
         var failures = new List<string>();
-        do failures.Add(Failing(_ => ThreadPool.QueueUserWorkItem(_ => { }), watch: true));
+        do failures.Add(Failing(_ => Leak(), watch: true));
         while (failures.Count < MaxRuns && !failures[^1].Contains(Culprit, StringComparison.Ordinal));
         failures[^1].ShouldContain(Culprit);
+
+        // The pool counts pending and completed items, but not one that is running at the end of the step.
+        static void Leak()
+        {
+            var before = ThreadPool.CompletedWorkItemCount;
+            ThreadPool.QueueUserWorkItem(_ => { });
+            SpinWait.SpinUntil(() => ThreadPool.CompletedWorkItemCount > before, TimeSpan.FromMinutes(1));
+        }
     }
 
     [Fact]
