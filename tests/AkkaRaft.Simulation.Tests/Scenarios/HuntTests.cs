@@ -11,9 +11,12 @@ public sealed class HuntTests(ITestOutputHelper output)
     const int ManyRuns = 500;
 
     /// <summary>
-    /// A short hunt ends with the round in which every required event has occurred, usually the first.
+    /// A hunt ends with the round in which every required event has occurred, usually the first. A round may lack one
+    /// by chance: a fifth of some runs keep format 1, which has no archive. So many rounds in a row do not.
     /// </summary>
-    const int MostRounds = 3;
+    const int MostRounds = 20;
+
+    static readonly int FewestRounds = PropertyHunt.IsLong ? 3 : 1;
 
     static readonly (string Machine, string Faults)[] Hunted =
     [
@@ -39,7 +42,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         }
 
         var (total, seed) = (new RunCounters(), CommitSeeds.First(output));
-        for (var round = 1; round <= MostRounds && (PropertyHunt.IsLong || Missing(total).Count > 0); round++)
+        for (var round = 1; round <= MostRounds && (round <= FewestRounds || Missing(total).Count > 0); round++)
         {
             foreach (var (machine, faults) in Hunted)
             {
@@ -60,7 +63,7 @@ public sealed class HuntTests(ITestOutputHelper output)
     public void No_seed_folds_another_state_than_the_group_had(string machine, string faults)
     {
         var (folds, seed) = (0L, CommitSeeds.First(output));
-        for (var round = 1; round <= MostRounds && (PropertyHunt.IsLong || folds < 2); round++)
+        for (var round = 1; round <= MostRounds && (round <= FewestRounds || folds < 2); round++)
             folds += RunnerOf($"{machine}-archived", faults).Run(++seed, 1).Folds;
 
         folds.ShouldBePositive();
