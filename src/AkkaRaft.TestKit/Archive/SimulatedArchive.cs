@@ -35,7 +35,7 @@ internal sealed class SimulatedArchive
 
     /// <summary>Whether the leader's chain has a base and all committed entries.</summary>
     public bool IsComplete => _world.Leader is { } number && _archivers.GetValueOrDefault(_world.NodeAt(number))?.Chain
-        is { Base: not null, NeedsBase: false } chain && chain.Next > _world.Committed
+        is { HasBase: true } chain && chain.Next > _world.Committed
         && chain.Next > chain.Base && chain.Term == _world.NodeAt(number).View.State!.Term;
 
     public void StartOn(SimulatedNode node)

@@ -14,25 +14,17 @@ internal static class LocksCommand
     {
         var prefix = new Argument<string?>("prefix")
             { Description = "Only locks whose names begin with this.", Arity = ArgumentArity.ZeroOrOne };
-        var json = new Option<bool>("--json") { Description = "Print one JSON object per line." };
+        var json = DataSource.NewJson();
         var command = new Command("locks", "Lists the holder of each lock of a coordination group, and then its "
             + "waiters in order. Exit code 1 if there are none.") { prefix, json };
         var options = new ClientOptionSet(app, CoordinationGroup.Patience);
         options.AddTo(command);
         command.SetAction((result, _) => CoordinationGroup.Run(app, options.Read(result), client =>
-            DataSource.Print(async output =>
-            {
-                var filter = new RaftRowFilter { Prefix = StoredText.Quoted(result.GetValue(prefix) ?? "") };
-                var count = 0L;
-                await foreach (var row in client.Inspector.Rows(Queues, filter))
-                {
-                    await output.WriteLineAsync(LineOf(row, result.GetValue(json)));
-                    count++;
-                }
-
-                if (count == 0) StderrLogger.Say("No lock is held or awaited.");
-                return count > 0;
-            })));
+        {
+            var filter = new RaftRowFilter { Prefix = StoredText.Quoted(result.GetValue(prefix) ?? "") };
+            var lines = client.Inspector.Rows(Queues, filter).Select(row => LineOf(row, result.GetValue(json)));
+            return DataSource.Print(lines, "No lock is held or awaited.");
+        }));
         return command;
     }
 

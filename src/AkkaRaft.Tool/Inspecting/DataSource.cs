@@ -17,12 +17,28 @@ internal sealed class DataSource(OperatorProgram app)
     /// <returns>False for a negative result.</returns>
     public delegate Task<bool> Printer<in T>(ParseResult result, T source, StreamWriter output);
 
-    public Option<bool> Json { get; } = new("--json") { Description = "Print one JSON object per line." };
+    public Option<bool> Json { get; } = NewJson();
 
     public Option<bool> Raw { get; } = new("--raw")
     {
         Description = "Print values exactly as stored: [[\"Seat\"],\"A1\"] for {\"Seat\":\"A1\"}.",
     };
+
+    public static Option<bool> NewJson() => new("--json") { Description = "Print one JSON object per line." };
+
+    /// <summary>Prints a list. An empty one is a negative result, and gets a sentence on stderr.</summary>
+    public static Task<int> Print(IAsyncEnumerable<string> lines, string ifEmpty) => Print(async output =>
+    {
+        var hasLines = false;
+        await foreach (var line in lines)
+        {
+            await output.WriteLineAsync(line);
+            hasLines = true;
+        }
+
+        if (!hasLines) StderrLogger.Say(ifEmpty);
+        return hasLines;
+    });
 
     /// <summary>Prints to stdout, and turns a reader that has gone into an exit code.</summary>
     /// <param name="print">Returns false for a negative result.</param>

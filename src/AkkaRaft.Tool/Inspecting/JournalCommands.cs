@@ -41,23 +41,15 @@ internal static class JournalCommands
         Func<PageEntry, JsonObject> describe)
     {
         var options = new ClientOptionSet(app, TimeSpan.FromSeconds(10)) { UsualGroup = new GroupId(Group) };
-        var json = new Option<bool>("--json") { Description = "Print one JSON object per line." };
+        var json = DataSource.NewJson();
         command.Add(json);
         options.AddTo(command);
         command.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), (client, _) =>
-            DataSource.Print(async output =>
-            {
-                var count = 0L;
-                await foreach (var line in Read(client, queryOf(result)).Select(describe))
-                {
-                    await output.WriteLineAsync(
-                        result.GetValue(json) ? line.ToJsonString(ReplicaCommands.Readable) : TextOf(line));
-                    count++;
-                }
-
-                if (count == 0) StderrLogger.Say("There are none.");
-                return count > 0;
-            })));
+        {
+            var lines = Read(client, queryOf(result)).Select(describe)
+                .Select(line => result.GetValue(json) ? line.ToJsonString(ReplicaCommands.Readable) : TextOf(line));
+            return DataSource.Print(lines, "There are none.");
+        }));
         return command;
     }
 

@@ -2,8 +2,6 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using AkkaRaft.Archive;
 using AkkaRaft.Backups;
-using AkkaRaft.Client;
-using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
 
@@ -79,22 +77,19 @@ public sealed class RaftArchive
         DateTimeOffset since = default, bool raw = false,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        foreach (var run in _catalog.RunsOf(chain))
+        var runs = _catalog.RunsOf(chain);
+        foreach (var run in runs)
         {
             var start = run.Segments.FirstOrDefault(segment =>
                 segment.Last >= from.Value && segment.LastTime >= since.ToUnixTimeMilliseconds());
             if (start is null) continue;
-            var (page, fragments) = (ArraySegment<LogEntry>.Empty, new FragmentSection());
-            var pages = run.Read(start.First, run.Last, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            var pages = ArchivedEntries.Pages(run, runs.SelectMany(one => one.Segments), start.First, raw,
+                cancellationToken).GetAsyncEnumerator(cancellationToken);
             await using var closing = pages.NoContext();
-            // One page ahead, because a later entry records the failure of a deterministic handler.
-            for (var hasNext = true; hasNext;)
+            while (await Reading(_store, () => pages.MoveNextAsync().AsTask()).NoContext())
             {
-                hasNext = await Reading(_store, () => pages.MoveNextAsync().AsTask()).NoContext();
-                var next = hasNext ? pages.Current : ArraySegment<LogEntry>.Empty;
-                foreach (var entry in StoredEntries.Of(page, next, fragments, raw)
-                    .Where(entry => entry.Id.Index >= from && entry.Time >= since)) yield return entry;
-                page = next;
+                foreach (var entry in pages.Current.Where(entry => entry.Id.Index >= from && entry.Time >= since))
+                    yield return entry;
             }
         }
     }

@@ -83,11 +83,7 @@ internal sealed class FolderStore(string path) : IBackupStore
     {
         var hash = new XxHash3();
         using var stream = OpenRead(file);
-        await stream.CopyToAsync(new SinkStream((bytes, _) =>
-        {
-            hash.Append(bytes.Span);
-            return ValueTask.CompletedTask;
-        }), BufferBytes, cancellation).NoContext();
+        await hash.AppendAsync(stream, cancellation).NoContext();
         return hash.GetCurrentHashAsUInt64();
     }
 

@@ -104,7 +104,7 @@ internal sealed class PointFinder(ArchiveCatalog catalog, string subject)
     }
 
     // No entry gets an earlier time than its predecessor. So after a leader whose clock was ahead, and under one whose
-    // clock is behind, times stand still, which shows in an entry that is later than an upload that came after it. Only
+    // clock is behind, times are frozen, which shows in an entry that is later than an upload that came after it. Only
     // a leader whose log was empty can go back.
     void RequireTrueTime(RaftRestorePoint point, SegmentRun run, LogEntry entry)
     {

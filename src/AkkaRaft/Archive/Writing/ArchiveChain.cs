@@ -28,4 +28,7 @@ internal sealed class ArchiveChain(string folder, string id, Term term)
 
     /// <summary>Whether it has no base, or the next build may be unable to replay the log from that.</summary>
     public bool NeedsBase => Base is { } known && (known == LogIndex.Zero || known < Obsolete);
+
+    /// <summary>Whether it can be restored. Until its base was checked, it neither has nor needs one.</summary>
+    public bool HasBase => Base is not null && !NeedsBase;
 }

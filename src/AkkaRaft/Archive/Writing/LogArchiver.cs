@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Akka.Event;
 using AkkaRaft.Node;
 
@@ -46,7 +47,7 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
     /// <summary>Why the archive lags by more than <see cref="MaxLag"/>; null if it does not.</summary>
     public string? Problem => Lag <= MaxLag ? null
         : $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} cannot restore the last "
-        + $"{Phrase.Time(Lag)}. " + (_obstacle ?? (Chain is { Base: null } or { NeedsBase: true }
+        + $"{Phrase.Time(Lag)}. " + (_obstacle ?? (Chain is { HasBase: false }
             ? "It waits for a backup."
             : "The store is too slow, or does not respond."));
 
@@ -87,12 +88,11 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
         var (folder, first) = (FolderOf(history), entries[0].Index.Value);
         try
         {
-            foreach (var end in await ChainEnds(folder, first, stop).NoContext())
+            await foreach (var (chain, last) in ChainEnds(folder, first, stop).NoContext())
             {
-                if (entries.Skip((int)(end.Last - first)).ToList() is not [var own, .. var rest]
-                    || await LastEntryOf(end, stop).NoContext() is not { } last
+                if (entries.Skip((int)(last.Index.Value - first)).ToList() is not [var own, .. var rest]
                     || !SegmentFile.AreEqual(own, last)) continue;
-                if (rest.Count > 0) await Write(folder, end.Chain, rest, stop).NoContext();
+                if (rest.Count > 0) await Write(folder, chain, rest, stop).NoContext();
                 return;
             }
         }
@@ -133,7 +133,7 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
 
         (chain.Obsolete, _published, _obstacle) = (page.Obsolete, chain, null);
         if (chain.Next <= page.Committed) return true;
-        if (chain is { Base: not null, NeedsBase: false }) Volatile.Write(ref _completeAt, began);
+        if (chain.HasBase) Volatile.Write(ref _completeAt, began);
         return false;
     }
 
@@ -166,12 +166,12 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
         }
 
         var folder = FolderOf(own.History);
-        foreach (var end in await ChainEnds(folder, own.First.Value - 1, stop).NoContext())
+        await foreach (var (id, last) in ChainEnds(folder, own.First.Value - 1, stop).NoContext())
         {
-            if (await Linearizable(new LogIndex(end.Last), stop).NoContext() is not { } page) return null;
-            if (await LastEntryOf(end, stop).NoContext() is not { } last || !Has(page, last)) continue;
+            if (await Linearizable(last.Index, stop).NoContext() is not { } page) return null;
+            if (!Has(page, last)) continue;
             group.OnArchived(last.Index);
-            return new ArchiveChain(folder, end.Chain, own.Term) { Next = last.Index.Next, HasSegments = true };
+            return new ArchiveChain(folder, id, own.Term) { Next = last.Index.Next, HasSegments = true };
         }
 
         var chain = new ArchiveChain(folder, $"{(uint)setup.Entropy():x8}", own.Term) { Next = own.First };
@@ -189,10 +189,16 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
 
     string FolderOf(ulong history) => SegmentName.FolderOf(group.Settings.ClusterId, group.Settings.GroupId, history);
 
-    // The last segment of each chain that reaches an index, the longest chain first.
-    async Task<IEnumerable<SegmentName>> ChainEnds(string folder, long from, CancellationToken stop) =>
-        (await SegmentName.List(plan.Store, folder, from, stop).NoContext()).AsEnumerable().Reverse()
-            .DistinctBy(segment => segment.Chain);
+    // The last entry of each chain that reaches an index, the longest chain first.
+    async IAsyncEnumerable<(string Chain, LogEntry Last)> ChainEnds(string folder, long from,
+        [EnumeratorCancellation] CancellationToken stop)
+    {
+        var segments = await SegmentName.List(plan.Store, folder, from, stop).NoContext();
+        foreach (var end in segments.AsEnumerable().Reverse().DistinctBy(segment => segment.Chain))
+        {
+            if (await LastEntryOf(end, stop).NoContext() is { } last) yield return (end.Chain, last);
+        }
+    }
 
     Task<CommittedPage?> Linearizable(LogIndex index, CancellationToken stop) =>
         Read(new ReadCommitted(index, 0) { IsLinearizable = true }, stop);

@@ -77,7 +77,7 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSet
     {
         // Read before the backup begins: the chain then has the backup's last entry, or will get it.
         var (now, chain) = (_time.GetUtcNow(), Archiver?.Chain);
-        if (chain is not ({ Base: null } or { NeedsBase: true }) && now < _listed.Due
+        if (chain is not { HasBase: false } && now < _listed.Due
             && (now - _listed.At).Duration() < ChecksPerListing * plan.CheckInterval) return Pause(now);
 
         var files = (await List(stop).NoContext()).FindAll(file => file.Time <= now + MaxSkew);

@@ -15,8 +15,7 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
 
     public const int PageRows = 1024;
 
-    /// <summary>How far from a page its failure records and fragments are sought: more than a leader admits.</summary>
-    const int Vicinity = 32 * 1024;
+    const int MinVicinity = 32 * 1024;
 
     IReadOnlyList<LogEntry> Failures { get; init; } = [];
 
@@ -32,7 +31,7 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
         return entries is not [var start, ..] ? inspection : inspection with
         {
             Failures = FailuresOf(start.Index, entries[^1].Index, node),
-            FragmentsFrom = FragmentsBefore(start.Index, node.Log),
+            FragmentsFrom = FragmentsBefore(start.Index, node.Log, VicinityIn(node)),
         };
     }
 
@@ -55,10 +54,14 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
 
     static ByteString BytesOf(LogEntry entry) => UnsafeByteOperations.UnsafeWrap(ElementsWriter.Write(entry));
 
+    // How far from a page its failure records and fragments are sought: more than a leader admits at once.
+    static long VicinityIn(NodeState node) => Math.Max(MinVicinity, 2L * node.Options.MaxPendingProposals);
+
     static List<LogEntry> FailuresOf(LogIndex first, LogIndex last, NodeState node)
     {
         List<LogEntry> records = [];
-        for (var index = last.Next; index <= LogIndex.Min(node.CommitIndex, last + Vicinity); index = index.Next)
+        var end = LogIndex.Min(node.CommitIndex, last + VicinityIn(node));
+        for (var index = last.Next; index <= end; index = index.Next)
         {
             if (node.Log[index] is NoteEntry { Note: FailureRecord record } entry
                 && record.Commands.Where(one => first <= one.Index && one.Index <= last).ToList() is [_, ..] own)
@@ -68,9 +71,9 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
         return records;
     }
 
-    static LogIndex FragmentsBefore(LogIndex first, RaftLog log)
+    static LogIndex FragmentsBefore(LogIndex first, RaftLog log, long vicinity)
     {
-        for (var index = first.Previous; index > log.Base.Index && first - index <= Vicinity; index = index.Previous)
+        for (var index = first.Previous; index > log.Base.Index && first - index <= vicinity; index = index.Previous)
         {
             if (log[index] is NoteEntry { Note: Fragment { Offset: 0 } }) return index;
             if (log[index] is CommandEntry entry && PayloadReference.In(entry.Command) is not null) break;

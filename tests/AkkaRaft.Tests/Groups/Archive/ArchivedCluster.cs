@@ -73,7 +73,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         var leader = await Client.FindLeader();
         var last = (await Client.GetStatus(leader.Node)).CommitIndex;
         await Eventually.Holds($"an archive up to {last}", () => _archivers.Values.Any(archiver =>
-            archiver.Chain is { Base: not null, NeedsBase: false } chain && chain.Term >= leader.Term
+            archiver.Chain is { HasBase: true } chain && chain.Term >= leader.Term
             && chain.Next > last && chain.Next > chain.Base));
         return last;
     }
@@ -97,6 +97,24 @@ internal sealed class ArchivedCluster : IAsyncDisposable
 
     public string SegmentWith(LogIndex index) => Segments.First(file =>
         long.Parse(Path.GetFileName(file).Split('+')[0], CultureInfo.InvariantCulture) >= index.Value);
+
+    /// <summary>Gives each entry a segment of its own: a segment may end anywhere.</summary>
+    /// <param name="change">Gets all archived entries, and returns those to archive instead.</param>
+    public async Task<List<SegmentName>> SplitSegments(Func<List<LogEntry>, IEnumerable<LogEntry>>? change = null)
+    {
+        var folder = Path.GetFileName(Directory.GetDirectories(Folder).Single()) + "/";
+        var (names, entries) = (await SegmentName.List(Store, folder, 0, default), new List<LogEntry>());
+        foreach (var name in names)
+        {
+            entries.AddRange(await SegmentFile.Read(Store, name, default));
+            await Store.Delete($"{name}", default);
+        }
+
+        foreach (var entry in change?.Invoke(entries) ?? entries)
+            await SegmentFile.Write(Store, SegmentName.Of(folder, names[0].Chain, [entry], entry.Time), [entry],
+                default);
+        return await SegmentName.List(Store, folder, 0, default);
+    }
 
     public Task<RaftArchive> Open() => RaftArchive.Open(BackupStore.Open(Folder));
 

@@ -85,16 +85,10 @@ public sealed class FoldTests : IAsyncLifetime
         await Should.ThrowAsync<CommandFailedException>(_group.Propose(new Transfer("ann", "nobody", 3)));
         await _group.Archived();
         await _group.Stop();
-        // Splits the log after the command, as the end of a segment may.
-        var (store, folder) = (_group.Store, Path.GetFileName(Directory.GetDirectories(_group.Folder).Single()) + "/");
-        var name = (await SegmentName.List(store, folder, 0, default)).Single(segment => segment.Failed > 0);
-        var entries = await SegmentFile.Read(store, name, default);
-        await store.Delete($"{name}", default);
-        foreach (var part in entries.GroupBy(entry => entry.Index.Value <= name.Failed).Select(all => all.ToList()))
-            await SegmentFile.Write(store, SegmentName.Of(folder, name.Chain, part, part[^1].Time), part, default);
-        File.WriteAllText(_group.SegmentWith(new LogIndex(name.Failed + 1)), "corrupt");
+        var record = (await _group.SplitSegments()).Single(segment => segment.Failed > 0);
+        File.WriteAllText(_group.SegmentWith(new LogIndex(record.Last)), "corrupt");
 
-        (await _group.Refuses(At(new LogIndex(name.Failed)))).Message.ShouldContain("a fixed build would apply");
+        (await _group.Refuses(At(new LogIndex(record.Failed)))).Message.ShouldContain("a fixed build would apply");
     }
 
     [Fact]
