@@ -4,7 +4,10 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Backups;
 
-/// <summary>A folder as a store. A file is written as NAME.partial, synced, read back, and then renamed.</summary>
+/// <summary>
+/// A folder as a store. A file is written as NAME.RANDOM.partial, synced, read back, and then renamed. Nodes that share
+/// the folder may write the same name at once.
+/// </summary>
 internal sealed class FolderStore(string path) : IBackupStore
 {
     const int BufferBytes = 256 * 1024;
@@ -22,7 +25,9 @@ internal sealed class FolderStore(string path) : IBackupStore
     public async Task Write(string name, Func<Stream, Task> write, CancellationToken cancellationToken)
     {
         var file = Path.GetFullPath(Path.Combine(path, name));
-        var (folder, partial) = (Path.GetDirectoryName(file)!, file + ".partial");
+#pragma warning disable RS0030 // Only the name of a temporary file, and the simulation has a store of its own.
+        var (folder, partial) = (Path.GetDirectoryName(file)!, $"{file}.{Random.Shared.Next():x8}.partial");
+#pragma warning restore RS0030
         try
         {
             DurableFolder.Create(folder);

@@ -36,6 +36,6 @@ internal sealed partial record BackupName(string Name, ClusterId Cluster, GroupI
 
     // Release 0.3 wrote a backup as TIME.unverified first.
     [GeneratedRegex(@"^(?<cluster>[\w.-]+)\+(?<group>[\w.-]+)\+(?<time>\w+)"
-        + @"(\+(?<index>[0-9]{1,18})\.backup|\+[0-9]+\.backup\.partial|\.unverified(\.partial)?)$")]
+        + @"(\+(?<index>[0-9]{1,18})\.backup|\+[0-9]+\.backup(\.\w+)?\.partial|\.unverified(\.partial)?)$")]
     private static partial Regex Pattern();
 }

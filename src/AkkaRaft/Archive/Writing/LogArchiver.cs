@@ -79,24 +79,25 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
 
     /// <summary>
     /// Uploads what the node had applied when it stepped down or stopped, because no leader may follow. It needs no
-    /// leadership: a chain whose last entry is among these is of the same log. It is tried once.
+    /// leadership: a chain whose last entry is among these is of the same log. It is tried once, so
+    /// the node's stop must not cancel it.
     /// </summary>
     [SuppressMessage("Design", "CA1031", Justification = "A failure must not fail the shutdown.")]
-    public async Task UploadRest(CancellationToken stop)
+    public async Task UploadRest()
     {
         if (Interlocked.Exchange(ref _atStepDown, null) is not var (history, entries)) return;
         var (folder, first) = (FolderOf(history), entries[0].Index.Value);
         try
         {
-            await foreach (var (chain, last) in ChainEnds(folder, first, stop).NoContext())
+            await foreach (var (chain, last) in ChainEnds(folder, first, CancellationToken.None).NoContext())
             {
                 if (entries.Skip((int)(last.Index.Value - first)).ToList() is not [var own, .. var rest]
                     || !SegmentFile.AreEqual(own, last)) continue;
-                if (rest.Count > 0) await Write(folder, chain, rest, stop).NoContext();
+                if (rest.Count > 0) await Write(folder, chain, rest, CancellationToken.None).NoContext();
                 return;
             }
         }
-        catch (Exception failure) when (!stop.IsCancellationRequested)
+        catch (Exception failure)
         {
             log.Warning("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} may "
                 + $"lack the entries after {first}, until the next leader uploads them. {failure.Message}");
@@ -111,7 +112,7 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
         {
             (_chain, _published, _obstacle) = (null, null, null);
             Volatile.Write(ref _completeAt, began);
-            await UploadRest(stop).NoContext();
+            await UploadRest().NoContext();
             return false;
         }
 

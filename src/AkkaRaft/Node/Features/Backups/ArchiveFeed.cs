@@ -53,7 +53,9 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
     {
         var log = node.State.Log;
         var from = LogIndex.Max(node.State.Archive.Last, log.Base.Index.Next);
-        if (_settled.History != 0 && from < _settled.Applied)
+        // A recovery commits entries that the old history may not have had, and the new one begins only after them.
+        if (_settled.History != 0 && from < _settled.Applied
+            && !ManualRecovery.LiesBetween(log[_settled.Applied].Term, node.State.Term))
             _onStepDown!(_settled.History, log.Slice(from, _settled.Applied, int.MaxValue, MaxLastBytes));
         Answer(null);
     }

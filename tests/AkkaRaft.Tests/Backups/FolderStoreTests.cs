@@ -1,0 +1,38 @@
+using AkkaRaft.Archive;
+
+namespace AkkaRaft.Tests.Backups;
+
+public sealed class FolderStoreTests : IDisposable
+{
+    const string Name = "shop+default+20200101T000000Z+7.backup";
+
+    readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkaraft-store-");
+
+    IBackupStore Store => BackupStore.Open(_folder.FullName);
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    /// <summary>Nodes that stop together upload the same entries.</summary>
+    [Fact]
+    public async Task Two_writers_of_one_name_do_not_disturb_each_other()
+    {
+        await Store.Write(Name, async outer =>
+        {
+            await outer.WriteAsync("sa"u8.ToArray());
+            await Store.Write(Name, inner => inner.WriteAsync("same"u8.ToArray()).AsTask(), default);
+            await outer.WriteAsync("me"u8.ToArray());
+        }, default);
+
+        (await File.ReadAllTextAsync(_folder.GetFiles().ShouldHaveSingleItem().FullName)).ShouldBe("same");
+    }
+
+    [Fact]
+    public async Task An_unfinished_backup_is_listed_without_an_index_so_that_the_schedule_deletes_it()
+    {
+        List<BackupName> listed = [];
+
+        await Store.Write(Name, async _ => listed = await BackupName.List(Store, "", default), default);
+
+        listed.ShouldHaveSingleItem().Index.ShouldBeNull();
+    }
+}
