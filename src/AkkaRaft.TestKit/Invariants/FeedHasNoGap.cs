@@ -19,6 +19,8 @@ internal sealed class FeedHasNoGap : ClusterInvariant
     {
         if (node.Actions() is not { } view) return;
         _histories.Add(view.History);
+        // No reader may get these changes under the old id, and OnRead fails for one that is not recorded.
+        if (node.State is { } state && view.PrecedesHistoryOf(state)) return;
         foreach (var (name, feed) in view.Feeds)
         {
             if (feed.Trimmed.CompareTo(_trimmed.GetValueOrDefault(name)) > 0) _trimmed[name] = feed.Trimmed;

@@ -142,7 +142,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     /// </summary>
     public void ExpireIfRecovered(NodeId from)
     {
-        var isRecovered = ManualRecovery.LiesBetween(_openedInTerm, router.View.Term);
+        var isRecovered = router.View.Term.Value - _openedInTerm.Value >= ManualRecovery.TermsAhead / 2;
         if (isRecovered && _id is { } id && id < Proposals.LowestRandomSessionId)
             OnExpired(from, "The group was recovered since then.");
     }

@@ -10,9 +10,6 @@ internal static class ManualRecovery
     /// <summary>How far the term jumps: beyond the lost nodes' reach, so that entry ids never collide.</summary>
     public const long TermsAhead = 1_000_000;
 
-    /// <summary>Whether a recovery or a restore lies between two terms. Elections do not get that far.</summary>
-    public static bool LiesBetween(Term earlier, Term later) => later.Value - earlier.Value >= TermsAhead / 2;
-
     /// <summary>
     /// The entry that makes the survivor the only voter. The other <paramref name="survivors"/> come back empty, as
     /// learners that vote when they have caught up.

@@ -39,10 +39,12 @@ internal static class FormatSwitch
             IsTransactional = BeginsTransactional(node),
         };
 
-    // A value that changes whenever committed entries may have been lost. A restore has another cluster id, and a
-    // forced recovery another epoch. Both, and a start that accepts lost journal rows, also skip a million terms. Half
-    // as many elections change it too, which only pauses timers and outbox messages.
-    static ulong OriginOf(NodeState node) => node.Options.ClusterHash
+    /// <summary>
+    /// A value that changes whenever committed entries may have been lost. A restore has another cluster id, and a
+    /// forced recovery another epoch. Both, and a start that accepts lost journal rows, also skip a million terms. Half
+    /// as many elections change it too, which only pauses timers and outbox messages.
+    /// </summary>
+    public static ulong OriginOf(NodeState node) => node.Options.ClusterHash
         ^ (Configuration.IsRecovery(node.Configuration.RecoveryEpoch) ? node.Configuration.RecoveryEpoch : 0)
         ^ (ulong)(node.Term.Value / (ManualRecovery.TermsAhead / 2));
 

@@ -9,6 +9,9 @@ internal sealed record ActionView(
 {
     public static readonly ActionView Empty = new ReplicatedState().View;
 
+    /// <summary>The <see cref="FormatSwitch.OriginOf"/> of the leader that began its history; 0 for none.</summary>
+    public ulong Origin { get; init; }
+
     /// <summary>The number of rows that replicas compare; all timers together count as one.</summary>
     public long Count => Math.Min(Timers.All.Count, 1) + Outbox.Rows.Count + Changes;
 
@@ -18,6 +21,13 @@ internal sealed record ActionView(
     public bool IsEmpty => Timers.All.Count + Outbox.Rows.Count == 0 && Feeds.IsEmpty;
 
     long Changes => Feeds.Values.Sum(feed => feed.Rows.Count);
+
+    /// <summary>
+    /// Whether the node has not yet applied the entry that begins its present history. A forced recovery commits all
+    /// that the survivor has, and that entry comes after it. Until then the state has the id of the old history, which
+    /// may have committed other entries at those indexes. So nothing may leave the node under that id.
+    /// </summary>
+    public bool PrecedesHistoryOf(NodeState node) => Origin != 0 && Origin != FormatSwitch.OriginOf(node);
 
     public RaftActionStatus StatusUnder(RaftSettings settings) => new()
     {

@@ -62,6 +62,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
         // Its feed may lack a change, which a reader would then never see.
         if (node.State.IsStateSuspect) return false;
         var (view, after) = (context.Machine.Actions, request.After);
+        if (view.PrecedesHistoryOf(node.State)) return false;
         var feed = view.Feeds.GetValueOrDefault(request.Feed);
         // A node that replays its log may be in an earlier history (before a restore or a forced recovery). One that
         // has applied an entry of its present term has passed its leader's first entry.

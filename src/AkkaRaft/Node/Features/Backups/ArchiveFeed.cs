@@ -34,7 +34,7 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
         var state = node.State;
         // An older member would not know ArchiveProgress.
         var history = state.LastMoment.Format >= Formats.Archive ? context.Machine.Actions.History : 0;
-        _settled = (history, state.Applied);
+        _settled = (context.Machine.Actions.PrecedesHistoryOf(state) ? 0 : history, state.Applied);
         if (!_isReady || _read is not { } read) return;
         var first = state.Log.Base.Index.Next;
         var entries = read.From < first ? []
@@ -53,9 +53,7 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
     {
         var log = node.State.Log;
         var from = LogIndex.Max(node.State.Archive.Last, log.Base.Index.Next);
-        // A recovery commits entries that the old history may not have had, and the new one begins only after them.
-        if (_settled.History != 0 && from < _settled.Applied
-            && !ManualRecovery.LiesBetween(log[_settled.Applied].Term, node.State.Term))
+        if (_settled.History != 0 && from < _settled.Applied)
             _onStepDown!(_settled.History, log.Slice(from, _settled.Applied, int.MaxValue, MaxLastBytes));
         Answer(null);
     }
