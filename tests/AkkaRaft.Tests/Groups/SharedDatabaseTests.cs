@@ -91,7 +91,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
             more: $"{Shipped}\nakka.raft {{ election-timeout-min = 5s, election-timeout-max = 10s }}");
         var client = await cluster.StartAll<Tally>();
         await client.Propose<long>(new Increase(1), Patience);
-        Execute("CREATE TABLE standby AS TABLE journal");
+        await CopyToStandby(cluster);
         await client.Propose<long>(new Increase(1), Patience);
         var follower = 0;
         await Eventually.Holds("the leader has heard a follower confirm all", async () =>
@@ -121,7 +121,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         await using var cluster = new LocalCluster(3, more: Shipped);
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node);
         await cluster.Groups[1].Propose<long>(new Increase(1), Patience);
-        Execute("CREATE TABLE standby AS TABLE journal");
+        await CopyToStandby(cluster);
         for (var i = 2; i <= 5; i++) (await cluster.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(i);
 
         await FailOverAndBringBack(cluster);
@@ -136,7 +136,7 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
         await using var cluster = new LocalCluster(3, more: Shipped);
         foreach (var node in new[] { 1, 2, 3 }) cluster.Start<Alarm>(node);
         await cluster.Groups[1].Propose(new Later(TimeSpan.FromHours(1), "kept"), Patience);
-        Execute("CREATE TABLE standby AS TABLE journal");
+        await CopyToStandby(cluster);
         await cluster.Groups[1].Propose(new Later(TimeSpan.FromHours(1), "lost"), Patience);
 
         await FailOverAndBringBack(cluster);
@@ -146,14 +146,23 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
             .ShouldBe([("kept", RaftActionState.Held)]);
     }
 
+    static Task AllWritten(LocalCluster cluster) => Eventually.Holds("all has been written", async () =>
+    {
+        var statuses = await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus(Patience)));
+        return statuses.All(status => status.DurableIndex == statuses.Max(other => other.LastEntry.Index));
+    }, Patience);
+
+    async Task CopyToStandby(LocalCluster cluster)
+    {
+        // Two nodes acknowledge a write, so the third may not have any row yet.
+        await AllWritten(cluster);
+        Execute("CREATE TABLE standby AS TABLE journal");
+    }
+
     async Task FailOverAndBringBack(LocalCluster cluster)
     {
         // A fail-over breaks connections, so no earlier write reaches the new server.
-        await Eventually.Holds("all has been written", async () =>
-        {
-            var statuses = await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus(Patience)));
-            return statuses.All(status => status.DurableIndex == statuses.Max(other => other.LastEntry.Index));
-        }, Patience);
+        await AllWritten(cluster);
         Execute("DELETE FROM journal WHERE (persistence_id, sequence_number) NOT IN (SELECT persistence_id, sequence_number FROM standby)");
 
         foreach (var group in cluster.Groups.Values.ToList())
