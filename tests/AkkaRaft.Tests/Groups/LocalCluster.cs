@@ -88,6 +88,12 @@ public sealed class LocalCluster : IAsyncDisposable
         return Groups[1].Client;
     }
 
+    public Task AllHaveStoredTheLog(TimeSpan patience) => Eventually.Holds("no write is in flight", async () =>
+    {
+        var statuses = await Task.WhenAll(Groups.Values.Select(group => group.GetStatus(patience)));
+        return statuses.All(status => status.DurableIndex == statuses.Max(other => other.LastEntry.Index));
+    }, patience);
+
     public Task UsesNewestFormat(int node) => Eventually.Holds("the newest format",
         async () => (await Groups[node].GetStatus()).Upgrade?.Format == Formats.Newest, TimeSpan.FromMinutes(1));
 

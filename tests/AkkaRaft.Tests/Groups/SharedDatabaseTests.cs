@@ -146,23 +146,17 @@ public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<P
             .ShouldBe([("kept", RaftActionState.Held)]);
     }
 
-    static Task AllWritten(LocalCluster cluster) => Eventually.Holds("all has been written", async () =>
-    {
-        var statuses = await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus(Patience)));
-        return statuses.All(status => status.DurableIndex == statuses.Max(other => other.LastEntry.Index));
-    }, Patience);
-
     async Task CopyToStandby(LocalCluster cluster)
     {
         // Two nodes acknowledge a write, so the third may not have any row yet.
-        await AllWritten(cluster);
+        await cluster.AllHaveStoredTheLog(Patience);
         Execute("CREATE TABLE standby AS TABLE journal");
     }
 
     async Task FailOverAndBringBack(LocalCluster cluster)
     {
         // A fail-over breaks connections, so no earlier write reaches the new server.
-        await AllWritten(cluster);
+        await cluster.AllHaveStoredTheLog(Patience);
         Execute("DELETE FROM journal WHERE (persistence_id, sequence_number) NOT IN (SELECT persistence_id, sequence_number FROM standby)");
 
         foreach (var group in cluster.Groups.Values.ToList())

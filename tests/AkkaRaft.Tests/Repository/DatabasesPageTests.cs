@@ -23,10 +23,10 @@ public sealed class DatabasesPageTests(PostgresServer server) : IClassFixture<Po
         await client.Propose<long>(new Increase(1), Patience);
 
         // A failover to a standby without the newest rows.
-        await AllHaveStoredTheLog(cluster);
+        await cluster.AllHaveStoredTheLog(Patience);
         server.Run("raft", "CREATE TABLE standby AS TABLE journal");
         await client.Propose<long>(new Increase(1), Patience);
-        await AllHaveStoredTheLog(cluster);
+        await cluster.AllHaveStoredTheLog(Patience);
         server.Run("raft", "DELETE FROM journal WHERE ordering NOT IN (SELECT ordering FROM standby)");
         await Task.WhenAll(cluster.Groups.Values.Select(group => group.WhenStopped)).WaitAsync(Patience);
         for (var node = 1; node <= 3; node++) await cluster.Stop(node);
@@ -40,10 +40,4 @@ public sealed class DatabasesPageTests(PostgresServer server) : IClassFixture<Po
         cluster.Start(2);
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(2);
     }
-
-    static Task AllHaveStoredTheLog(LocalCluster cluster) => Eventually.Holds("no write is in flight", async () =>
-    {
-        var statuses = await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus(Patience)));
-        return statuses.All(status => status.DurableIndex == statuses.Max(other => other.LastEntry.Index));
-    }, Patience);
 }
