@@ -79,23 +79,29 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
 
     /// <summary>
     /// Uploads what the node had applied when it stepped down or stopped, because no leader may follow. It needs no
-    /// leadership: a chain whose last entry is among these is of the same log. It is tried once, so
-    /// the node's stop must not cancel it.
+    /// leadership: a chain whose last entry is among these is of the same log. A failed attempt is not retried. A
+    /// canceled one keeps the entries for the attempt after the node's stop.
     /// </summary>
     [SuppressMessage("Design", "CA1031", Justification = "A failure must not fail the shutdown.")]
-    public async Task UploadRest()
+    public async Task UploadRest(CancellationToken stop)
     {
-        if (Interlocked.Exchange(ref _atStepDown, null) is not var (history, entries)) return;
+        var taken = Interlocked.Exchange(ref _atStepDown, null);
+        if (taken is not var (history, entries)) return;
         var (folder, first) = (FolderOf(history), entries[0].Index.Value);
         try
         {
-            await foreach (var (chain, last) in ChainEnds(folder, first, CancellationToken.None).NoContext())
+            await foreach (var (chain, last) in ChainEnds(folder, first, stop).NoContext())
             {
                 if (entries.Skip((int)(last.Index.Value - first)).ToList() is not [var own, .. var rest]
                     || !SegmentFile.AreEqual(own, last)) continue;
-                if (rest.Count > 0) await Write(folder, chain, rest, CancellationToken.None).NoContext();
+                if (rest.Count > 0) await Write(folder, chain, rest, stop).NoContext();
                 return;
             }
+        }
+        catch (Exception) when (stop.IsCancellationRequested)
+        {
+            // Unless the stop has handed over a longer log meanwhile.
+            Interlocked.CompareExchange(ref _atStepDown, taken, null);
         }
         catch (Exception failure)
         {
@@ -112,7 +118,7 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
         {
             (_chain, _published, _obstacle) = (null, null, null);
             Volatile.Write(ref _completeAt, began);
-            await UploadRest().NoContext();
+            await UploadRest(stop).NoContext();
             return false;
         }
 

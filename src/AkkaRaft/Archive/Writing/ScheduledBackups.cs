@@ -45,7 +45,7 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSet
         {
             // A mount that hangs blocks its caller, so the delay must be running before the upload begins.
             await loops.NoContext(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-            if (Archiver is not null) await Archiver.UploadRest().NoContext();
+            if (Archiver is not null) await Archiver.UploadRest(CancellationToken.None).NoContext();
         }
     }
 

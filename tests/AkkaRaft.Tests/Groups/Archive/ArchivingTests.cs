@@ -169,6 +169,34 @@ public sealed class ArchivingTests
     }
 
     [Fact]
+    public async Task A_stop_retries_the_upload_that_has_hung_since_the_step_down()
+    {
+        await using var group = new ArchivedCluster(3);
+        // Only node 1 reaches the store.
+        group.Plan = group.Plan with { Store = new FaultyStore(group.Store) { Fault = FaultyStore.Down } };
+        await group.Start<Bank>(2, 3);
+        group.Plan = group.Plan with { Store = group.Store };
+        await group.Start<Bank>(1);
+        await group.Cluster.Lead(1);
+        await group.OpenAccounts("ann");
+        TaskCompletionSource listing = new();
+        group.Store.Fault = (name, cancellation) =>
+        {
+            if (!name.EndsWith('/')) return FaultyStore.Down(name, cancellation);
+            listing.TrySetResult();
+            return FaultyStore.Hangs(name, cancellation);
+        };
+        await group.Propose(new Open("bob", 10));
+        await group.Cluster.Lead(2);
+        await listing.Task;
+        group.Store.Fault = null;
+
+        foreach (var node in (int[])[1, 2, 3]) await group.Stop(node);
+
+        (await group.AccountsAt(Latest)).ShouldBe("ann=10 bob=10");
+    }
+
+    [Fact]
     public async Task A_store_that_hangs_delays_neither_the_start_nor_writes_nor_the_stop()
     {
         await using var group = new ArchivedCluster();
