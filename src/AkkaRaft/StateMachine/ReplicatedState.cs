@@ -24,7 +24,7 @@ internal sealed class ReplicatedState
     public FeedSection Feeds { get; } = new();
 
     /// <summary>A view of timers, outbox and feeds; the same object as long as they do not change.</summary>
-    public ActionView View => _view is { } known && known.History == History
+    public ActionView View => _view is { } known && known.History == History && known.Origin == Origin
         && ReferenceEquals(known.Timers, Timers.View)
         && ReferenceEquals(known.Outbox, Outbox.View) && ReferenceEquals(known.Feeds, Feeds.View)
         ? known

@@ -81,6 +81,8 @@ public sealed class RecoveredReplayTests : IAsyncLifetime
             Reader: 1, "increases", _first.History, _first.ActionOrdinal));
 
         (await reply).Rows.ShouldBeEmpty();
+        // An empty Read would tell the reader that it has seen all changes, and it would never log the outage.
+        (await reply).Outcome.ShouldBe(ChangesOutcome.Unavailable);
         _gate.SetResult();
         (await Should.ThrowAsync<ChangesUnavailableException>(
             Survivor.Changes<long>("increases", _first).FirstAsync().AsTask())).IsOtherHistory.ShouldBeTrue();

@@ -21,6 +21,12 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     bool HasLiveLeader => node.State.Role == RaftRole.Leader
         || (node.State.Leader is not null && !node.State.IsLeaderlessAt(context.Now.Monotonic));
 
+    /// <summary>
+    /// A suspect feed may lack a change, which a reader would then never see. One that precedes the node's history may
+    /// have a change that the reader's history has not.
+    /// </summary>
+    bool MayServe => !node.State.IsStateSuspect && !context.Machine.Actions.PrecedesHistoryOf(node.State);
+
     public void OnRequest(ChangesRequest request, IActorRef reader)
     {
         _waiting.RemoveAll(old => old.Request.Reader == request.Reader && old.Reader.Equals(reader));
@@ -38,7 +44,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
         NotifyLeader();
         if (context.Now.Monotonic - first.Since < FeedProtocol.LongestWait) return;
         OnChanged();
-        var isCurrent = HasLiveLeader && !node.State.IsStateSuspect && node.State.Applied >= node.State.LeaderCommit;
+        var isCurrent = HasLiveLeader && MayServe && node.State.Applied >= node.State.LeaderCommit;
         _waiting.RemoveAll(waiting => context.Now.Monotonic - waiting.Since >= FeedProtocol.LongestWait
             && Reply(waiting.Request, waiting.Reader, isCurrent ? ChangesOutcome.Read : ChangesOutcome.Unavailable));
     }
@@ -59,12 +65,10 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
 
     bool TryAnswer(ChangesRequest request, IActorRef reader)
     {
-        // Its feed may lack a change, which a reader would then never see.
-        if (node.State.IsStateSuspect) return false;
+        if (!MayServe) return false;
         var (view, after) = (context.Machine.Actions, request.After);
-        if (view.PrecedesHistoryOf(node.State)) return false;
         var feed = view.Feeds.GetValueOrDefault(request.Feed);
-        // A node that replays its log may be in an earlier history (before a restore or a forced recovery). One that
+        // A node that lags may be in an earlier history, and not yet know of the restore or forced recovery. One that
         // has applied an entry of its present term has passed its leader's first entry.
         var knowsHistory = view.History != 0 && HasLiveLeader
             && node.State.Log.Matches(new EntryId(node.State.Applied, node.State.Term));
