@@ -18,13 +18,14 @@
 /* The rules. With -DWITHOUT=RULE one of them is missing, and Spin must find a violation. */
 #define ALL_ACCEPT 1     /* BootstrapRounds.Complete: no election begins until all members have accepted. */
 #define ONLY_EMPTY 2     /* AutoBootstrap.MayAccept: only an empty node accepts an attempt. */
-#define DURABLY 3        /* AutoBootstrap.Accept: it reports an acceptance only when that is stored. */
+#define DURABLY 3        /* AutoBootstrap.Report: it reports an acceptance only when that is stored. */
 #define AFTER_REPORT 4   /* AcceptedAttempts.TryAccept: it has accepted none since the attempt's report. */
 #define MAJORITY_STAYS 5 /* AcceptedAttempts.HasLostMajority: no earlier attempt has a majority outside this one. */
 #define FOLLOWS_ONE 6    /* PeerAdmission.IsOfOtherHistory: it takes entries only of the attempt that it follows. */
 #define NAMED_HOLDER 7   /* AcceptedAttempts.Hear: uncommitted entries count only if later attempts name the holder. */
 #define OWN_STORAGE 8    /* PeerAdmission.StorageInsteadOf: another storage of a member's name does not count. */
-#define ONE_KEEPS 9      /* AutoBootstrap.OnRound: the stated limit; one initial member has a single storage. */
+#define ONE_KEEPS 9      /* AutoBootstrap.OnRound: an assumption, which its wait only makes likelier: one initial
+                            member has a single storage. */
 #define GOAL 10          /* An attempt commits, although a member of its majority has accepted a later one. */
 
 #include "rules.h"

@@ -20,13 +20,15 @@
 
 /* The rules. With -DWITHOUT=RULE one of them is missing, and Spin must find a violation. */
 #define FLOOR_IN_VOTES 1     /* Election.RefusalOf: a node votes only for logs that reach its floor. */
-#define FLOOR_IN_CAMPAIGNS 2 /* NodeState.MayCampaign: it campaigns only if its own log does. */
+#define FLOOR_IN_CAMPAIGNS 2 /* NodeState.MayCampaign: it campaigns only if its own log does. Election and
+                                LeadershipTransfer wait until that log is durable. */
 #define FLOOR_FIRST 3        /* RepairPlan.Steps: the floor is stored before the corrupt log is replaced. */
 #define FLOOR_STAYS 4        /* VoteFloor.AtLeast: further corruption never lowers a floor. */
 #define OPEN_FLOOR 5         /* VoteFloor.Open: if the end is unknown, the floor is above all of the node's term. */
 #define TERM_TWICE 6         /* TermJournal.NextCopy: term and vote have a copy outside the log's files. */
 #define ANSWER_ID 7          /* Repairing.OnAnswer: only an answer to this very repair lowers an open floor. */
-#define ANSWER_TERM 8        /* LeaderReplication.OnReply: no leader of an earlier term answers a report. */
+#define ANSWER_TERM 8        /* LeaderReplication.OnReply: no leader of an earlier term answers a report.
+                                FollowerReplication rejects such a leader's messages too. */
 #define END_AT_FLOOR 9       /* Repairing.AfterStep: a repair ends when the verified log reaches the floor. */
 #define GOAL 10              /* An open floor was lowered, all repairs have ended, and the last term commits. */
 

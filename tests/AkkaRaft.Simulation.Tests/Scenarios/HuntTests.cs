@@ -12,7 +12,8 @@ public sealed class HuntTests(ITestOutputHelper output)
 
     /// <summary>
     /// A hunt ends with the round in which every required event has occurred, usually the first. A round may lack one
-    /// by chance: a fifth of some runs keep format 1, which has no archive. So many rounds in a row do not.
+    /// by chance: for example, some seeds keep format 1, which has no archive. The limit is high enough that only a bug
+    /// reaches it.
     /// </summary>
     const int MostRounds = 20;
 
