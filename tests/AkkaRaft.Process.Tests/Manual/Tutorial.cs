@@ -15,6 +15,8 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
     public async Task Follow()
     {
         await user.Shell(Page["create"]);
+        (await Type("cat .gitignore")).ShouldContain("\n*.key\n");
+        (await Type("cat .dockerignore")).ShouldContain("\n**/*.key\n");
         user.Save("Orders/Service/SeatMachine.cs", Page["machine"]);
         user.Save("Orders/Service/Program.cs", File.ReadAllText(Path.Combine(Project, "Service", "Program.cs"))
             .Replace("app.Run();", $"{Page["endpoint"]}app.Run();"));
