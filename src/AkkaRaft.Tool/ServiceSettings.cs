@@ -16,6 +16,9 @@ static class ServiceSettings
 
     static readonly string[] NodeKeys = ["akka.raft.members", "akka.raft.node-id", "akka.raft.client.contact-points"];
 
+    // A command reads the settings several times.
+    static bool s_hasAssumedDevelopment;
+
     /// <summary>The working folder's file. It need not exist, since variables may supply all settings.</summary>
     public static FileInfo Here => new($"{Stem}.json");
 
@@ -33,9 +36,11 @@ static class ServiceSettings
         {
             if (file.Name != Here.Name) return Read(folder, file.Name);
             var settings = Read(folder, FileOf(environment ?? Environments.Production));
-            return environment is null && !NodeKeys.Any(settings.HasPath) && IsInDevelopment(folder)
-                ? Read(folder, FileOf(Environments.Development))
-                : settings;
+            if (environment is not null || NodeKeys.Any(settings.HasPath) || !IsInDevelopment(folder)) return settings;
+            if (!Interlocked.Exchange(ref s_hasAssumedDevelopment, true))
+                StderrLogger.Say("The settings name no nodes, so the Development environment is assumed. For another "
+                    + "cluster, export the service's Raft__ variables, or set DOTNET_ENVIRONMENT.");
+            return Read(folder, FileOf(Environments.Development));
         }
         catch (Exception unusable) when (unusable is InvalidDataException or FormatException or IOException
             or UnauthorizedAccessException)

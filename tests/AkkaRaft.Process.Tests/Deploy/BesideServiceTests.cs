@@ -39,6 +39,7 @@ public sealed class BesideServiceTests(ITestOutputHelper output) : ClusterTest(o
         exitCode.ShouldBe(0, errors);
         Directory.Exists(Path.Combine(service, "raft-data")).ShouldBeTrue();
         errors.ShouldContain(Path.Combine(service, "raft-data"));
+        errors.AsSpan().Count("the Development environment is assumed").ShouldBe(environment is null ? 1 : 0);
     });
 
     static string Service(string folder)
