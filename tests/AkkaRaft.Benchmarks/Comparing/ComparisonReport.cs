@@ -122,7 +122,7 @@ internal sealed class ComparisonReport
     void Costs()
     {
         if (_result.Costs.Count == 0) return;
-        Title($"Cost of 1,000 writes per {_result.Ours.Title} node (medians)");
+        Title($"Cost of 1,000 writes per node of `{_result.Ours.Name}` (medians)");
         NumbersHeader("", ["CPU, ms", "allocated, kB", "GC pauses, ms", "bytes sent per byte proposed",
             "journal events", "journal payload, kB", "WAL growth, kB"]);
         foreach (var costs in _result.Costs.GroupBy(cost => (cost.Work, cost.IsLeader))
