@@ -25,6 +25,7 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
 
         await OneNode();
         await ThreeNodes();
+        await Restore();
     }
 
     async Task OneNode()
@@ -40,8 +41,8 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
 
     async Task ThreeNodes()
     {
-        await using var cluster = Serve($"{Page["cluster"].TrimEnd()} -- {_port} {_port + 3}");
-        for (var node = 0; node < 3; node++) await WebService.Answers(_port + 3 + node, "ready", "Healthy");
+        await using var cluster = ServeCluster();
+        await AllAreReady();
         await Repeated(Page["requests"], "truetrue");
         await Repeated(Page["status"], "Leader");
 
@@ -53,6 +54,25 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
         buyers.ShouldContain("ann");
         buyers.ShouldNotContain("bob");
         cluster.Output.Where(line => line.Contains("AssociationError") || line.Contains("[INFO]")).ShouldBeEmpty();
+    }
+
+    async Task Restore()
+    {
+        await Type($"{Page.Commands("status")[1]}\n{Page["restore"]}");
+        var settings = await File.ReadAllTextAsync(Path.Combine(Project, "Service", "appsettings.json"));
+        user.Save("Orders/Service/appsettings.json",
+            settings.Replace("\"ClusterId\": \"orders\"", "\"ClusterId\": \"orders-2\""));
+
+        await using var cluster = ServeCluster();
+        await AllAreReady();
+        await Repeated($"{Page.Commands("failover")[1]}\n", "ann");
+    }
+
+    WebService ServeCluster() => Serve($"{Page["cluster"].TrimEnd()} -- {_port} {_port + 3}");
+
+    async Task AllAreReady()
+    {
+        for (var node = 0; node < 3; node++) await WebService.Answers(_port + 3 + node, "ready", "Healthy");
     }
 
     // On a busy machine a request can time out.

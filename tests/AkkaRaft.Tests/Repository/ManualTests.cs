@@ -76,7 +76,7 @@ public sealed partial class ManualTests
     [InlineData("docs/deployment.md"), InlineData("docs/security.md"), InlineData("docs/backups.md")]
     public void The_path_to_production_mentions_no_format_or_old_release_or_determinism_rule(string page) =>
         new ManualPage(page).Prose
-            .ShouldNotMatch(@"(?i)\bformats? \d|(?<![.\d])0\.[1-3]\b(?!\.\d)|determinis(?!tic sim)");
+            .ShouldNotMatch(@"(?i)\bformats? \d|(?<![.\d])0\.[1-3]\b(?!\.\d)|old(er)?\srelease|determinis(?!tic sim)");
 
     [Fact]
     public void The_index_lists_every_page() => RepositoryRoot.Files("docs", "*.md")
