@@ -14,9 +14,29 @@ internal static class Signals
 
     public static void Interrupt(int processId) => Send(processId, 2);
 
-    public static void Stop(int processId) => Send(processId, s_stop);
+    /// <summary>On Linux, waits up to ten seconds until the process has stopped.</summary>
+    public static void Stop(int processId)
+    {
+        Send(processId, s_stop);
+        // The signal goes to the main thread, which stops the others once it is scheduled. Until then they keep
+        // serving: on a busy machine, long enough for a follower to acknowledge a write.
+        if (OperatingSystem.IsLinux()) SpinWait.SpinUntil(() => !IsRunning(processId), TimeSpan.FromSeconds(10));
+    }
 
     public static void Continue(int processId) => Send(processId, s_continue);
+
+    static bool IsRunning(int processId)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{processId}/stat").Split(") ")[^1] is ['R' or 'S' or 'D', ..];
+        }
+        catch (IOException)
+        {
+            // It has exited.
+            return false;
+        }
+    }
 
     static void Send(int processId, int signal)
     {
