@@ -28,7 +28,7 @@ internal sealed class FoldCommand
     readonly Option<bool> _force = new("--force") { Description = "Replace an existing file." };
 
     readonly Option<bool> _accept = new("--accept-changed-replay")
-        { Description = "Continue although this build computes another state than the group had." };
+        { Description = "Continue although this build may compute another state than the group had." };
 
     public Option<string?> Archive { get; } = new("--archive")
         { Description = "The folder or s3:// location of the backups and the log archive.", HelpName = "LOCATION" };

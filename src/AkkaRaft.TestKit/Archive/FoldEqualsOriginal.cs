@@ -66,8 +66,19 @@ internal sealed class FoldEqualsOriginal(SimulatedWorld world)
         // The newest release, whose handlers may no longer throw.
         var (make, path) = (world.Options.NextStateMachine ?? world.Options.StateMachine, Path.Combine(folder, "fold"));
         var point = RaftRestorePoint.At(original.Entry.Index) with { Chain = chain };
-        archive.Fold(system, Props.CreateBy(new MachineProducer(make)), point, path,
-            new RaftFoldOptions { Settings = world.Settings, Overwrite = true }).GetAwaiter().GetResult();
+        var props = Props.CreateBy(new MachineProducer(make));
+        var options = new RaftFoldOptions { Settings = world.Settings, Overwrite = true };
+        try
+        {
+            archive.Fold(system, props, point, path, options).GetAwaiter().GetResult();
+        }
+        catch (RaftBackupException refused)
+            when (refused.Message.EndsWith(Fold.IfGroupStalled, StringComparison.Ordinal))
+        {
+            // The only refusal that the right build may get. Its advice must lead to the group's state.
+            archive.Fold(system, props, point, path, options with { AcceptChangedReplay = true })
+                .GetAwaiter().GetResult();
+        }
 
         using var backup = BackupFile.Open(path);
         var (codec, snapshot) = (PayloadCodec.Get(system), backup.Header.Snapshot);

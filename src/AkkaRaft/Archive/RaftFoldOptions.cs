@@ -12,7 +12,10 @@ public sealed record RaftFoldOptions
     /// <summary>Whether the result may replace a file. Default: false.</summary>
     public bool Overwrite { get; init; }
 
-    /// <summary>Whether to accept a state that differs from the group's at a state check. Default: false.</summary>
+    /// <summary>
+    /// Whether to accept a state that differs from the group's at a state check, and a command that throws although the
+    /// log records no failure. Default: false.
+    /// </summary>
     public bool AcceptChangedReplay { get; init; }
 
     /// <summary>Gets the progress of each step.</summary>

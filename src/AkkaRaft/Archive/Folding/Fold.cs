@@ -12,9 +12,18 @@ namespace AkkaRaft.Archive;
 internal sealed class Fold(ActorSystem system, Props? props, IBackupStore store, ArchiveCatalog catalog,
     RaftFoldOptions options)
 {
+    /// <summary>Ends the refusal of a command that threw without a failure record.</summary>
+    public const string IfGroupStalled = "If this is that build, the group had stalled before it could record the "
+        + "failure, and --accept-changed-replay gives the state that it had.";
+
     const int PieceBytes = 256 * 1024;
 
-    /// <summary>A leader that stays for this long after a command has recorded whether it failed.</summary>
+    /// <summary>A healthy leader that stays for this long after a command has recorded whether it failed.</summary>
+    /// <remarks>
+    /// One whose machine hangs, or whose followers' machines do, still commits entries, and may lose its term without
+    /// the record. That log looks like one in which the command succeeded and was acknowledged. A later state check
+    /// cannot decide either, since the write may have been overwritten. So the fold refuses, and the operator decides.
+    /// </remarks>
     static readonly TimeSpan RecordedWithin = TimeSpan.FromSeconds(10);
 
     /// <exception cref="UnusableFileException">The base or a segment is missing or corrupt.</exception>
@@ -79,9 +88,10 @@ internal sealed class Fold(ActorSystem system, Props? props, IBackupStore store,
             && run.Segments.FirstOrDefault(segment => segment.LastTime >= time) is { } later
             && (await run.Read(later, cancellation).NoContext()).Any(next =>
                 next.Term == entry.Term && next.Moment.Clock - entry.Moment.Clock >= RecordedWithin))
-            throw FoldMachine.NotReplayable($"{what} With --accept-changed-replay the fold would continue without it.");
-        return $"{what} That is expected just before a failover or the archive's end, and of a state in fields. "
-            + "Otherwise this build lacks writes: fold with the one that ran then.";
+            throw new RaftBackupException($"{what} {FoldMachine.UseOriginalBuild} {IfGroupStalled}",
+                RaftBackupFailure.NotReplayable);
+        return $"{what} That is expected during a stall, just before a failover or the archive's end, and of a state "
+            + "in fields. Otherwise this build lacks writes: fold with the one that ran then.";
     }
 
     async Task<BackupFile> Download(BaseBackup start, string scratch, CancellationToken cancellation)

@@ -15,6 +15,9 @@ internal sealed class FoldMachine : IDisposable
     /// <summary>A setting that shows that a system has the serializers of Akka.Remote.</summary>
     public const string OfRemoting = "akka.actor.serializers.primitive";
 
+    public const string UseOriginalBuild =
+        "Nothing was written. Fold with the build of the application that ran at that time.";
+
     const int MaxEntriesAtOnce = 1024;
 
     readonly RaftFoldOptions _options;
@@ -52,9 +55,8 @@ internal sealed class FoldMachine : IDisposable
     /// <summary>The first command of each term that threw since that check, although no entry records that.</summary>
     public List<ThrownCommand> Unrecorded { get; } = [];
 
-    public static RaftBackupException NotReplayable(string what, Exception? cause = null) => new(
-        $"{what} Nothing was written. Fold with the build of the application that ran at that time.",
-        RaftBackupFailure.NotReplayable, cause);
+    public static RaftBackupException NotReplayable(string what, Exception? cause = null) =>
+        new($"{what} {UseOriginalBuild}", RaftBackupFailure.NotReplayable, cause);
 
     public async Task Restore(BackupFile backup, Action<long> onRead)
     {
