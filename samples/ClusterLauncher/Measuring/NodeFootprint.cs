@@ -19,9 +19,7 @@ internal static class NodeFootprint
         if (OperatingSystem.IsLinux() && node.IsAlive) File.WriteAllText($"/proc/{node.Process!.Id}/clear_refs", "5");
     }
 
-    public static double Disk(HashmapNode node, string files) => !Directory.Exists(node.DataFolder) ? 0 :
-        new DirectoryInfo(node.DataFolder).EnumerateFiles(files, SearchOption.AllDirectories)
-            .Sum(file => file.Length) / 1e6;
+    public static double Disk(HashmapNode node, string files) => FileSizes.Under(node.DataFolder, files) / 1e6;
 
     public static string Describe(HashmapNode node) => string.Create(CultureInfo.InvariantCulture,
         $"log {Disk(node, "*.log"):0} MB, all files {Disk(node, "*"):0} MB, memory {Resident(node):0} MB");

@@ -38,8 +38,7 @@ internal static class LargeJournalBar
             await Task.WhenAny(writing);
         }
 
-        var bytes = new DirectoryInfo(run.Folder).EnumerateFiles("*", SearchOption.AllDirectories)
-            .Sum(file => file.Length);
+        var bytes = FileSizes.Under(run.Folder);
         var (restarted, fullStart) = await Start(run, ports);
         await using (restarted)
         {

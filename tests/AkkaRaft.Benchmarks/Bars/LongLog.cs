@@ -5,6 +5,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
+using AkkaRaft.Samples.ClusterLauncher.Processes;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft.Benchmarks.Bars;
@@ -56,7 +57,7 @@ internal static class LongLog
                 ledger is null ? Command(number) : (object)Ledger.DepositTo(number % LoadRequest.Keys))));
         var seconds = Stopwatch.GetElapsedTime(begun).TotalSeconds;
         if (archive is not null) await ArchivingNode.WhenArchived(archive, (await group.GetStatus()).CommitIndex);
-        var bytes = Directory.EnumerateFiles(LogStorage.FolderIn(data)).Sum(file => new FileInfo(file).Length);
+        var bytes = FileSizes.Under(LogStorage.FolderIn(data));
         await Console.Out.WriteLineAsync(JsonSerializer.Serialize(new WrittenLog(seconds, bytes)));
         await End(group, hasTables: ledger is not null);
         await system.Terminate();

@@ -74,6 +74,5 @@ public sealed class DiskSpaceTests(ITestOutputHelper output) : ClusterTest(outpu
         await test(cluster, disk, client);
     }, name: name);
 
-    static long Bytes(HashmapNode node, string files) =>
-        new DirectoryInfo(node.DataFolder).GetFiles(files, SearchOption.AllDirectories).Sum(file => file.Length);
+    static long Bytes(HashmapNode node, string files) => FileSizes.Under(node.DataFolder, files);
 }

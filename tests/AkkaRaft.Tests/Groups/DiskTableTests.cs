@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaRaft.Samples.ClusterLauncher.Processes;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Tests.Groups;
@@ -157,7 +158,7 @@ public sealed class DiskTableTests
 
         await Eventually.Holds("a small file", () => Task.FromResult(Size() < 1_000_000));
 
-        long Size() => FilesOf(cluster, 1, "tables-*").Sum(file => new FileInfo(file).Length);
+        long Size() => FileSizes.Under(cluster.FolderOf(1), "tables-*");
     }
 
     [Theory]
