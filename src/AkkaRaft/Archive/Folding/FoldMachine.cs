@@ -52,7 +52,10 @@ internal sealed class FoldMachine : IDisposable
     /// <summary>Why the last state check does not vouch for the state; null if it does, or there was none.</summary>
     public string? Unverified { get; private set; }
 
-    /// <summary>The first command of each term that threw since that check, although no entry records that.</summary>
+    /// <summary>
+    /// Commands that threw since that check, although no entry records that: the first of each term and effect. A
+    /// failure in fields is never recorded, so it must not hide one that follows their migration to tables.
+    /// </summary>
     public List<ThrownCommand> Unrecorded { get; } = [];
 
     public static RaftBackupException NotReplayable(string what, Exception? cause = null) =>
@@ -129,7 +132,8 @@ internal sealed class FoldMachine : IDisposable
                 : $"{fault.Message}.", fault);
         foreach (var thrown in output.Thrown)
         {
-            if (Unrecorded is not [.., var last] || last.Entry.Term != thrown.Entry.Term) Unrecorded.Add(thrown);
+            if (Unrecorded is not [.., var last] || last.Entry.Term != thrown.Entry.Term
+                || last.Failure.Effect != thrown.Failure.Effect) Unrecorded.Add(thrown);
         }
 
         if (output.Captured is { } captured) Verify(captured, _guide.Check!.Digest!);

@@ -25,7 +25,8 @@ internal sealed record ActionView(
     /// <summary>
     /// Whether the node has not yet applied the entry that begins its present history. A forced recovery commits all
     /// that the survivor has, and that entry comes after it. Until then the state has the id of the old history, which
-    /// may have committed other entries at those indexes. So nothing may leave the node under that id.
+    /// may have committed other entries at those indexes. So no change or entry may leave the node under that id. A
+    /// local query may still return it with a position, which the new history refuses as one of another history.
     /// </summary>
     public bool PrecedesHistoryOf(NodeState node) => Origin != 0 && Origin != FormatSwitch.OriginOf(node);
 
