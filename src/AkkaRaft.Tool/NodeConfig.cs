@@ -29,7 +29,11 @@ public static class NodeConfig
         var isOfFile = file is not null && !message.StartsWith("--config ", StringComparison.Ordinal)
             && causes.Exists(c => c is ConfigurationException or TypeLoadException or NullReferenceException
                 or FormatException);
-        return isOfFile ? $"With --config {file}: {message}" : message;
+        if (!isOfFile) return message;
+        // A service's value may come from a source that overrides the named file.
+        return ServiceSettings.Is(file!)
+            ? $"With the service's settings (appsettings.json, its environment's file, and Raft__ variables): {message}"
+            : $"With --config {file}: {message}";
     }
 
     /// <summary>The exception and its causes, outermost first.</summary>

@@ -13,7 +13,8 @@ public static class BackupStore
     public static IBackupStore Open(string location)
     {
         ArgumentNullException.ThrowIfNull(location);
-        if (string.IsNullOrWhiteSpace(location)) throw new FormatException("No location was given.");
+        if (string.IsNullOrWhiteSpace(location))
+            throw new FormatException("No location was given. Name the backups' folder, or s3://bucket/prefix.");
         if (!IsUrl(location)) return new FolderStore(Path.GetFullPath(location));
         if (!location.StartsWith("s3://", StringComparison.OrdinalIgnoreCase))
             throw new FormatException("The location must be a folder, or begin with s3://.");

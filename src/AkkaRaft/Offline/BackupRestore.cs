@@ -74,7 +74,8 @@ internal static class BackupRestore
                 + $"off, and {settings.PathOf(SettingKeys.Members)} to the nodes that are restored from this backup.");
         else if (settings.Self is null)
             errors.Add($"{settings.PathOf(SettingKeys.NodeId)} = \"{settings.NodeId}\" is not an initial member. "
-                + "Restore the initial members, and start this node with an empty folder: it joins by itself.");
+                + "If this node is one, set its id. Otherwise restore the initial members, and start this node with "
+                + "an empty folder: it joins by itself.");
         if (settings.ClusterId == header.Cluster)
         {
             errors.Add($"{settings.PathOf(SettingKeys.ClusterId)} = \"{settings.ClusterId}\" is the cluster of the "

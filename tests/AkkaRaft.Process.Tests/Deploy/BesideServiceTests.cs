@@ -42,6 +42,22 @@ public sealed class BesideServiceTests(ITestOutputHelper output) : ClusterTest(o
         errors.AsSpan().Count("the Development environment is assumed").ShouldBe(environment is null ? 1 : 0);
     });
 
+    [Fact]
+    public Task A_refusal_names_all_sources_of_the_settings() => WithFolder(async folder =>
+    {
+        var service = Service(folder);
+        await File.WriteAllTextAsync(Path.Combine(service, "appsettings.Production.json"), """
+            { "Raft": { "NodeId": "other", "AutoJoin": true, "DataDir": "data",
+                "Members": ["1=127.0.0.1:1", "2=127.0.0.1:2", "3=127.0.0.1:3"] } }
+            """);
+
+        var (exitCode, errors) = await Tool(service, null, "restore BACKUP");
+
+        exitCode.ShouldNotBe(0, errors);
+        errors.ShouldContain("its environment's file");
+        errors.ShouldContain("If this node is one, set its id.");
+    });
+
     static string Service(string folder)
     {
         var service = Directory.CreateDirectory(Path.Combine(folder, "Service")).FullName;
