@@ -6,9 +6,6 @@ namespace AkkaRaft.Mutants;
 /// <summary>Tests of one project; the first failure ends them.</summary>
 internal abstract partial class Stage
 {
-    /// <summary>Many times what the stage takes on an idle machine: a slower mutant hangs.</summary>
-    protected virtual TimeSpan Longest => TimeSpan.FromMinutes(5);
-
     const string ProcessDied = "the test process dies";
 
     public abstract string Name { get; }
@@ -25,22 +22,26 @@ internal abstract partial class Stage
     public abstract Task<Verdict> Run(
         Tree tree, Mutant? mutant, string? caughtBy, TimeSpan time, CancellationToken stop);
 
-    protected async Task<Verdict> Test(
-        Tree tree, string filter, IReadOnlyDictionary<string, string> environment, TimeSpan time, CancellationToken stop)
+    /// <summary>
+    /// <paramref name="longest"/> is several times what the tests take on an idle machine: a slower mutant hangs.
+    /// </summary>
+    protected async Task<Verdict> Test(Tree tree, string filter, IReadOnlyDictionary<string, string> environment,
+        TimeSpan longest, TimeSpan time, CancellationToken stop)
     {
-        var first = await TestOnce(tree, filter, environment, time, stop);
+        var first = await TestOnce(tree, filter, environment, longest, time, stop);
         if (first is not { Outcome: Outcome.Caught, By: ProcessDied }) return first;
         // The test platform can die by itself and hides then what had failed.
-        var second = await TestOnce(tree, filter, environment, time - TimeSpan.FromSeconds(first.Seconds), stop);
+        var second = await TestOnce(
+            tree, filter, environment, longest, time - TimeSpan.FromSeconds(first.Seconds), stop);
         return second with { Seconds = first.Seconds + second.Seconds };
     }
 
-    async Task<Verdict> TestOnce(
-        Tree tree, string filter, IReadOnlyDictionary<string, string> environment, TimeSpan time, CancellationToken stop)
+    async Task<Verdict> TestOnce(Tree tree, string filter, IReadOnlyDictionary<string, string> environment,
+        TimeSpan longest, TimeSpan time, CancellationToken stop)
     {
-        var shortened = time < Longest;
+        var shortened = time < longest;
         var run = await Command.Run(
-            tree.Root, shortened ? time : Longest, environment, stop,
+            tree.Root, shortened ? time : longest, environment, stop,
             "dotnet", "test", tree.TestsOf(Project), "--filter", filter, "--", "xUnit.StopOnFail=true");
         var seconds = run.Took.TotalSeconds;
         var failed = FailedTest().Match(run.Output);
@@ -92,7 +93,7 @@ internal sealed class SimulationStage(int seeds) : Stage
 
     public override IReadOnlyList<string> TestFolders => ["tests/AkkaRaft.Simulation.Tests/", "tests/AkkaRaft.TestSupport/", "src/AkkaRaft.TestKit/"];
 
-    protected override TimeSpan Longest => TimeSpan.FromMinutes(5) + (seeds * TimeSpan.FromSeconds(5));
+    TimeSpan Longest => TimeSpan.FromMinutes(5) + (seeds * TimeSpan.FromSeconds(5));
 
     public override Task<Verdict> Run(
         Tree tree, Mutant? mutant, string? caughtBy, TimeSpan time, CancellationToken stop) => Test(
@@ -107,7 +108,7 @@ internal sealed class SimulationStage(int seeds) : Stage
                 : IsIn(["Proposals.cs"], tree, mutant) ? "map,tables,bank"
                 : IsIn(["Tables"], tree, mutant) ? "tables-on-disk,tables" : "map,tables",
             ["AKKARAFT_SHRINK"] = "0",
-        }, time, stop);
+        }, Longest, time, stop);
 
     static bool IsIn(string[] folders, Tree tree, Mutant? mutant) =>
         mutant?.Changes.Any(change => tree.SourceOf(change).Split('/').Intersect(folders).Any()) == true;

@@ -63,17 +63,17 @@ internal sealed partial class UnitStage(string library) : Stage
     // Tests with real time can fail on a busy machine: such a failure counts when it comes twice.
     async Task<Verdict> Run(Tree tree, Part part, TimeSpan time, CancellationToken stop)
     {
-        var first = await Test(tree, part.Filter, LongHunt, time, stop);
+        var first = await Test(tree, part.Filter, LongHunt, part.Longest, time, stop);
         if (first.Outcome != Outcome.Caught || !part.IsTimed) return first;
         var rest = time - TimeSpan.FromSeconds(first.Seconds);
         if (TestName().Match(first.By) is { Success: true } name)
         {
-            var alone = await Test(tree, $"FullyQualifiedName={name.Value}", LongHunt, rest, stop);
+            var alone = await Test(tree, $"FullyQualifiedName={name.Value}", LongHunt, part.Longest, rest, stop);
             if (alone.Outcome == Outcome.Caught) return first with { Seconds = first.Seconds + alone.Seconds };
             rest -= TimeSpan.FromSeconds(alone.Seconds);
         }
 
-        var again = await Test(tree, part.Filter, LongHunt, rest, stop);
+        var again = await Test(tree, part.Filter, LongHunt, part.Longest, rest, stop);
         return again with { Seconds = again.Seconds + (time - rest).TotalSeconds };
     }
 
@@ -86,6 +86,9 @@ internal sealed partial class UnitStage(string library) : Stage
 
     sealed record Part(string Filter, IReadOnlyList<string> Folders, bool IsTimed)
     {
+        /// <summary>Tests with real time mostly wait, and those of whole groups need over five minutes.</summary>
+        public TimeSpan Longest => TimeSpan.FromMinutes(IsTimed ? 25 : 5);
+
         public bool IsAbout(Tree tree, Mutant mutant) => mutant.Changes.Select(tree.SourceOf)
             .Any(file => Folders.Any(folder => file.StartsWith($"src/AkkaRaft/{folder}/", StringComparison.Ordinal)));
     }
