@@ -20,7 +20,9 @@ internal sealed partial class UnitStage(string library) : Stage
             IsTimed: true),
         new("FullyQualifiedName~Tests.Groups.Archive", ["Archive"], IsTimed: true),
         new("FullyQualifiedName~Tests.Transport.Roles", ["Authorization", "Transport"], IsTimed: true),
-        new("FullyQualifiedName~Tests.Node|FullyQualifiedName~Tests.Groups", ["Node"], IsTimed: true),
+        // The tests of whole groups wait in real time, and together exceed the usual limit.
+        new("FullyQualifiedName~Tests.Node|FullyQualifiedName~Tests.Groups", ["Node"], IsTimed: true)
+            { Longest = TimeSpan.FromMinutes(25) },
         new("FullyQualifiedName~Tests.Serialization|FullyQualifiedName~Tests.Settings", ["Serialization", "Settings"],
             IsTimed: true),
         new("(FullyQualifiedName~Tests.Journals|FullyQualifiedName~Tests.Storage)&FullyQualifiedName!~Postgres",
@@ -86,8 +88,8 @@ internal sealed partial class UnitStage(string library) : Stage
 
     sealed record Part(string Filter, IReadOnlyList<string> Folders, bool IsTimed)
     {
-        /// <summary>Tests with real time mostly wait, and those of whole groups need over five minutes.</summary>
-        public TimeSpan Longest => TimeSpan.FromMinutes(IsTimed ? 25 : 5);
+        /// <summary>A run that takes longer is assumed to hang.</summary>
+        public TimeSpan Longest { get; init; } = TimeSpan.FromMinutes(5);
 
         public bool IsAbout(Tree tree, Mutant mutant) => mutant.Changes.Select(tree.SourceOf)
             .Any(file => Folders.Any(folder => file.StartsWith($"src/AkkaRaft/{folder}/", StringComparison.Ordinal)));
