@@ -17,7 +17,7 @@ internal static class Usage
                                  they count as failed
           smoke                  run the win-x64 build under wine, build.ps1 under PowerShell, and actionlint
           bench [OPTIONS]        measure AkkaRaft and its peers (half an hour), and write docs/benchmarks
-          bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (two hours)
+          bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (2.5 hours)
           bench one NAME [OPTIONS]
                                  load one of akkaraft, akkaraft-tx, etcd, dotnext, dotnext-sync, kommander, nats,
                                  akka-singleton, akka-ddata

@@ -17,7 +17,7 @@ internal static class ComparingCommands
         var seconds = new Option<double>("--seconds")
             { DefaultValueFactory = _ => 3, Description = "Seconds that each work is measured in each round." };
         var full = new Option<bool>("--full")
-            { Description = "Latency over offered load, fail-over and the bars, too: two hours and 15 GB of disk." };
+            { Description = "Latency over offered load, fail-over and the bars, too: 2.5 hours and 15 GB of disk." };
         var kills = new Option<int>("--kills")
             { DefaultValueFactory = _ => 50, Description = "With --full: how often each leader is killed." };
         var ownBars = new Option<string?>("--own-bars")
