@@ -78,9 +78,13 @@ internal static class BenchmarkCommands
         var command = new Command("client", "A client in a process of its own; started by the others.")
             { name, endpoints, settings };
         command.Hidden = true;
-        command.SetAction((parsed, _) => WorkerProgram.Client(
-            parsed.GetValue(settings) is { Length: > 0 } ours ? new RaftContender(settings: ours)
-            : AllContenders.Named(parsed.GetValue(name)!), parsed.GetValue(endpoints)!));
+        command.SetAction((parsed, _) =>
+        {
+            var contender = AllContenders.Named(parsed.GetValue(name)!);
+            if (contender is RaftContender && parsed.GetValue(settings) is { Length: > 0 } hocon)
+                contender = new RaftContender(settings: hocon);
+            return WorkerProgram.Client(contender, parsed.GetValue(endpoints)!);
+        });
         return command;
     }
 

@@ -43,7 +43,9 @@ internal static class ComparingCommands
             var compared = await new Comparison(plan, Console.Error.WriteLine, Keep).Run();
             Console.WriteLine(await Write(compared));
             Console.WriteLine(new BarReport(line, compared.Begun, compared.Bars, Notes: []).ToMarkdown());
-            return ExitCodes.Done;
+            foreach (var (name, why) in compared.Missing)
+                await Console.Error.WriteLineAsync($"The report is incomplete. {name} is missing: {why}.");
+            return compared.Missing.Count == 0 ? ExitCodes.Done : 1;
 
             Task Keep(ComparisonResult soFar) => Write(soFar);
 

@@ -34,12 +34,10 @@ internal sealed class RunningContender : IAsyncDisposable
         var cluster = await contender.Start(folder, nodes ?? ours?.Nodes ?? 3);
         try
         {
-            // Any settings, even a blank line, make the process a client of AkkaRaft.
-            string[] arguments = ours is null
-                ? ["client", contender.Name, cluster.Endpoints]
-                : ["client", "akkaraft", cluster.Endpoints, $"{ours.Settings}\n{ours.ClientSettings}"];
             return new RunningContender(contender, cluster,
-                await WorkerProcess.Start(Path.Combine(folder, "client.log"), arguments));
+                await WorkerProcess.Start(Path.Combine(folder, "client.log"),
+                ["client", ours is null ? contender.Name : "akkaraft", cluster.Endpoints,
+                    $"{ours?.Settings}\n{ours?.ClientSettings}"]));
         }
         catch
         {
