@@ -1,39 +1,39 @@
 namespace AkkaRaft.Process.Tests;
 
-public sealed class FileSizesTests : IDisposable
+public sealed class FileSizesTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkaraft-sizes-");
-
-    public void Dispose() => _folder.Delete(recursive: true);
-
     [Fact]
-    public void A_file_that_is_renamed_after_the_listing_counts_as_empty()
+    public Task A_file_that_is_renamed_after_the_listing_counts_as_empty() => WithFolder(async folder =>
     {
-        var partial = Write("snapshots.partial", 10);
-        Write("00000001.log", 300);
-        var listed = Directory.GetFiles(_folder.FullName);
+        var partial = await Write(folder, "snapshots.partial", 10);
+        await Write(folder, "00000001.log", 300);
+        var listed = Directory.GetFiles(folder);
 
         File.Move(partial, Path.ChangeExtension(partial, null));
 
         FileSizes.Sum(listed).ShouldBe(300);
-    }
+    });
 
     [Fact]
-    public void Matching_files_count_in_all_subfolders()
+    public Task Matching_files_count_in_all_subfolders() => WithFolder(async folder =>
     {
-        _folder.CreateSubdirectory("wal");
-        Write("wal/00000001.log", 300);
-        Write("snapshots", 10);
+        Directory.CreateDirectory(Path.Combine(folder, "wal"));
+        await Write(folder, "wal/00000001.log", 300);
+        await Write(folder, "snapshots", 10);
 
-        FileSizes.Under(_folder.FullName, "*.log").ShouldBe(300);
-        FileSizes.Under(_folder.FullName).ShouldBe(310);
-        FileSizes.Under(Path.Combine(_folder.FullName, "missing")).ShouldBe(0);
-    }
+        FileSizes.Under(folder, "*.log").ShouldBe(300);
+        FileSizes.Under(folder).ShouldBe(310);
+    });
 
-    string Write(string name, int bytes)
+    /// <summary>A test that waits for files to shrink would otherwise pass with a wrong path.</summary>
+    [Fact]
+    public void A_missing_folder_is_an_error() =>
+        Should.Throw<DirectoryNotFoundException>(() => FileSizes.Under(RepositoryRoot.PathOf("missing")));
+
+    static async Task<string> Write(string folder, string name, int bytes)
     {
-        var path = Path.Combine(_folder.FullName, name);
-        File.WriteAllBytes(path, new byte[bytes]);
+        var path = Path.Combine(folder, name);
+        await File.WriteAllBytesAsync(path, new byte[bytes]);
         return path;
     }
 }

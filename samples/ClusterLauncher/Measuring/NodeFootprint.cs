@@ -19,7 +19,8 @@ internal static class NodeFootprint
         if (OperatingSystem.IsLinux() && node.IsAlive) File.WriteAllText($"/proc/{node.Process!.Id}/clear_refs", "5");
     }
 
-    public static double Disk(HashmapNode node, string files) => FileSizes.Under(node.DataFolder, files) / 1e6;
+    public static double Disk(HashmapNode node, string files) =>
+        Directory.Exists(node.DataFolder) ? FileSizes.Under(node.DataFolder, files) / 1e6 : 0;
 
     public static string Describe(HashmapNode node) => string.Create(CultureInfo.InvariantCulture,
         $"log {Disk(node, "*.log"):0} MB, all files {Disk(node, "*"):0} MB, memory {Resident(node):0} MB");

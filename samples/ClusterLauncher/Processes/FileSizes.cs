@@ -3,9 +3,9 @@ namespace AkkaRaft.Samples.ClusterLauncher.Processes;
 /// <summary>Measures the files of a running node, which may rename or delete one after it was listed.</summary>
 internal static class FileSizes
 {
-    /// <summary>The bytes of the matching files in a folder and its subfolders. 0 if the folder is missing.</summary>
+    /// <summary>The bytes of the matching files in a folder and its subfolders.</summary>
     public static long Under(string folder, string pattern = "*") =>
-        Directory.Exists(folder) ? Sum(Directory.EnumerateFiles(folder, pattern, SearchOption.AllDirectories)) : 0;
+        Sum(Directory.EnumerateFiles(folder, pattern, SearchOption.AllDirectories));
 
     /// <summary>A file that is gone counts as empty.</summary>
     public static long Sum(IEnumerable<string> files) =>
