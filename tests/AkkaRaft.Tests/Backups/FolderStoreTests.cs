@@ -12,6 +12,12 @@ public sealed class FolderStoreTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
+    /// <summary>As from an unset variable in a script.</summary>
+    [Theory]
+    [InlineData(""), InlineData(" ")]
+    public void An_empty_location_is_refused(string location) =>
+        Should.Throw<FormatException>(() => BackupStore.Open(location)).Message.ShouldStartWith("No location");
+
     /// <summary>Nodes that stop together upload the same entries.</summary>
     [Fact]
     public async Task Two_writers_of_one_name_do_not_disturb_each_other()
