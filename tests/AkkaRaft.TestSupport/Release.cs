@@ -13,6 +13,7 @@ internal sealed record Release(string Number, string Commit, int Format)
         new("0.1", "4e755a83c4b0a1d68a71956e593e23fb42489d07", Format: 1),
         new("0.2", "ca6aa1c4952fb3424a1f2ba0e73688cd157b0440", Format: 4),
         new("0.3", "25f1dcc29ddd6372913c97651e1cef7407410624", Format: 5),
+        new("0.4", "bb44afb664a9d2482777620ff934e0a5268e95de", Format: 6),
     ];
 
     /// <summary>One row of a theory for each release.</summary>
