@@ -43,8 +43,11 @@ internal static class Formats
     /// <summary>The same format, for the log archive.</summary>
     public const int Archive = Containment;
 
+    /// <summary>Release 0.5: rules that keep stored data from changing its meaning without an error.</summary>
+    public const int Integrity = 7;
+
     /// <summary>What this version of the library reads.</summary>
-    public const int Newest = Containment;
+    public const int Newest = Integrity;
 }
 
 /// <summary>

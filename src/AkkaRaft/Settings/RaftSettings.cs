@@ -332,7 +332,7 @@ public sealed class RaftSettings
     /// <inheritdoc cref="MaxDeferredMessages" />
     public RaftSettings WithMaxDeferredMessages(int value) => With(SettingKeys.MaxDeferredMessages, value);
 
-    /// <summary>The newest data format version that the group may switch to. Default 6, the newest.</summary>
+    /// <summary>The newest data format version that the group may switch to. Default 7, the newest.</summary>
     public int MaxFormat => Get(SettingKeys.MaxFormat);
 
     /// <inheritdoc cref="MaxFormat" />

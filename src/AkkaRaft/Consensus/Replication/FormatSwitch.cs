@@ -49,16 +49,24 @@ internal static class FormatSwitch
         ^ (ulong)(node.Term.Value / (ManualRecovery.TermsAhead / 2));
 
     /// <summary>
-    /// The format of a new leader's no-op. A new group does not wait for a late initial member: it starts in the newest
-    /// format, from 5 on, that all members that have reported can read. No data can be rolled back yet, and a late
-    /// member of an older release refuses the entries explicitly.
+    /// The format of a new leader's no-op. A new group starts in the newest format, from 5 on, that all its members
+    /// can read. It does not wait for a late initial member, and assumes that this member runs release 0.4, because
+    /// format 6 has all that a state machine needs to serve. A late member of an older release refuses the entries
+    /// explicitly.
     /// </summary>
-    public static int OfFirstEntry(NodeState node) => BeginsTransactional(node) ? node.Options.MaxFormat
-        : node.Log.Last == EntryId.Zero
-        && node.PeerFormats.Values.Append(node.Options.MaxFormat).Min() is >= Formats.Tables and var shared
-        && node.VotesGranted.All(voter => voter == node.Self || node.PeerFormats.ContainsKey(voter))
-            ? shared
-            : node.LastMoment.Format;
+    public static int OfFirstEntry(NodeState node)
+    {
+        if (node.Log.Last != EntryId.Zero) return node.LastMoment.Format;
+        var shared = node.Configuration.Members.Where(member => member.Id != node.Self)
+            .Select(member => node.PeerFormats.GetValueOrDefault(member.Id, Formats.Transactions))
+            .Append(node.Options.MaxFormat).Min();
+        if (BeginsTransactional(node)) return Math.Max(shared, Formats.Transactions);
+        // A voter that has not reported its format may run release 0.1, which never reports one.
+        return shared >= Formats.Tables
+            && node.VotesGranted.All(voter => voter == node.Self || node.PeerFormats.ContainsKey(voter))
+                ? shared
+                : node.LastMoment.Format;
+    }
 
     /// <summary>Whether all members read a newer format, so that the switch only waits for contact with them.</summary>
     public static bool IsPending(NodeState node) => node.LastMoment.Format < node.Options.MaxFormat

@@ -62,11 +62,25 @@ public sealed class FormatRules
 
     [Theory]
     [InlineData(Formats.OwnLog, Formats.First), InlineData(Formats.Tables, Formats.Tables)]
-    [InlineData(Formats.Newest + 1, Formats.Newest)]
+    [InlineData(Formats.Newest + 1, Formats.Transactions)]
     public void A_new_group_with_a_late_member_starts_in_the_format_that_the_others_share(int reads, int format)
     {
         var node = Core.Recovered(options: new CoreOptions { MaxFormat = Formats.Newest });
         node.Receives(Reads(2, reads));
+
+        IsElected(node);
+
+        node.State.LastMoment.Format.ShouldBe(format);
+    }
+
+    [Theory]
+    [InlineData(null, Formats.Transactions), InlineData(Formats.Transactions, Formats.Transactions)]
+    [InlineData(Formats.Newest, Formats.Newest)]
+    public void A_new_transactional_group_does_not_shut_out_a_member_of_release_0_4(int? thirdReads, int format)
+    {
+        var node = Core.Recovered(options: new CoreOptions { MaxFormat = Formats.Newest, BeginsTransactional = true });
+        node.Receives(Reads(2, Formats.Newest));
+        if (thirdReads is { } reads) node.Receives(Reads(3, reads));
 
         IsElected(node);
 
