@@ -237,6 +237,9 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.SnapshotMaxIntervals" />
     public int? SnapshotMaxIntervals { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.SnapshotMaxLogBytes" />
+    public long? SnapshotMaxLogBytes { get; set; }
+
     /// <inheritdoc cref="RaftSettings.SnapshotTrailingEntries" />
     public int? SnapshotTrailingEntries { get; set; }
 

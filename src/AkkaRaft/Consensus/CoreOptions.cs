@@ -82,6 +82,9 @@ internal sealed record CoreOptions
     /// <summary>A large snapshot postpones the next one by at most this factor.</summary>
     public int SnapshotMaxIntervals { get; init; } = 12;
 
+    /// <summary>The most log to keep in memory; 0 derives it from the other limits.</summary>
+    public long MaxLogBytes { get; init; }
+
     /// <summary>This many entries are kept behind a snapshot, for followers that lag a little.</summary>
     public int TrailingEntries { get; init; } = 10_000;
 

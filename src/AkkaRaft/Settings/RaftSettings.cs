@@ -513,6 +513,14 @@ public sealed class RaftSettings
     /// <inheritdoc cref="SnapshotMaxIntervals" />
     public RaftSettings WithSnapshotMaxIntervals(int value) => With(SettingKeys.SnapshotMaxIntervals, value);
 
+    /// <summary>
+    /// The most log that a node keeps in memory. Default 0, which means 768 MiB, or more if other settings need it.
+    /// </summary>
+    public long SnapshotMaxLogBytes => Get(SettingKeys.SnapshotMaxLogBytes);
+
+    /// <inheritdoc cref="SnapshotMaxLogBytes" />
+    public RaftSettings WithSnapshotMaxLogBytes(long value) => With(SettingKeys.SnapshotMaxLogBytes, value);
+
     /// <summary>The entries that compaction leaves in the log, for slow followers. Default 10,000.</summary>
     public int SnapshotTrailingEntries => Get(SettingKeys.SnapshotTrailingEntries);
 
@@ -544,7 +552,7 @@ public sealed class RaftSettings
     /// <inheritdoc cref="SnapshotStoreChunkBytes" />
     public RaftSettings WithSnapshotStoreChunkBytes(int value) => With(SettingKeys.SnapshotStoreChunkBytes, value);
 
-    /// <summary>The most bytes per second that a new snapshot writes. Default 16 MiB.</summary>
+    /// <summary>The bytes per second that a new snapshot writes, unless the log outruns it. Default 16 MiB.</summary>
     public long SnapshotWriteRate => Get(SettingKeys.SnapshotWriteRate);
 
     /// <inheritdoc cref="SnapshotWriteRate" />
@@ -648,6 +656,7 @@ public sealed class RaftSettings
         SnapshotEntries = SnapshotEntries,
         SnapshotBytes = SnapshotBytes,
         SnapshotMaxIntervals = SnapshotMaxIntervals,
+        MaxLogBytes = SnapshotMaxLogBytes,
         TrailingEntries = SnapshotTrailingEntries,
         TrailingBytes = SnapshotTrailingBytes,
         SnapshotChunkBytes = SnapshotChunkBytes,

@@ -110,6 +110,7 @@ internal static class SettingKeys
     public static readonly SettingKey<string> SnapshotPluginId = Text("snapshot.plugin-id");
     public static readonly SettingKey<int> SnapshotEntries = Count("snapshot.entries", min: 1);
     public static readonly SettingKey<long> SnapshotBytes = LongBytes("snapshot.bytes", min: 1);
+    public static readonly SettingKey<long> SnapshotMaxLogBytes = LongBytes("snapshot.max-log-bytes", min: 0);
     public static readonly SettingKey<int> SnapshotMaxIntervals = Count("snapshot.max-intervals", min: 1);
     public static readonly SettingKey<int> SnapshotTrailingEntries = Count("snapshot.trailing-entries", min: 0);
     public static readonly SettingKey<long> SnapshotTrailingBytes = LongBytes("snapshot.trailing-bytes", min: 0);
