@@ -90,6 +90,9 @@ public sealed record RunCounters
     /// <summary>Runs whose group changed to a newer state machine during the faults.</summary>
     public long VersionsRaised { get; set; }
 
+    /// <summary>Of one run: the formats in which commands were committed before the faults ended.</summary>
+    internal SortedSet<int> FormatsUnderFaults { get; } = [];
+
     /// <summary>Cut links, each direction counted.</summary>
     public long Cuts { get; set; }
 

@@ -149,7 +149,7 @@ internal sealed class SimulatedNode : INodeObserver
     {
         View.Incarnation++;
         var hasOldLibrary = _world.HasNextRelease && _world.Options.UpgradesLibrary && !RunsNext;
-        var archive = hasOldLibrary ? null : _world.Archive;
+        var archive = hasOldLibrary && _world.Options.OlderFormat < Formats.Archive ? null : _world.Archive;
         var host = Host = _world.NewHost(Address, Clock, OnTrace);
         var system = Boot(Host, new NodeSetup
         {

@@ -37,8 +37,10 @@ internal static class RunPlanner
                 .. scenario.FaultProfile.Added.Where(fault => random.For($"setting of {fault}").Chance(0.7))
                     .Select(fault => fault.Setting).OfType<PlannedSetting>()],
             AutoJoin = scenario.HasAutoJoin,
-            UpgradesLibrary = upgrades
-                && (hasOldFormats || (scenario.OlderFormat is not null && random.For("library").Chance(0.5))),
+            OlderFormat = !upgrades ? null
+                : scenario.HasPreviousFormat && random.For("previous format").Chance(0.4) ? Formats.Newest - 1
+                : hasOldFormats ? Formats.Upgrades
+                : random.For("library").Chance(0.5) ? scenario.OlderFormat : null,
             Upgrades = upgrades,
             SharedDatabase = new SimulationRandom(seed, "database").Chance(0.3) && !scenario.HasTablesOnDisk,
             // The last fault may end later.

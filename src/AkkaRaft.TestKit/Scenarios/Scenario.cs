@@ -48,6 +48,9 @@ public sealed class Scenario
     /// <summary>For the library's own tests: half of the upgrades start from an AkkaRaft with this format.</summary>
     internal int? OlderFormat { get; set; }
 
+    /// <summary>For the library's own tests: some upgrades start from the format before the newest instead.</summary>
+    internal bool HasPreviousFormat { get; set; }
+
     internal Func<SimulatedCluster, Cluster.ISimulatedApplication>? Application { get; set; }
 
     /// <summary>For the library's own tests: the nodes archive their log in a store that fails.</summary>

@@ -71,8 +71,8 @@ internal static class ScriptText
         Option("Fingerprint", scenario.Code.Fingerprint);
         Option("Outbox", scenario.Code.Outbox);
         Option("CompareSnapshots", scenario.ComparesSnapshots ? "true" : null);
-        Option("UpgradesLibrary", plan.UpgradesLibrary ? "true" : null);
-        Option("OlderFormat", plan.UpgradesLibrary && scenario.OlderFormat is { } format ? CodeText.Of(format) : null);
+        Option("UpgradesLibrary", plan.OlderFormat is null ? null : "true");
+        Option("OlderFormat", plan.OlderFormat is { } format and not Formats.Upgrades ? CodeText.Of(format) : null);
         Option("HasArchive", scenario.HasArchive ? "true" : null);
         Option("RestartStoppedNodes", plan.RestartStoppedNodes ? "true" : null);
         Option("SharedDatabase", plan.SharedDatabase ? "true" : null);

@@ -108,6 +108,21 @@ public sealed class HuntTests(ITestOutputHelper output)
         }
     }
 
+    [Theory, InlineData("tables"), InlineData("bank-on-disk-archived"), InlineData("reminders-archived")]
+    public void Groups_of_the_previous_format_switch_under_faults(string machine)
+    {
+        var hasSwitched = false;
+        new SeedRunner(Simulate.Defined(Hunts.Of(machine, Hunts.Profiles[nameof(Faults.Upgrades)])), "hunt")
+        {
+            Ended = run => hasSwitched |= run.Plan.OlderFormat == Formats.Newest - 1
+                && run.Counters.FormatsUnderFaults.SetEquals([Formats.Newest - 1, Formats.Newest]),
+            MustStop = () => hasSwitched,
+            ReplayCommand = seed => Hunt.ReplayCommand(machine, nameof(Faults.Upgrades), seed),
+        }.Run(1, ManyRuns);
+
+        hasSwitched.ShouldBeTrue();
+    }
+
     /// <summary>The required events that have not occurred.</summary>
     static List<string> Missing(RunCounters total)
     {
