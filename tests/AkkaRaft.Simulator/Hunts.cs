@@ -68,7 +68,7 @@ public static class Hunts
             : InMemory(machine, faults);
 
     static Faults WithOptIns(Faults faults) => faults.Plus(Everywhere)
-        .Plus(Fault.HandlerThrowsOnce, Fault.StateMachineHang, Fault.BusyProcesses, Fault.FalseAlarms);
+        .Plus(Fault.HandlerThrowsOnce, Fault.StateMachineHang, Fault.BusyProcesses, Fault.FalseAlarms, Fault.Overload);
 
     static void MoveToDisk(Scenario cluster)
     {

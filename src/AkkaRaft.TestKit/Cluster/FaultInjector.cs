@@ -143,6 +143,14 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
         world.Observer?.Resumed(world.NodeAt(node));
     }
 
+    public void SlowHandlers(TimeSpan command, TimeSpan query, TimeSpan duration)
+    {
+        foreach (var time in (TimeSpan[])[command, query, duration]) SimulatedWorld.RequireDuration(time);
+        world.Note("", $"commands take {command.TotalSeconds:0.####} s and queries {query.TotalSeconds:0.####} s, for "
+            + $"{duration.TotalSeconds:0.###} s");
+        world.Kernel.Load.SlowHandlers = (command, query, world.Now + duration);
+    }
+
     public void KeepBusy(TimeSpan duration)
     {
         SimulatedWorld.RequireDuration(duration);
@@ -286,6 +294,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
         world.Network.HealAll();
         world.Network.EndStalls();
         world.Kernel.Load.BusyUntil = TimeSpan.Zero;
+        world.Kernel.Load.SlowHandlers = default;
         world.Network.Faults = NetworkFaults.None;
         foreach (var client in world.Clients) client.Node = null;
         foreach (var node in world.Nodes)

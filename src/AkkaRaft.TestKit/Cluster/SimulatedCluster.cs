@@ -271,6 +271,16 @@ public sealed class SimulatedCluster : IDisposable
     /// <param name="duration">How long.</param>
     public void KeepBusy(TimeSpan duration) => _faults.KeepBusy(duration);
 
+    /// <summary>
+    /// Makes the handlers of all nodes take virtual time, so that clients can overload the group. A later call
+    /// replaces an earlier one.
+    /// </summary>
+    /// <param name="command">The time of each command's handler.</param>
+    /// <param name="query">The time of each query's handler.</param>
+    /// <param name="duration">How long the handlers are slow.</param>
+    public void SlowHandlers(TimeSpan command, TimeSpan query, TimeSpan duration) =>
+        _faults.SlowHandlers(command, query, duration);
+
     /// <summary>Restarts a client: its operation ends as unknown, and it knows only the contact points.</summary>
     /// <param name="client">Its number, from 1.</param>
     public void RestartClient(int client) => _faults.RestartClient(client);

@@ -187,7 +187,12 @@ internal sealed class SimulatedNode : INodeObserver
 
     void OnTrace(TraceLine line)
     {
-        if (line.Message is ProposeBatch) Host!.MachineStall.OnCommands();
+        if (line.Message is ProposeBatch commands)
+        {
+            Host!.MachineStall.OnCommands();
+            foreach (var invariant in History.Invariants) invariant.OnCommandsArrived(View, commands, History.View);
+        }
+
         _world.OnTrace(line, View.State);
     }
 
@@ -256,6 +261,11 @@ internal sealed class SimulatedNode : INodeObserver
         if (input is PrepareBatch)
         {
             foreach (var invariant in History.Invariants) invariant.OnPrepared(View, History.View);
+        }
+
+        if (input is Propose propose && core.State.Role == RaftRole.Leader)
+        {
+            foreach (var proposal in propose.Proposals) OnBegins(proposal);
         }
 
         if (input is Applied applied) Failure.OnApplied(applied.Index);
@@ -355,11 +365,24 @@ internal sealed class SimulatedNode : INodeObserver
         CheckState();
     }
 
-    public void HandlerRuns(CommandEntry entry) => Failure.Check(() =>
+    public void HandlerRuns(CommandEntry entry)
     {
-        foreach (var invariant in History.Invariants) invariant.OnHandlerRuns(View, entry, History.View);
-        TakesEffect(entry);
-    });
+        TakeTime(isQuery: false);
+        Failure.Check(() =>
+        {
+            foreach (var invariant in History.Invariants) invariant.OnHandlerRuns(View, entry, History.View);
+            TakesEffect(entry);
+        });
+    }
+
+    public void QueryRuns() => TakeTime(isQuery: true);
+
+    void TakeTime(bool isQuery)
+    {
+        var slow = _world.Kernel.Load.SlowHandlers;
+        if (Host?.HandlerTime is { } time && _world.Now + time.Ahead < slow.Until && !IsFromReplacedMachine)
+            time.Spend(ActorNames.Stable(RunningActor), isQuery ? slow.Query : slow.Command);
+    }
 
     void TakesEffect(CommandEntry entry)
     {
@@ -373,7 +396,15 @@ internal sealed class SimulatedNode : INodeObserver
 
     public void Evaluated(EntryId entry, Proposal proposal, Payload transaction)
     {
-        if (!IsFromReplacedMachine) _transactions.OnEvaluated(entry, proposal, transaction);
+        if (IsFromReplacedMachine) return;
+        OnBegins(proposal);
+        _transactions.OnEvaluated(entry, proposal, transaction);
+    }
+
+    void OnBegins(Proposal proposal)
+    {
+        if (proposal.Stamp is not { } stamp) return;
+        foreach (var invariant in History.Invariants) invariant.OnCommandBegins(View, stamp, History.View);
     }
 
     public void EvaluationEnded()
@@ -384,6 +415,7 @@ internal sealed class SimulatedNode : INodeObserver
     // Only for a client, who learns of it. As in a deterministic group, it never consumes a timer or a delivery.
     public void HandlerEvaluated(CommandEntry entry)
     {
+        TakeTime(isQuery: false);
         if (!Failure.IsArmed || entry.Stamp is null || IsFromReplacedMachine) return;
         _world.Note(Name, $"the handler of entry {entry.Id} throws");
         _world.Counters.InjectedHandlerFailures++;

@@ -26,6 +26,9 @@ public sealed class Fault
     /// <summary>A live leader seems to have died: its connections close, and its port refuses new ones.</summary>
     public static Fault FalseAlarms { get; } = new(nameof(FalseAlarms), plan => plan.FalseAlarms());
 
+    /// <summary>Handlers are so slow that the group cannot serve all clients within their timeouts.</summary>
+    public static Fault Overload { get; } = new(nameof(Overload), plan => plan.SlowHandlers());
+
     internal string Name { get; }
 
     internal Func<ApplicationPlanner, IEnumerable<PlannedAction>> Plan { get; }

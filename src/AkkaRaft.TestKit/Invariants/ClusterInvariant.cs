@@ -63,6 +63,16 @@ internal abstract class ClusterInvariant
     {
     }
 
+    /// <summary>The node's actor is about to handle commands of a client.</summary>
+    public virtual void OnCommandsArrived(NodeView node, ProposeBatch batch, ClusterView cluster)
+    {
+    }
+
+    /// <summary>A leader evaluates a client's command, or proposes it for the log of a deterministic group.</summary>
+    public virtual void OnCommandBegins(NodeView node, SessionStamp stamp, ClusterView cluster)
+    {
+    }
+
     /// <summary>A leader has read its clocks for a batch of transactions.</summary>
     public virtual void OnPrepared(NodeView node, ClusterView cluster)
     {

@@ -38,5 +38,6 @@ internal static class ClusterInvariants
             new ResultsAreKept(committed),
             new KeysApplyOnce(committed),
             new PromisesAreKept(),
+            new NoWorkAfterDeadline(),
         ];
 }

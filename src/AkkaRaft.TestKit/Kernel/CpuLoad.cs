@@ -12,6 +12,9 @@ internal sealed class CpuLoad(SimulationKernel kernel)
 
     public TimeSpan BusyUntil { get; set; }
 
+    /// <summary>The time that each handler takes, and when handlers become quick again.</summary>
+    public (TimeSpan Command, TimeSpan Query, TimeSpan Until) SlowHandlers { get; set; }
+
     /// <summary>When the running work was deferred; null for other work.</summary>
     public TimeSpan? DeferredAt { get; private set; }
 

@@ -57,7 +57,7 @@ internal sealed class HostTimeProvider(SimulatedHost host) : TimeProvider
 
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
-    public override long GetTimestamp() => host.Clock.Monotonic.Ticks;
+    public override long GetTimestamp() => (host.Clock.Monotonic + host.HandlerTime.Ahead).Ticks;
 
     public override DateTimeOffset GetUtcNow() => host.Clock.Utc;
 

@@ -24,6 +24,7 @@ internal sealed class SimulatedHost
         Tasks = new HostTaskScheduler(this);
         Time = new HostTimeProvider(this);
         MachineStall = new MachineStall(this);
+        HandlerTime = new HandlerTime(this);
     }
 
     static readonly SharedHyperion Shared = new();
@@ -53,6 +54,8 @@ internal sealed class SimulatedHost
     public HostTaskScheduler Tasks { get; }
 
     public MachineStall MachineStall { get; }
+
+    public HandlerTime HandlerTime { get; }
 
     public ActorSystem? System { get; private set; }
 

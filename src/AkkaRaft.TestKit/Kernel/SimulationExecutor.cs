@@ -20,8 +20,11 @@ internal sealed class SimulationExecutor(string id, SimulatedHost host) : Execut
         var key = queue?.Key ?? host.NextTaskKey();
         if (queue is not null && host.MachineStall.Blocks(queue.Actor))
             host.MachineStall.Hold(queue.Actor, new Job(host, key, run.Run));
+        else if (queue is not null && host.HandlerTime.Blocks(queue.Actor)) Defer(run);
         else host.Kernel.Ready(host, key, run.Run);
     }
+
+    void Defer(IRunnable run) => host.HandlerTime.Defer(() => Execute(run));
 
     public override void Shutdown()
     {

@@ -207,6 +207,7 @@ internal sealed class SimulationKernel
             ReportLeak($"a job of {host.Name} threw past its actor: {escaped}");
         }
 
+        host.HandlerTime.OnJobEnded();
         if (WatchesThreads && RealWork() is var after && (after.Pool > before.Pool || after.Timers > before.Timers))
         {
             ReportLeak($"{host.Name}{LastDelivered.Actor} gave work to "

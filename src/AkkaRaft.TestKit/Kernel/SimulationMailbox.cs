@@ -38,8 +38,12 @@ internal sealed class SimulationQueue(SimulatedHost host, string actor)
         if (host.Kernel.Running is { } running && running != host)
             host.Kernel.ReportLeak($"{running.Name} told {host.Name}{actor} {envelope.Message.GetType()} without "
                 + "the network between them");
-        _waiting.AddLast(envelope);
+        if (host.HandlerTime.Ahead > TimeSpan.Zero) Defer(receiver, envelope);
+        else _waiting.AddLast(envelope);
     }
+
+    void Defer(IActorRef receiver, Envelope envelope) =>
+        host.HandlerTime.Defer(() => receiver.Tell(envelope.Message, envelope.Sender));
 
     public void EnqueueFirst(Envelope envelope) => _waiting.AddFirst(envelope);
 

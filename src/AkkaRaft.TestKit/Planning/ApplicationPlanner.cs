@@ -29,6 +29,15 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
         let time = Milliseconds(100, 4000)
         select Of(at, $"KeepBusy({CodeText.Of(time)})", cluster => cluster.KeepBusy(time));
 
+    // A few clients that wait for each other then reach their timeouts, which begin at 150 ms, or their retry interval.
+    public IEnumerable<PlannedAction> SlowHandlers() =>
+        from at in Times(500.Milliseconds(), 8.Seconds())
+        let command = Random.Pick(2, 40, 150, 600).Milliseconds()
+        let query = Random.Pick(2, 40, 150, 1200).Milliseconds()
+        let time = Milliseconds(500, 4000)
+        select Of(at, $"SlowHandlers({CodeText.Of(command)}, {CodeText.Of(query)}, {CodeText.Of(time)})",
+            cluster => cluster.SlowHandlers(command, query, time));
+
     public IEnumerable<PlannedAction> FalseAlarms() => new AlarmPlanner(Random, Nodes, Duration).Plan();
 
     PlannedAction AtAnyNode(TimeSpan at, string method, Func<SimulatedCluster, Action<int>> fault)

@@ -9,13 +9,9 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class MachineDriver(NodeContext context)
 {
-    /// <summary>Queries of a batch are answered together: each waits for the slowest.</summary>
-    const int MaxQueriesAtOnce = 64;
-
     /// <summary>Half the default MaxApplyEntries, so the node decodes one part while another is applied.</summary>
     const int MaxEntriesAtOnce = 2048;
 
-    readonly List<RunQuery> _queries = [];
     int _sent;
 
     /// <summary>What the current machine actor is doing.</summary>
@@ -34,6 +30,9 @@ internal sealed class MachineDriver(NodeContext context)
 
     /// <inheritdoc cref="Check" />
     public ActionView Actions { get; set; } = ActionView.Empty;
+
+    /// <summary>The machine's average time for an entry, in the last batch that it has applied.</summary>
+    public TimeSpan TimePerEntry { get; set; }
 
     public RaftActionStatus ActionStatus => Actions.StatusUnder(context.Settings);
 
@@ -110,15 +109,7 @@ internal sealed class MachineDriver(NodeContext context)
 
     public void Evaluate(EvaluateBatch batch) => Send(batch);
 
-    /// <summary>Queues a query until <see cref="RunQueries"/>.</summary>
-    public void Add(RunQuery query) => _queries.Add(query);
-
-    public void RunQueries()
-    {
-        if (_queries.Count == 0) return;
-        foreach (var some in _queries.Chunk(MaxQueriesAtOnce)) Send(new RunQueries(some));
-        _queries.Clear();
-    }
+    public void Run(RunQueries queries) => Send(queries);
 
     public void Capture(SnapshotMeta at) => Send(new CaptureSnapshot(at));
 

@@ -48,7 +48,9 @@ internal sealed class NodeContext
 
     public Instant StartedAt { get; }
 
-    public Instant Now => new(Options.Time.GetElapsedTime(0), Options.Time.GetUtcNow());
+    public Instant Now => new(Monotonic, Options.Time.GetUtcNow());
+
+    public TimeSpan Monotonic => Options.Time.GetElapsedTime(0);
 
     public IActorRef Self { get; }
 

@@ -49,7 +49,8 @@ internal sealed class NodeFeatures
         var witness = new FailureWitness(context, node, peers, confirmations, Doubt);
         var replies = new ClientReplies(context, retained.Connections, node.State.Seed);
         var writes = new PendingWrites(context, replies, retained.Connections, failures);
-        var reads = new PendingReads(context, node, replies, retained.Connections, handover);
+        var reads = new PendingReads(context, node, replies, retained.Connections, handover,
+            new QueryScheduler(context, node, () => waiting.Count + writes.Buffered));
         var large = new LargeRequests(context, replies);
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
         var fragments = new FragmentFeed(context, node, proposals, writes);

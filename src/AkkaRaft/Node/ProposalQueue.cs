@@ -8,8 +8,8 @@ internal interface IProposer
     /// <summary>The proposal never was in the log, and never will be.</summary>
     void OnRefused(long proposalId, RequestRefusal reason);
 
-    /// <summary>Gives up the proposal's command, if it is decoded already.</summary>
-    object? TakeDecoded(long proposalId) => null;
+    /// <summary>The client's request that a proposal stands for; null for the node's own proposals.</summary>
+    PendingRequest? RequestOf(long proposalId) => null;
 }
 
 /// <summary>
@@ -82,6 +82,8 @@ internal sealed class ProposalQueue(ActiveNode node, WaitingProposals waiting) :
             Add(new Proposal { Note = notes[i] }, i == notes.Count - 1 ? onDecided : null);
         Submit();
     }
+
+    public void OnTick() => waiting.RemoveWithdrawn();
 
     public bool OnEffect(Effect effect)
     {

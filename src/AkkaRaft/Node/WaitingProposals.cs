@@ -5,7 +5,8 @@ namespace AkkaRaft.Node;
 /// <summary>The proposals of a transactional group's leader, until they are evaluated and appended.</summary>
 /// <remarks>
 /// Those of clients and the node's own each keep their order. They take turns in a batch, so that slow commands do not
-/// starve timers, deliveries and state checks, nor those the commands.
+/// starve timers, deliveries and state checks, nor those the commands. The opening of a session counts as the node's
+/// own, because a client can send no command before it, and so could not even learn of an overload.
 /// </remarks>
 internal sealed class WaitingProposals(long maxBytes)
 {
@@ -32,7 +33,9 @@ internal sealed class WaitingProposals(long maxBytes)
             return;
         }
 
-        QueueOf(id).Enqueue(new Waiting(proposal, proposer));
+        var request = proposer?.RequestOf(id);
+        (id < 0 || proposal.Session is OpenSession ? _own : _ofClients)
+            .Enqueue(new Waiting(proposal, proposer, request?.TakeDecoded()) { Claim = request });
         _bytes += size;
         if (proposal.Agreement is not null) _agreements++;
     }
@@ -40,6 +43,7 @@ internal sealed class WaitingProposals(long maxBytes)
     /// <summary>The candidates for the next batch. They stay here until they are appended.</summary>
     public List<Candidate> Offer()
     {
+        SkipWithdrawn();
         List<Candidate> offered = new(Math.Min(Count, MaxOffered + 1));
         var (own, ofClients) = (_own.GetEnumerator(), _ofClients.GetEnumerator());
         // A command may have been admitted only because an agreement precedes it.
@@ -89,7 +93,28 @@ internal sealed class WaitingProposals(long maxBytes)
         foreach (var each in refused) each.Proposer?.OnRefused(each.Proposal.ProposalId, reason);
     }
 
-    Queue<Waiting> QueueOf(long proposalId) => proposalId < 0 ? _own : _ofClients;
+    /// <summary>Frees the commands that were refused while they waited, also behind a handler that hangs.</summary>
+    public void RemoveWithdrawn()
+    {
+        if (_ofClients.Count == 0 || !_ofClients.Any(each => each.IsWithdrawn)) return;
+        for (var left = _ofClients.Count; left > 0; left--)
+        {
+            if (_ofClients.Peek().IsWithdrawn) Dequeue(_ofClients);
+            else _ofClients.Enqueue(_ofClients.Dequeue());
+        }
+    }
+
+    /// <summary>The queue at whose head an evaluated proposal must be.</summary>
+    Queue<Waiting> QueueOf(long proposalId)
+    {
+        SkipWithdrawn();
+        return _own.TryPeek(out var next) && next.Proposal.ProposalId == proposalId ? _own : _ofClients;
+    }
+
+    void SkipWithdrawn()
+    {
+        while (_ofClients.TryPeek(out var next) && next.IsWithdrawn) Dequeue(_ofClients);
+    }
 
     Waiting Dequeue(Queue<Waiting> queue)
     {
@@ -99,9 +124,10 @@ internal sealed class WaitingProposals(long maxBytes)
         return next;
     }
 
-    sealed class Waiting(Proposal proposal, IProposer? proposer)
-        : Candidate(proposal, proposer?.TakeDecoded(proposal.ProposalId))
+    sealed class Waiting(Proposal proposal, IProposer? proposer, object? decoded) : Candidate(proposal, decoded)
     {
+        public bool IsWithdrawn => Claim is { IsWithdrawn: true };
+
         public IProposer? Proposer => proposer;
     }
 }

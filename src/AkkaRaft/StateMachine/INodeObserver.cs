@@ -24,6 +24,9 @@ internal interface INodeObserver
     /// <summary>A command handler is about to run. Not called for a deduplicated retry.</summary>
     void HandlerRuns(CommandEntry entry) { }
 
+    /// <summary>A query handler is about to run.</summary>
+    void QueryRuns() { }
+
     /// <summary>A leader's machine begins a batch of transactions. Its state is still the applied one.</summary>
     void EvaluationBegins() { }
 

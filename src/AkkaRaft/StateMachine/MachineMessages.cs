@@ -99,6 +99,9 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
 
     public ApplyOutput? Output { get; init; }
 
+    /// <summary>How long the machine took for an entry of this batch, on average.</summary>
+    public TimeSpan TimePerEntry { get; init; }
+
     public RecentWrites? Writes { get; init; }
 
     public ActionView Actions { get; init; } = ActionView.Empty;
@@ -141,13 +144,23 @@ internal enum EntryVerdict
 }
 
 /// <summary>Node to machine: answer from the current state. Answered by <see cref="QueriesAnswered"/>.</summary>
-internal sealed record RunQueries(IReadOnlyList<RunQuery> Queries) : INoSerializationVerificationNeeded;
+internal sealed record RunQueries(IReadOnlyList<RunQuery> Queries) : INoSerializationVerificationNeeded
+{
+    /// <summary>Since when these queries wait for their turn, on the node's monotonic clock.</summary>
+    public TimeSpan? WaitingSince { get; init; }
+}
 
 /// <summary>One query, which the node has decoded to validate it. The object now belongs to the machine.</summary>
-internal readonly record struct RunQuery(long ReadId, object Query);
+internal readonly record struct RunQuery(long ReadId, object Query, WorkClaim? Claim = null);
 
-/// <summary>Machine to node: the answers, in the order of the queries.</summary>
-internal sealed record QueriesAnswered(IReadOnlyList<QueryAnswered> Answers) : INoSerializationVerificationNeeded;
+/// <summary>Machine to node: the answers, in the order of the queries. A withdrawn query has none.</summary>
+internal sealed record QueriesAnswered(IReadOnlyList<QueryAnswered> Answers) : INoSerializationVerificationNeeded
+{
+    /// <summary>How many queries at the end of the batch must wait for another turn.</summary>
+    public int Left { get; init; }
+
+    public TimeSpan Took { get; init; }
+}
 
 /// <summary>
 /// A query's answer. It reflects the log up to the index, which may be later than the query needs. An error replaces it

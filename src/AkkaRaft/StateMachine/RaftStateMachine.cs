@@ -232,8 +232,8 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Replica.EndReads();
                 Sender.Tell(evaluated);
                 break;
-            case RunQueries { Queries: var queries }:
-                var answered = new QueriesAnswered([.. queries.Select(Answer)]);
+            case RunQueries queries:
+                var answered = Replica.QueryTurn.Run(queries);
                 Replica.EndReads();
                 Sender.Tell(answered);
                 break;
@@ -254,12 +254,6 @@ public abstract partial class RaftStateMachine : UntypedActor
                 HandleUserMessage(message);
                 break;
         }
-    }
-
-    QueryAnswered Answer(RunQuery query)
-    {
-        _activity.Begin(MachineWork.Query, query.ReadId, query.Query.GetType());
-        return Replica.Queries.Answer(query);
     }
 
     void HandleUserMessage(object message)
@@ -298,6 +292,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     // All or nothing: if an entry fails, the node stops, and what was applied before it is lost with this actor.
     void Apply(ApplyEntries apply)
     {
+        var began = NodeTime.GetTimestamp();
         var output = Replica.Entries.Apply(apply.Entries);
         Replica.EndReads();
         foreach (var (entry, cause) in output.UnwritableResults)
@@ -314,6 +309,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             StateBytes = Replica.Form?.Bytes,
             HasShrunk = Replica.Disk?.HasShrunk == true,
             Output = output,
+            TimePerEntry = NodeTime.GetElapsedTime(began) / Math.Max(1, apply.Entries.Count),
             Writes = Replica.Entries.Writes,
         });
     }

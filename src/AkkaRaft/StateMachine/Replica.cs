@@ -30,6 +30,7 @@ internal sealed class Replica
         _evaluator = new(() => new BatchEvaluator(machine, state, start,
             new CommandEvaluator(machine, scope, state, start, actions)));
         Queries = new QueryRunner(machine, state, start.Codec);
+        QueryTurn = new QueryTurn(Queries, start);
     }
 
     public EntryApplier Entries { get; }
@@ -37,6 +38,8 @@ internal sealed class Replica
     public BatchEvaluator Evaluator => _evaluator.Value;
 
     public QueryRunner Queries { get; }
+
+    public QueryTurn QueryTurn { get; }
 
     /// <summary>The machine's tables on disk; null if it has none there.</summary>
     public DiskTables? Disk { get; }

@@ -92,7 +92,7 @@ public sealed class NodeReadsTests(ITestOutputHelper output) : ClientTestKit(out
         Pass(Silence - TimeSpan.FromMilliseconds(1));
         ExpectNothingSent(1, 2, 3);
         Pass(TimeSpan.FromMilliseconds(1));
-        ExpectQueries(2).Requests.Single().RequestId.ShouldNotBe(first.RequestId);
+        ExpectQueries(2).Requests.Single().RequestId.ShouldBe(first.RequestId);
         Reply(2, leader: 1, term: 7, Ok(first, 12, 5L));
 
         ResultOf(query).ShouldBe(5);

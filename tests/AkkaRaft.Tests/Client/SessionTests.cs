@@ -204,6 +204,43 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
         failure.IsSurelyNotApplied.ShouldBeTrue();
     }
 
+    /// <summary>A copy that no refusal names may still be in the network. A node of release 0.4 names none.</summary>
+    [Theory]
+    [InlineData(true, 0b11), InlineData(true, 0b01, 0b10)]
+    [InlineData(false, 0b01), InlineData(false, 0b10), InlineData(false, 0b01, 0b01), InlineData(false, 0, 0)]
+    public void A_retried_command_is_not_applied_only_if_all_its_copies_are_refused(bool isDefinite, params int[] named)
+    {
+        var client = NewClientIn(session: 40);
+        var proposal = client.Propose<long>(new Add(1));
+        Commands(1).Requests.Single().AnswerWithin.ShouldBe(TimeSpan.FromMilliseconds(4750));
+        Pass(TimeSpan.FromMilliseconds(900));
+        Hint(from: 1, leader: 1, term: 7);
+        Pass(TimeSpan.FromMilliseconds(100));
+        var retry = Commands(1).Requests.Single();
+        (retry.Retry, retry.AnswerWithin).ShouldBe((1, TimeSpan.FromMilliseconds(3750)));
+
+        foreach (var copies in named)
+            Reply(1, 1, 7, Ended(retry, ClientOutcome.Overloaded) with { Refused = new RequestCopies((uint)copies) });
+        Pass(Timeout);
+
+        FailureOf<RaftException>(proposal).IsSurelyNotApplied.ShouldBe(isDefinite);
+    }
+
+    [Fact]
+    public void A_command_that_an_earlier_leader_may_have_stays_unknown_when_the_next_one_refuses_it()
+    {
+        var client = NewClientIn(session: 40);
+        var proposal = client.Propose<long>(new Add(1));
+        Commands(1);
+        Hint(from: 2, leader: 2, term: 8);
+
+        Reply(2, 2, 8,
+            Ended(Commands(2).Requests.Single(), ClientOutcome.Overloaded) with { Refused = RequestCopies.Of(0) });
+        Pass(Timeout);
+
+        FailureOf<OutcomeUnknownException>(proposal);
+    }
+
     [Fact]
     public void Timeouts_stay_unknown()
     {

@@ -404,7 +404,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         for (var id = 1; id <= 4; id++) Client.Send(node,
             new QueryBatch(Cluster, GroupName, [new ClientRequest(id, TextCodec.Of("how"))]));
 
-        for (var id = 1; id <= 3; id++) Machine.ExpectMsg<RunQueries>();
+        Machine.ExpectMsg<RunQueries>();
         var refused = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
         refused.RequestId.ShouldBe(4);
         refused.Outcome.ShouldBe(ClientOutcome.Overloaded);

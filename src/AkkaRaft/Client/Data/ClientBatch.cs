@@ -9,7 +9,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
     /// request id.
     /// </summary>
     public static ClientBatch Take(IEnumerable<CommandOrQuery> candidates, bool commands, ClientSession? session,
-        OperationTable table, RaftClientSettings settings, int format)
+        OperationTable table, RaftClientSettings settings, int format, TimeSpan now)
     {
         var most = candidates.TryGetNonEnumeratedCount(out var count) ? Math.Min(count, settings.MaxBatchRequests) : 0;
         var operations = new List<(CommandOrQuery Operation, long RequestId)>(most);
@@ -26,6 +26,8 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
             requests.Add(new ClientRequest(id, operation.Body.For(format))
             {
                 Sequence = operation.SessionSequence,
+                AnswerWithin = operation.AnswerWithin(now),
+                Retry = operation.Attempt is null ? 0 : operation.Retries + 1,
                 // A command of the maximum size is sent without its trace context, which would not fit.
                 Trace = operation is { IsCommand: true, Span: { Recorded: true } span }
                     && operation.Size <= settings.MaxBatchBytes ? span.Context : default,

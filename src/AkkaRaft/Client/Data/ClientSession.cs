@@ -30,6 +30,9 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
 
     public BatchSession Header => new(_id!.Value, LowestUnanswered);
 
+    /// <summary>Whether the group could not retain the result of one more command.</summary>
+    public bool IsFull => _nextSequence - LowestUnanswered >= _grant.MaxResults;
+
     long LowestUnanswered
     {
         get
@@ -66,7 +69,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     public bool TryEnter(CommandOrQuery operation)
     {
         if (operation.IsInSession) return true;
-        if (_nextSequence - LowestUnanswered >= _grant.MaxResults) return false;
+        if (IsFull) return false;
         operation.Session = _id!.Value;
         operation.SessionSequence = _nextSequence++;
         _unanswered.Add(operation.SessionSequence);
@@ -77,7 +80,11 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     public void OnSent(ClientBatch batch, TimeSpan now)
     {
         foreach (var (operation, _) in batch.Operations)
+        {
             (operation.Retries, operation.SentAt, operation.RetryAt) = (0, now, now + settings.RetryInterval);
+            operation.Unrefused = operation.MayBeApplied ? default : RequestCopies.Of(0);
+        }
+
         _retryScanAt ??= now + settings.RetryInterval;
         _sentAt = _usedAt = now;
     }
@@ -127,7 +134,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
                 OnExpired(from, reply.Error);
                 return true;
             case ClientOutcome.Overloaded when operation.MayBeApplied:
-                return true;   // retried as if the reply was lost
+                return !IsLastRefusal(operation, reply);   // otherwise it is retried, as if the reply was lost
             case ClientOutcome.Rejected or ClientOutcome.NotAgreed when operation.MayBeApplied:
                 fail(operation, ReplyErrors.RetryRejected(from, reply.Error));
                 return true;
@@ -174,6 +181,11 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         SendClose(Header);
         Forget();
     }
+
+    // A command is certainly not applied only if every copy of it was refused. A copy that is still in the network
+    // could arrive after the refusal, and be admitted. The node names the copies that its refusal covers.
+    static bool IsLastRefusal(CommandOrQuery operation, ClientReply reply) =>
+        !operation.Unrefused.IsEmpty && (operation.Unrefused = operation.Unrefused.Without(reply.Refused)).IsEmpty;
 
     // No retry is due without a responsive leader: waiting commands are flushed as soon as one responds.
     TimeSpan? OpenRetryAt(TimeSpan now) =>
@@ -230,13 +242,16 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         var due = unanswered.FindAll(each => now >= each.RetryAt && each.Attempt!.Node == router.View.Leader);
         for (var sent = 0; sent < due.Count;)
         {
-            var batch = ClientBatch.Take(due.Skip(sent), commands: true, this, table, settings, open.Format);
+            var batch = ClientBatch.Take(due.Skip(sent), commands: true, this, table, settings, open.Format, now);
             sent += batch.Operations.Count;
             foreach (var (operation, _) in batch.Operations)
             {
                 operation.MayBeApplied = true;
                 table.MarkRetried(operation, batch.Message, now);
                 operation.RetryAt = now + Backoff(++operation.Retries);
+                var copy = RequestCopies.Of(operation.Retries);
+                operation.Unrefused = operation.Unrefused.IsEmpty || copy.IsEmpty ? default
+                    : operation.Unrefused.With(copy);
             }
 
             _sentAt = _usedAt = now;

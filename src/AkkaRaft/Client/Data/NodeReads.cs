@@ -12,10 +12,14 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     /// <summary>The most attempts tracked per query, to bound memory. Replies to older ones are ignored.</summary>
     const int MaxCopies = 32;
 
+    /// <summary>How long a node counts as overloaded after it has said so.</summary>
+    static readonly TimeSpan OverloadedFor = TimeSpan.FromSeconds(3);
+
     // Sorted: the order of messages must be the same in each simulated run.
     readonly SortedDictionary<long, NodeRead> _open = [];
     readonly SortedDictionary<long, NodeRead> _ready = [];
     readonly Dictionary<long, NodeRead> _inFlight = [];
+    readonly Dictionary<NodeAddress, TimeSpan> _overloadedUntil = [];
     int _turn;
 
     /// <summary>No retry is due before this time.</summary>
@@ -60,7 +64,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
         var routed = new List<(NodeAddress To, QueryOptions Options, NodeRead Read)>();
         foreach (var read in _ready.Values)
         {
-            if (NextAddress(read) is { } to) routed.Add((to, OptionsOf(read.Operation, now), read));
+            if (NextAddress(read, now) is { } to) routed.Add((to, OptionsOf(read.Operation, now), read));
             else DueAt(read, now + settings.LeaderPollInterval);
         }
 
@@ -77,7 +81,8 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
                     (requests, bytes) = ([], 0);
                 }
 
-                requests.Add(new ClientRequest(MarkSent(read, to, options, now), read.Operation.Body.For(format)));
+                requests.Add(new ClientRequest(MarkSent(read, to, options, now), read.Operation.Body.For(format))
+                    { AnswerWithin = read.Operation.AnswerWithin(now) });
                 bytes += read.Operation.Size;
             }
 
@@ -86,6 +91,22 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     }
 
     public CommandOrQuery? InFlight(long requestId) => _inFlight.GetValueOrDefault(requestId)?.Operation;
+
+    /// <summary>
+    /// Sees each reply first. True if it reports an overload, while another node may still be working on the query.
+    /// </summary>
+    public bool AwaitsOtherNode(ClientReply reply, TimeSpan now)
+    {
+        if (reply.Outcome == ClientOutcome.Ok) return false;
+        var read = _inFlight[reply.RequestId];
+        var from = read.Unanswered.Find(copy => copy.Id == reply.RequestId);
+        if (!read.Unanswered.Remove(from) || reply.Outcome != ClientOutcome.Overloaded) return false;
+        if (_overloadedUntil.Count > ContactPoints.Count) _overloadedUntil.Clear();   // addresses come and go
+        _overloadedUntil[from.To] = now + OverloadedFor;
+        if (read.Unanswered is not [var other, ..]) return false;
+        read.At = other.To;
+        return true;
+    }
 
     public bool HasUntriedNodes(long requestId) => HasUntriedNodes(_inFlight[requestId]);
 
@@ -100,6 +121,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     {
         foreach (var read in _open.Values)
         {
+            read.Unanswered.RemoveAll(copy => isGone(copy.To));
             if (read.At is { } at && isGone(at)) Retry(read, now);
         }
     }
@@ -108,17 +130,20 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     {
         foreach (var request in message.Requests)
         {
-            if (_inFlight.TryGetValue(request.RequestId, out var read) && request.RequestId == read.Requests[^1])
-                Retry(read, now);
+            if (!_inFlight.TryGetValue(request.RequestId, out var read)) continue;
+            read.Unanswered.RemoveAll(copy => copy.Id == request.RequestId);
+            if (request.RequestId == read.Requests[^1]) Retry(read, now);
         }
     }
 
     public RaftException TimeoutError(CommandOrQuery operation, NodeAddress? at) =>
         ClientErrors.NodeQueryTimedOut(operation, _open.GetValueOrDefault(operation.Sequence)?.LastRefusal, at);
 
-    NodeAddress? NextAddress(NodeRead read)
+    NodeAddress? NextAddress(NodeRead read, TimeSpan now)
     {
         if (read.Operation.From.Id is { } id) return router.AddressOf(id);
+        // An overloaded node is slow but alive. If its queries went to other nodes too, all would do the same work.
+        if (read.At is { } busy && now < _overloadedUntil.GetValueOrDefault(busy)) return busy;
         if (ContactPoints.Count == 0) return null;   // discovery has not answered yet
         _turn = (_turn + 1) % ContactPoints.Count;
         return ContactPoints[_turn];
@@ -137,7 +162,10 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
 
     long MarkSent(NodeRead read, NodeAddress to, QueryOptions options, TimeSpan now)
     {
-        var id = table.NextRequestId();
+        // The node recognizes a retry by its id, and does not run a slow query twice.
+        var id = read.IdAt(to);
+        if (id == 0) read.Unanswered.Add((id = table.NextRequestId(), to));
+        read.Requests.Remove(id);
         read.Requests.Add(id);
         read.Tries++;
         if (read.Requests.Count > MaxCopies)
@@ -147,7 +175,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
         }
 
         read.At = to;
-        _inFlight.Add(id, read);
+        _inFlight[id] = read;
         var silence = settings.SilenceBeforeProbe * (1 << Math.Min(read.Tries - 1, MaxDoublings));
         DueAt(read, now + options.MaxWait + silence);
         return id;
@@ -181,6 +209,9 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
 
         public List<long> Requests { get; } = [];
 
+        /// <summary>The attempts without a reply, at most one for each node.</summary>
+        public List<(long Id, NodeAddress To)> Unanswered { get; } = [];
+
         public int Tries { get; set; }
 
         /// <summary>The node that has not answered; null while the query waits to be sent.</summary>
@@ -189,5 +220,8 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
         public TimeSpan? DueAt { get; set; }
 
         public string? LastRefusal { get; set; }
+
+        /// <summary>The id of the unanswered attempt at a node; 0 if there is none.</summary>
+        public long IdAt(NodeAddress node) => Unanswered.Find(copy => copy.To == node).Id;
     }
 }

@@ -20,6 +20,8 @@ internal sealed class OperationTable
 
     public bool HasInFlight => _inFlight.Count > 0;
 
+    public bool HasInFlightOf(bool commands) => Messages(commands).Count > 0;
+
     public WaitingOperations Waiting(bool commands) => commands ? _waitingCommands : _waitingQueries;
 
     /// <summary>Messages sent after <paramref name="since"/> that are not fully answered.</summary>

@@ -24,6 +24,8 @@ internal sealed class WaitingOperations
         }
     }
 
+    public CommandOrQuery? Oldest => Values.Count == 0 ? null : _all.First!.Value;
+
     public void Add(CommandOrQuery operation)
     {
         _needsSorting |= _all.Last?.Value.Sequence > operation.Sequence;

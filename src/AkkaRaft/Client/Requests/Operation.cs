@@ -16,6 +16,8 @@ internal abstract class Operation : INoSerializationVerificationNeeded
 
     public long Sequence { get; set; }
 
+    public bool CanBeCanceled { get; set; }
+
     public virtual int Size => 0;
 
     /// <summary>Bytes of a large payload, which <see cref="Size"/> does not count.</summary>
@@ -96,6 +98,9 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     /// <summary>The bytes around a payload in a message, rounded up.</summary>
     public const int RequestOverhead = 32;
 
+    /// <summary>The most of a timeout that is set aside for the network and for pauses; otherwise a tenth.</summary>
+    static readonly TimeSpan LongestMargin = TimeSpan.FromMilliseconds(250);
+
     public CommandOrQuery(bool isCommand, EncodedRequest body, (TimeSpan Timeout, TimeSpan Deadline) limit)
         : base(AnswerDelivery.SuitsCaller) => (IsCommand, Body, (Timeout, Deadline)) = (isCommand, body, limit);
 
@@ -139,6 +144,17 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public int Retries { get; set; }
 
+    /// <summary>
+    /// The copies of the current attempt that no node has refused, if they are the only reason for
+    /// <see cref="MayBeApplied"/>. Otherwise empty.
+    /// </summary>
+    public RequestCopies Unrefused { get; set; }
+
+    public TimeSpan BeganAt { get; private set; }
+
+    /// <summary>When a node must have answered, so that the answer arrives before the caller leaves.</summary>
+    public TimeSpan AnswerBy { get; private set; } = TimeSpan.MaxValue;
+
     /// <summary>Its node in the list of <see cref="WaitingOperations"/>; null unless it waits.</summary>
     public LinkedListNode<CommandOrQuery>? WaitingNode { get; set; }
 
@@ -150,6 +166,25 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     /// cause a command that is already in a log to be sent again (B85).
     /// </summary>
     public long RequestId { get; set; }
+
+    /// <param name="now">The client's time.</param>
+    /// <param name="patience">When the caller will probably cancel; null if it is expected to wait.</param>
+    public void Begin(TimeSpan now, TimeSpan? patience)
+    {
+        BeganAt = now;
+        var leavesAt = patience is { } time && now + time < Deadline ? now + time : Deadline;
+        if (leavesAt == TimeSpan.MaxValue) return;
+        AnswerBy = leavesAt - new TimeSpan(Math.Min((leavesAt - now).Ticks / 10, LongestMargin.Ticks));
+    }
+
+    /// <summary>The <see cref="ClientRequest.AnswerWithin"/> of a copy that is sent now.</summary>
+    public TimeSpan AnswerWithin(TimeSpan now)
+    {
+        if (AnswerBy == TimeSpan.MaxValue) return TimeSpan.Zero;
+        // A call that has spent its time waiting for a leader still gets a chance.
+        var left = now < AnswerBy ? (AnswerBy - now).Ticks : Math.Min((Deadline - now).Ticks, LongestMargin.Ticks) / 2;
+        return TimeSpan.FromMilliseconds(Math.Max(1, left / TimeSpan.TicksPerMillisecond));
+    }
 
     public override void Fail(Exception error) => base.Fail(
         IsCommand && error is OutcomeUnknownException unknown ? ClientErrors.WithKeyAdvice(unknown, HasKey) : error);

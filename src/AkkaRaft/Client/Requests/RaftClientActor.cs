@@ -22,6 +22,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     readonly ClientRouter _router;
     readonly ClientSession _session;
     readonly NodeReads _nodeReads;
+    readonly ClientOverload _overload;
     readonly OperationMetrics _metrics;
     readonly SystemClients _clients = SystemClients.Of(Context.System);
     readonly ForeignNodes _foreign = new(AccessControl.Of(Context.System));
@@ -40,6 +41,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _router = new ClientRouter(settings, open, resolve, Bundler.Of(Context.System), Self);
         _session = new ClientSession(settings, open, _table, _router, Fail, ScheduleFlush);
         _nodeReads = new NodeReads(settings, _table, _router);
+        _overload = new ClientOverload(_table, _router);
         _metrics = new OperationMetrics(settings, open);
     }
 
@@ -168,7 +170,13 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     void BeginArrived()
     {
-        foreach (var operation in _open.TakeArrived()) Begin(operation);
+        if (_open.TakeArrived() is not [_, ..] arrived) return;
+        var now = _open.Now;
+        foreach (var operation in arrived)
+        {
+            if (operation is CommandOrQuery call) _overload.OnBegun(call, now);
+            Begin(operation);
+        }
     }
 
     void Begin(Operation operation)
@@ -217,6 +225,12 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
                 break;
         }
 
+        if (operation is CommandOrQuery call)
+        {
+            if (error is null) _overload.OnAnswered(call);
+            else _overload.OnFailed(call, error, _open.Now);
+        }
+
         _open.Release(operation);
         _deadlines.Ended();
         _metrics.Ended(operation, error);
@@ -257,9 +271,11 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         var waiting = _table.Waiting(commands);
         if (waiting.Count == 0 || session?.EnsureOpen(now) == false) return;
+        while (waiting.Oldest is { } late && _overload.IsLate(late, session?.IsFull == true, now))
+            Fail(late, ClientErrors.WaitedTooLong());
         while (waiting.Count > 0 && MaySendBatch(commands, now))
         {
-            var batch = ClientBatch.Take(waiting.Values, commands, session, _table, _settings, _open.Format);
+            var batch = ClientBatch.Take(waiting.Values, commands, session, _table, _settings, _open.Format, now);
             if (batch.Operations.Count == 0) return;
             var attempt = _router.NewAttempt(batch.Message, now);
             foreach (var (operation, requestId) in batch.Operations) _table.MarkSent(operation, requestId, attempt);
@@ -325,6 +341,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     void OnNodeReply(CommandOrQuery operation, ClientReply reply, NodeId from)
     {
+        if (_nodeReads.AwaitsOtherNode(reply, _open.Now)) return;
         if (reply.Outcome is ClientOutcome.NotLeader or ClientOutcome.Unknown
             || (reply.Outcome == ClientOutcome.TooStale && _nodeReads.HasUntriedNodes(reply.RequestId)))
             _nodeReads.OnRefused(reply.RequestId, ClientErrors.FromNode(from, reply.Error ?? "It cannot answer now."),
@@ -481,6 +498,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         { Node: { } node } when _router.AddressOf(operation) is null => ClientErrors.UnknownNode(node, _settings),
         CommandOrQuery state when state.From != ReadFrom.Leader =>
             _nodeReads.TimeoutError(state, _router.AddressOf(state)),
+        CommandOrQuery state when _overload.IsBehindOthers(state, _open.Now) => ClientErrors.WaitedTooLong(),
         CommandOrQuery state => ClientErrors.TimedOut(state, View, _settings),
         _ => operation.TimeoutError(_router.AddressOf(operation))
             ?? ClientErrors.NoLeader(operation.Timeout, View, _settings, "Nothing was changed."),

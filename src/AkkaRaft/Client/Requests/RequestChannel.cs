@@ -105,6 +105,7 @@ internal sealed class RequestChannel
     /// <summary>Submits an operation that has its deadline. Throws if the client is closed or at its limits.</summary>
     public Task<TAnswer> Submit<TAnswer>(Operation<TAnswer> operation, CancellationToken cancellation)
     {
+        operation.CanBeCanceled = cancellation.CanBeCanceled;
         try
         {
             if (Open.Admit(operation)) AnswerBatch.NotifyOfArrival(_actor);

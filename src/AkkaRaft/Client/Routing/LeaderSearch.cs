@@ -11,6 +11,7 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
     IReadOnlyList<NodeAddress> _discovered = [];
     int _turn;
     TimeSpan _heardAt;
+    TimeSpan? _answeredAt;
     bool _owesAnswer;
 
     /// <summary>The addresses of the settings and of discovery.</summary>
@@ -23,6 +24,10 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
     /// <summary>When the leader begins to count as silent; null while it owes no answer.</summary>
     public TimeSpan? SilentAt => _owesAnswer ? _heardAt + settings.SilenceBeforeProbe : null;
 
+    /// <summary>Whether the leader has been heard lately. One that is only slow answers each probe at once.</summary>
+    public bool IsResponsive(TimeSpan now) =>
+        now - _answeredAt < (2 * settings.SilenceBeforeProbe) + settings.LeaderPollInterval;
+
     public void OnSent(TimeSpan now)
     {
         if (_owesAnswer) return;
@@ -33,7 +38,7 @@ internal sealed class LeaderSearch(RaftClientSettings settings)
     /// <summary>Called for a message from the leader. A request that times out does not end its silence.</summary>
     public void OnHeard(TimeSpan now, bool owesMore)
     {
-        _heardAt = now;
+        _answeredAt = _heardAt = now;
         _owesAnswer = owesMore;
     }
 

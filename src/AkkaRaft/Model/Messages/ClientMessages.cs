@@ -111,6 +111,15 @@ internal readonly record struct ClientRequest(long RequestId, Payload Body)
 
     /// <summary>The client's span, if it records one. It is never in the log.</summary>
     public ActivityContext Trace { get; init; }
+
+    /// <summary>
+    /// How long after its arrival the node must have answered, in whole milliseconds. Zero if the caller waits
+    /// forever, or if the client is older than release 0.5.
+    /// </summary>
+    public TimeSpan AnswerWithin { get; init; }
+
+    /// <summary>How often the client has sent this request id before.</summary>
+    public int Retry { get; init; }
 }
 
 /// <summary>Node to client. The requests of one batch may be answered in different reply batches.</summary>
@@ -168,6 +177,9 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
 
     /// <summary>Whether the request was rejected because the client's certificate does not allow it.</summary>
     public bool IsDenied { get; init; }
+
+    /// <summary>If overloaded: the copies of the request that the node has received, and will never append.</summary>
+    public RequestCopies Refused { get; init; }
 }
 
 /// <summary>

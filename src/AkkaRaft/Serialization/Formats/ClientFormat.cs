@@ -10,6 +10,9 @@ internal static class ClientFormat
     const uint RequestBody = (Proto.ClientRequest.BodyFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
     const uint RequestSequence = (Proto.ClientRequest.SequenceFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint RequestTrace = (Proto.ClientRequest.TraceFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
+    const uint RequestWithin = (Proto.ClientRequest.AnswerWithinMsFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint RequestRetry = (Proto.ClientRequest.RetryFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint ReplyRefused = (Proto.ClientReply.RefusedCopiesFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyRequestId = (Proto.ClientReply.RequestIdFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyNotAgreed = (Proto.ClientReply.NotAgreedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyFailure = (Proto.ClientReply.FailureFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
@@ -99,13 +102,18 @@ internal static class ClientFormat
 
     static ClientRequest Read(Proto.ClientRequest request, string what) =>
         new(request.RequestId, EntryFormat.Read(request.Body, what))
-            { Sequence = request.Sequence, Trace = TraceFormat.Read(request.Trace.Span) };
+        {
+            Sequence = request.Sequence,
+            Trace = TraceFormat.Read(request.Trace.Span),
+            AnswerWithin = TimeSpan.FromMilliseconds(request.AnswerWithinMs),
+            Retry = request.Retry,
+        };
 
     // The fast path, for the layout that our writer produces: each field at most once, in order. Returns null for any
     // other layout, which the generated parser then reads.
     static ClientRequest? TryReadRequest(ReadOnlyMemory<byte> request, string what)
     {
-        var (id, sequence) = (0L, 0L);
+        var (id, sequence, within, retry) = (0L, 0L, 0u, 0);
         Payload? body = null;
         ActivityContext trace = default;
         var fields = new MessageFields(request);
@@ -125,13 +133,20 @@ internal static class ClientFormat
                 case RequestTrace:
                     trace = TraceFormat.Read(fields.Bytes().Span);
                     break;
+                case RequestWithin:
+                    within = (uint)fields.Int64();
+                    break;
+                case RequestRetry:
+                    retry = (int)fields.Int64();
+                    break;
                 default:
                     return null;
             }
         }
 
         return body is not null && fields.AreInOrder
-            ? new ClientRequest(id, body) { Sequence = sequence, Trace = trace }
+            ? new ClientRequest(id, body)
+                { Sequence = sequence, Trace = trace, AnswerWithin = TimeSpan.FromMilliseconds(within), Retry = retry }
             : null;
     }
 
@@ -157,6 +172,7 @@ internal static class ClientFormat
 
     public static void Write(ref BackwardWriter writer, ClientReply reply)
     {
+        writer.Int64(ReplyRefused, reply.Refused.Bits);
         if (reply.IsDenied) writer.Int64(ReplyDenied, 1);
         if (reply.IsKeyUnsupported) writer.Int64(ReplyKeyUnsupported, 1);
         if (reply.IsRefusal) writer.Int64(ReplyRefusal, 1);
@@ -192,6 +208,8 @@ internal static class ClientFormat
 
     public static void Write(ref BackwardWriter writer, ClientRequest request)
     {
+        writer.Int64(RequestRetry, request.Retry);
+        writer.Int64(RequestWithin, request.AnswerWithin.Ticks / TimeSpan.TicksPerMillisecond);
         if (request.Trace != default)
         {
             Span<byte> trace = stackalloc byte[TraceFormat.Size];
@@ -251,6 +269,7 @@ internal static class ClientFormat
         IsRefusal = reply.Refusal,
         IsKeyUnsupported = reply.KeyUnsupported,
         IsDenied = reply.Denied,
+        Refused = new RequestCopies(reply.RefusedCopies),
         RetryAfter = reply.RetryAfterMs > 0 ? TimeSpan.FromMilliseconds(reply.RetryAfterMs) : null,
     };
 

@@ -77,9 +77,11 @@ internal sealed class BatchEvaluator
 
     BatchEvaluated Run(EvaluateBatch batch, long bytes)
     {
-        var (output, began) = (new BatchEvaluated(batch.Basis), _start.Time.GetTimestamp());
+        var (output, began) = (new BatchEvaluated(batch.Basis), _start.Time.GetElapsedTime(0));
+        var now = began;
         foreach (var candidate in batch.Candidates)
         {
+            if (candidate.Claim?.TryBegin(now) == false) continue;
             var proposal = candidate.Proposal;
             if (proposal is { Command: not null } or { Note: TimerFired or DeliveryEnded })
             {
@@ -93,8 +95,8 @@ internal sealed class BatchEvaluator
             }
 
             output.IsBarrier |= bytes >= MaxBatchBytes;
-            if (output.IsBarrier || output.Deferred is not null
-                || _start.Time.GetElapsedTime(began) >= MaxBatchTime) break;
+            now = _start.Time.GetElapsedTime(0);
+            if (output.IsBarrier || output.Deferred is not null || now - began >= MaxBatchTime) break;
         }
 
         return output;

@@ -20,6 +20,9 @@ internal class Candidate(Proposal proposal, object? decoded = null)
 
     public Proposal Proposal => proposal;
 
+    /// <summary>Lets the node withdraw a client's command; null for the node's own proposals.</summary>
+    public WorkClaim? Claim { get; init; }
+
     /// <summary>The command as admission has decoded it, but only once: a handler may change the object.</summary>
     public object? TakeDecoded() => Interlocked.Exchange(ref _decoded, null);
 }

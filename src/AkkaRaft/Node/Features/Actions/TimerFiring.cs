@@ -15,6 +15,9 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
     /// <summary>The most unapplied firings. It bounds memory, and leaves room for clients' commands.</summary>
     const int MaxInFlight = 1024;
 
+    /// <summary>The limit until the first firings of a series have shown how long their handlers take.</summary>
+    const int FirstInFlight = 32;
+
     /// <summary>How often readings are renewed while no timer is near: a clock may have been corrected.</summary>
     static readonly TimeSpan IdlePollInterval = TimeSpan.FromSeconds(10);
 
@@ -24,6 +27,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
 
     (TimerView? View, long Clock, long Wall) _next;
     TimeSpan? _askedAt;
+    int _limit = FirstInFlight;
     bool _hasWarned;
 
     public void OnClock(ClockReply reply) => _readings[reply.From] = (reply.UtcTicks, context.Now.Monotonic);
@@ -32,8 +36,17 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
     public TimeSpan FireDue(TimerView view)
     {
         while (_byIndex.TryPeek(out var oldest) && oldest.Index <= node.State.Applied)
+        {
             _inFlight.Remove(_byIndex.Dequeue().Firing);
-        if (view.ByClock.Count + view.ByWall.Count == 0) return TimeSpan.MaxValue;
+            _limit = Math.Min(MaxInFlight, ApplyWindow.EntriesOf(context.Machine.TimePerEntry));
+        }
+
+        if (view.ByClock.Count + view.ByWall.Count == 0)
+        {
+            _limit = FirstInFlight;
+            return TimeSpan.MaxValue;
+        }
+
         if (node.State.LastMoment.Format < Formats.Actions) return AwaitFormat();
 
         var now = context.Now.Monotonic;
@@ -46,8 +59,9 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
             Append(due);
         }
 
+        if (_inFlight.Count == 0) _limit = FirstInFlight;
         // This runs again when some of them are applied.
-        if (_inFlight.Count >= MaxInFlight) return TimeSpan.MaxValue;
+        if (_inFlight.Count >= _limit) return TimeSpan.MaxValue;
         var byClock = _next.Clock == long.MaxValue ? TimeSpan.MaxValue : now + new TimeSpan(_next.Clock - clock);
         return _next.Wall != long.MaxValue && AskForClocks(now) is var byWall && byWall < byClock ? byWall : byClock;
     }
@@ -66,7 +80,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
     {
         foreach (var row in timers.Scan())
         {
-            if (TimerSection.DueOf(row) > now || _inFlight.Count >= MaxInFlight) return TimerSection.DueOf(row);
+            if (TimerSection.DueOf(row) > now || _inFlight.Count >= _limit) return TimerSection.DueOf(row);
             if (TimerSection.FiringOf(row) is var firing && _inFlight.Add(firing)) due.Add(firing);
         }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
@@ -14,7 +15,10 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     : INodeFeature
 {
     readonly RaftSettings _settings = context.Settings;
+    readonly Dictionary<Type, RequestCost> _commandCosts = [];
+    readonly Dictionary<Type, RequestCost> _queryCosts = [];
     long _lastId;
+    TimeSpan _now;
 
     public bool OnMessage(object message, IActorRef sender)
     {
@@ -26,6 +30,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
 
     public void Admit(IClientBatch batch, IActorRef client)
     {
+        _now = context.Monotonic;
         if (batch is ProposeBatch commands) AdmitCommands(commands, client);
         else AdmitQueries((QueryBatch)batch, client);
     }
@@ -36,7 +41,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
         connections.OnRequest(client, batch.HighestFormat);
         foreach (var request in batch.Requests)
         {
-            if (!HasBody(batch, request, client)) continue;
+            if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
             // LargeRequests bounds the bytes of large commands.
             var bytes = request.Body.Bytes.Length > _settings.MaxCommandSize ? 0 : request.Body.Size;
             var command = KeyedPayload.In(request.Body)?.Command ?? request.Body;
@@ -56,16 +61,24 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
                 replies.Refuse(client, request.RequestId, $"The outbox has reached {SettingKeys.OutboxMaxMessages} or "
                     + $"{SettingKeys.OutboxMaxBytes}. Nothing was done. Retry later; akkaraft outbox shows what is "
                     + "not delivered.", ClientOutcome.Overloaded, _settings.OutboxBackoffMin);
-            else if (writes.Count >= _settings.MaxPendingProposals)
-                replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals);
-            else if (writes.BatchBytes + bytes > _settings.MaxPendingProposalBytes)
-                replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes);
-            else if (FitsBuffer(client, request.RequestId))
-                writes.Add(Pending(request, client, decoded, batch.HighestFormat, terms: null),
-                    new Proposal(_lastId, request.Body) { Stamp = StampOf(batch, request) }, bytes);
+            else AdmitIfRoom(batch, request, client, decoded, bytes);
         }
 
         if (batch.Call is { } call) AdmitSessionCall(call, batch.Session, client);
+    }
+
+    void AdmitIfRoom(ProposeBatch batch, ClientRequest request, IActorRef client, DecodedPayload decoded, int bytes)
+    {
+        var (cost, copy) = (CostOf(decoded, _commandCosts), RequestCopies.Of(request.Retry));
+        if (writes.Count >= _settings.MaxPendingProposals)
+            replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals, copies: copy);
+        else if (writes.BufferedBytes + bytes > _settings.MaxPendingProposalBytes)
+            replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes, copies: copy);
+        else if (writes.Shedder.ExcessiveWait(new Deadline(_now, request.AnswerWithin), cost) is { } wait)
+            replies.RefuseLate(client, request, wait, isQuery: false);
+        else if (FitsBuffer(client, request.RequestId))
+            writes.Add(Pending(request, client, decoded, cost, batch.HighestFormat, terms: null),
+                new Proposal(_lastId, request.Body) { Stamp = StampOf(batch, request) }, bytes);
     }
 
     // A copy may be in the log already. Only the replicated session table can tell, when the entry is applied.
@@ -87,7 +100,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
         var connection = connections.OnRequest(client, batch.HighestFormat);
         foreach (var request in batch.Requests)
         {
-            if (!HasBody(batch, request, client)) continue;
+            if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
             var error = batch.Options.Inspects ? DecodeInspection(request.Body, out var decoded)
                 : Decode(request.Body, isQuery: true, out decoded);
             if ((error is not null || decoded.Unknown is not null)
@@ -103,8 +116,11 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             else if (reads.Count - connections.Delayed >= _settings.MaxPendingReads
                 || !connections.MayDelay(connection))
                 replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
+            else if (CostOf(decoded, _queryCosts) is var cost && reads.ShedderOf(cost, connection)
+                .ExcessiveWait(new Deadline(_now, request.AnswerWithin), cost) is { } wait)
+                replies.RefuseLate(client, request, wait, isQuery: true);
             else if (FitsBuffer(client, request.RequestId, isQuery: true))
-                reads.Add(Pending(request, client, decoded, batch.HighestFormat, batch.Options));
+                reads.Add(Pending(request, client, decoded, cost, batch.HighestFormat, batch.Options));
         }
     }
 
@@ -118,9 +134,19 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
         return upgrades.Handover.TryDefer(gap, () => replies.Batches.AddOrDrop(client, retry));
     }
 
-    PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, int format,
-        QueryOptions? terms) => new(++_lastId, client, request.RequestId, decoded)
-        { HighestFormat = format, Options = terms, Trace = context.Traced.Arrived(request.Trace) };
+    PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, RequestCost cost,
+        int format, QueryOptions? terms) => new(++_lastId, client, request.RequestId, decoded)
+        {
+            HighestFormat = format,
+            Options = terms,
+            Trace = context.Traced.Arrived(request.Trace),
+            Deadline = new Deadline(_now, request.AnswerWithin),
+            Cost = cost,
+            Copies = RequestCopies.Of(request.Retry),
+        };
+
+    static RequestCost CostOf(DecodedPayload request, Dictionary<Type, RequestCost> costs) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(costs, request.Value.GetType(), out _) ??= new RequestCost();
 
     /// <summary>Refuses a request that is too large, and starts the download of one that has a reference.</summary>
     bool HasBody(IClientBatch batch, ClientRequest request, IActorRef client)
@@ -158,7 +184,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     /// <summary>Refuses the request if the next batch is full.</summary>
     bool FitsBuffer(IActorRef client, long requestId, bool isQuery = false)
     {
-        if (writes.Batch.Length + reads.BatchCount < _settings.MaxBufferedRequests) return true;
+        if (writes.NextBatchCount + reads.BatchCount < _settings.MaxBufferedRequests) return true;
         replies.Refuse(client, requestId, $"Node {context.Id} has buffered {_settings.MaxBufferedRequests} requests, "
             + "the limit of max-buffered-requests. Nothing was done. Retry later.", ClientOutcome.Overloaded,
             replies.RetryAfter, isQuery);

@@ -33,11 +33,9 @@ internal sealed class AnswerRate
     }
 
     /// <summary>The time to answer that many requests, within 10 ms to 5 s; null if the rate is unknown.</summary>
-    public TimeSpan? TimeFor(int waiting)
-    {
-        if (_perSecond <= 0) return null;
-        var seconds = waiting / _perSecond;
-        return seconds >= Longest.TotalSeconds ? Longest : seconds <= Shortest.TotalSeconds ? Shortest
-            : TimeSpan.FromSeconds(seconds);
-    }
+    public TimeSpan? TimeFor(int waiting) =>
+        _perSecond <= 0 ? null : Bounded(TimeSpan.FromSeconds(Math.Min(waiting / _perSecond, Longest.TotalSeconds)));
+
+    /// <summary>The nearest time that makes sense as a <c>RetryAfter</c>.</summary>
+    public static TimeSpan Bounded(TimeSpan wait) => new(Math.Clamp(wait.Ticks, Shortest.Ticks, Longest.Ticks));
 }

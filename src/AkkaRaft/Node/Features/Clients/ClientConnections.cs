@@ -95,13 +95,15 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
         {
             while (connection.Delayed.Count > 0 && HasRoomForAnswer(connection))
             {
-                ready.Add(connection.Delayed.Dequeue());
+                var query = connection.Delayed.Dequeue();
                 Delayed--;
+                if (query.Claim is { IsWithdrawn: true }) continue;
+                ready.Add(query);
                 Count(connection, 1);
             }
         }
 
-        if (ready.Count > 0) _waiting.RemoveAll(connection => connection.Delayed.Count == 0);
+        _waiting.RemoveAll(connection => connection.Delayed.Count == 0);
         return ready;
     }
 

@@ -1,45 +1,18 @@
 using System.Collections;
 using Akka.Actor;
-using AkkaRaft.Metrics;
-using AkkaRaft.Serialization;
+using Akka.Event;
 using AkkaRaft.Settings;
 
 namespace AkkaRaft.Node;
-
-/// <summary>An admitted command, session call or query that has no reply yet.</summary>
-internal sealed class PendingRequest(long id, IActorRef client, long requestId, DecodedPayload decoded)
-{
-    /// <summary>The id under which the core knows it, in order of arrival.</summary>
-    public long Id => id;
-
-    public IActorRef Client => client;
-
-    /// <summary>The client's id for it.</summary>
-    public long RequestId => requestId;
-
-    /// <summary>The decoded body. Never shared with a retry: the machine may be running the first copy.</summary>
-    public DecodedPayload Decoded { get; set; } = decoded;
-
-    /// <summary>The highest format that the client can read.</summary>
-    public int HighestFormat { get; init; } = Formats.Newest;
-
-    /// <summary>A query's consistency options; null for any other request.</summary>
-    public QueryOptions? Options { get; init; }
-
-    public bool IsQuery => Options is not null;
-
-    /// <summary>The request's trace; null unless the client records traces.</summary>
-    public TracedCommand? Trace { get; init; }
-
-    /// <summary>Whether a delayed query has reserved memory for its answer, and only rechecks its staleness.</summary>
-    public bool HasReservation { get; set; }
-}
 
 /// <summary>Builds the results and refusals for commands and queries, and adds them to <see cref="Batches"/>.</summary>
 internal sealed class ClientReplies(NodeContext context, ClientConnections connections, UInt128 seed)
 {
     readonly RaftSettings _settings = context.Settings;
     readonly List<ICollection> _backlog = [];
+    readonly Throttle _warnings = new(TimeSpan.FromMinutes(1));
+    readonly string _tooLate = $"Node {context.Id} is overloaded or stalled: the request would not get its turn within "
+        + "the caller's timeout. Nothing was done. Retry later, or send fewer requests.";
 
     public ReplyBatches Batches { get; } = new(context.Id, context.Settings, connections);
 
@@ -89,6 +62,7 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
 
     public void Fail(PendingRequest request, ClientReply reply)
     {
+        request.HasFailed = true;
         if (request.Trace is { } trace) context.Traced.Answered(trace, reply.Outcome);
         Batches.AddOrDrop(request.Client, reply);
     }
@@ -102,14 +76,27 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
             Fail(request, ClientOutcome.NotLeader,
                 $"Node {context.Id} is transferring leadership. The request was not appended.");
         else
-        {
-            if (request.Trace is { } trace) context.Traced.Answered(trace, ClientOutcome.Overloaded);
-            RefuseOverload(request.Client, request.RequestId,
-                request.IsQuery
-                    ? SettingKeys.MaxPendingReads
-                    : $"{SettingKeys.MaxPendingProposals} or {SettingKeys.MaxPendingProposalBytes}", request.IsQuery);
-        }
+            Fail(request, Overloaded(request.RequestId, request.Copies, request.IsQuery, AtLimit(request.IsQuery
+                ? SettingKeys.MaxPendingReads
+                : $"{SettingKeys.MaxPendingProposals} or {SettingKeys.MaxPendingProposalBytes}"), RetryAfter));
     }
+
+    /// <summary>For a request that a <see cref="LoadShedder"/> has withdrawn.</summary>
+    public void RefuseLate(PendingRequest request, TimeSpan now)
+    {
+        var waited = now - request.Deadline.ArrivedAt;
+        if (_warnings.TryPass(now))
+            context.Log.Warning("node {0}: is overloaded or stalled: it has refused a {1} that waited {2} for its "
+                + "turn. Callers get OverloadedException while their timeouts are shorter than the wait.",
+                context.Id, request.IsQuery ? "query" : "command", Phrase.Time(waited));
+        Fail(request,
+            Overloaded(request.RequestId, request.Copies, request.IsQuery, _tooLate, AnswerRate.Bounded(waited / 2)));
+    }
+
+    /// <summary>For a new request that would wait too long.</summary>
+    public void RefuseLate(IActorRef client, ClientRequest request, TimeSpan wait, bool isQuery) =>
+        Batches.AddOrDrop(client, Overloaded(request.RequestId, RequestCopies.Of(request.Retry), isQuery, _tooLate,
+            AnswerRate.Bounded(wait / 2)));
 
     /// <summary>The node stops: refuses all requests of a table, in order of arrival.</summary>
     public void RefuseAll(Dictionary<long, PendingRequest> pending)
@@ -126,9 +113,9 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
             { RetryAfter = retryAfter });
     }
 
-    public void RefuseOverload(IActorRef client, long requestId, string limit, bool isQuery = false) => Refuse(client,
-        requestId, $"Node {context.Id} has as many requests waiting as {limit} allows. Nothing was done. Try "
-        + "again later, or with fewer requests at a time.", ClientOutcome.Overloaded, RetryAfter, isQuery);
+    public void RefuseOverload(IActorRef client, long requestId, string limit, bool isQuery = false,
+        RequestCopies copies = default) =>
+        Batches.AddOrDrop(client, Overloaded(requestId, copies, isQuery, AtLimit(limit), RetryAfter));
 
     public void RefuseTooLarge(IActorRef client, long requestId, int bytes, bool isQuery)
     {
@@ -139,5 +126,15 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
             $"The {(isQuery ? "query" : "command")} has {bytes} bytes; {limit} allows {_settings.LargestRequest}. "
             + "Nothing was changed. Send less at a time, or raise akka.raft.max-payload-size, up to 16MiB, on all "
             + "nodes and clients.") { IsTooLarge = true });
+    }
+
+    string AtLimit(string limit) => $"Node {context.Id} has as many requests waiting as {limit} allows. Nothing was "
+        + "done. Try again later, or with fewer requests at a time.";
+
+    ClientReply Overloaded(long requestId, RequestCopies copies, bool isQuery, string why, TimeSpan? retryAfter)
+    {
+        if (!isQuery) context.Metrics.Refused(ClientOutcome.Overloaded);
+        return new ClientReply(requestId, ClientOutcome.Overloaded, LogIndex.Zero, null, why)
+            { RetryAfter = retryAfter, Refused = copies };
     }
 }

@@ -24,6 +24,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
 
     public void AfterMessage()
     {
+        reads.Advance();
         ScheduleFlush();
         // If another process has taken over this node's journal, a read could be stale.
         if (context.Options.Claim.IsCurrent) SendReplies(hints.Current);
@@ -54,7 +55,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
     // The flush queues up behind the requests that are in the mailbox already, so they all become one batch.
     void ScheduleFlush()
     {
-        if (_isFlushScheduled || writes.Batch.Length + reads.BatchCount == 0 || IsHeld) return;
+        if (_isFlushScheduled || writes.NextBatchCount + reads.BatchCount == 0 || IsHeld) return;
         _isFlushScheduled = true;
         context.Self.Tell(Flush.Instance);
     }
@@ -64,9 +65,11 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
         _isFlushScheduled = false;
         if (IsHeld) return;
         // Only the leader knows which commands the group accepts. On any other node the core refuses them all.
-        if (writes.Batch.Length > 0 && node.State.Role == RaftRole.Leader)
+        if (node.State.Role != RaftRole.Leader) writes.FillBatch(isFinal: false);
+        else if (writes.NextBatchCount > 0)
         {
             upgrades.Agree();
+            writes.FillBatch(isFinal: !proposals.Evaluates);
             // Only an evaluation reads a key. In the log of a deterministic group, no node could apply such a command.
             if (!proposals.Evaluates) writes.RefuseKeys(upgrades.WhyNoKeysYet);
             writes.Reencode(upgrades.ForAllMembers);

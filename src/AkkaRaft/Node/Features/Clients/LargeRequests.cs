@@ -31,7 +31,7 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies) 
         else
         {
             _downloads.Add(new Download(client, batch, request, large,
-                new PiecePull(large.Length, PieceRequest.MaxLength, PieceRequest.Window, Now)));
+                new PiecePull(large.Length, PieceRequest.MaxLength, PieceRequest.Window, Now), Now));
             replies.Batches.OnReply = OnReply;
             Pull(_downloads[^1]);
         }
@@ -53,7 +53,9 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies) 
         if (!download.Pull.IsComplete) return null;
 
         download.Bytes = null;
-        ClientRequest[] request = [download.Request with { Body = download.Large.With(body) }];
+        var within = download.Request.AnswerWithin;
+        if (within > TimeSpan.Zero) within = new TimeSpan(Math.Max(1, (within - (Now - download.BeganAt)).Ticks));
+        ClientRequest[] request = [download.Request with { Body = download.Large.With(body), AnswerWithin = within }];
         return download.Batch is QueryBatch queries
             ? queries with { Requests = request }
             : (ProposeBatch)download.Batch with { Requests = request, Call = null };
@@ -90,7 +92,7 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies) 
     }
 
     sealed record Download(IActorRef Client, IClientBatch Batch, ClientRequest Request, PayloadReference Large,
-        PiecePull Pull)
+        PiecePull Pull, TimeSpan BeganAt)
     {
         /// <summary>The buffer for the pieces; null once the download is complete.</summary>
         public byte[]? Bytes { get; set; } = GC.AllocateUninitializedArray<byte>(Large.Length);

@@ -10,21 +10,47 @@ namespace AkkaRaft.Node;
 /// memory for the answer (<see cref="ClientConnections"/>). Confirmed reads survive a loss of leadership.
 /// </summary>
 internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientReplies replies,
-    ClientConnections connections, BuildHandover handover) : INodeFeature
+    ClientConnections connections, BuildHandover handover, QueryScheduler scheduler) : INodeFeature
 {
     readonly ReadBatch _batch = new();
     readonly Dictionary<long, PendingRequest> _pending = replies.NewBacklog<long>();
     readonly Throttle _reprobes = new(ClientConnections.ReprobeAfter);
+
+    // Each type of query has its own turns, and so its own wait.
+    readonly Dictionary<RequestCost, LoadShedder> _shedders = [];
+    readonly List<LoadShedder> _busyShedders = [];
     bool _mayResume;
 
     public int Count => _pending.Count;
 
     public int BatchCount => _batch.Count;
 
+    // Separate, so that a client that is slow to read its answers does not pass for an overload of the node.
+    LoadShedder OfDelayed => field ??= new LoadShedder(RefuseLate);
+
     public void Add(PendingRequest query)
     {
         _pending.Add(query.Id, query);
         _batch.Add(query.Id, query.Options!);
+        if (query.Options!.AnyNode) replies.Batches.Retried.Add(query);
+    }
+
+    /// <summary>The shedder of the queue that a query of this type would join.</summary>
+    public LoadShedder ShedderOf(RequestCost type, ClientConnection connection)
+    {
+        if (connection.Delayed.Count > 0) return OfDelayed;
+        if (!_shedders.TryGetValue(type, out var shedder)) _shedders.Add(type, shedder = new LoadShedder(RefuseLate));
+        return shedder;
+    }
+
+    /// <summary>Refuses the queries that are too late, and gives the state machine its next batch.</summary>
+    public void Advance()
+    {
+        if (_pending.Count + _busyShedders.Count == 0) return;
+        var now = context.Monotonic;
+        foreach (var shedder in _busyShedders) shedder.Shed(now);
+        _busyShedders.RemoveAll(shedder => shedder.IsIdle);
+        scheduler.Dispatch(now);
     }
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();
@@ -61,6 +87,15 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         return true;
     }
 
+    public void OnAnswered(QueriesAnswered batch)
+    {
+        var now = context.Monotonic;
+        scheduler.OnAnswered(batch, now);
+        if (batch.Answers is [var first, ..] && _pending.TryGetValue(first.ReadId, out var query))
+            query.Cost?.OnAnswered(query.BeganAt, now);
+        foreach (var answer in batch.Answers) OnAnswered(answer);
+    }
+
     public void OnAnswered(QueryAnswered answered)
     {
         _mayResume = true;
@@ -84,21 +119,22 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (!_mayResume) return false;
         _mayResume = false;
         if (connections.Delayed == 0) return false;
+        var now = context.Monotonic;
         foreach (var run in connections.TakeReady())
         {
             var query = _pending[run.ReadId];
+            query.HasReservation = true;
             if (query.Options!.MaxStaleness is null)
             {
-                context.Machine.Add(run);
+                scheduler.Add(run, now);
                 continue;
             }
 
             // The state may have become too stale meanwhile, so the core checks it again.
-            query.HasReservation = true;
             _batch.Add(query.Id, query.Options);
         }
 
-        context.Machine.RunQueries();
+        scheduler.Dispatch(now);
         return true;
     }
 
@@ -107,6 +143,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         var now = context.Now.Monotonic;
         _mayResume = true;
         replies.Lent.Expire();
+        scheduler.RemoveWithdrawn();
         while (connections.TakeSilent(now) is var (connection, queries))
         {
             var seconds = ClientConnections.SilenceTimeout.TotalSeconds;
@@ -138,9 +175,26 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (!_pending.TryGetValue(id, out var query)) return;
         var run = new RunQuery(id, query.Options!.Inspects
             ? Inspection.Of((Serialization.Proto.Inspection)query.Decoded.Value, node.State)
-            : query.Decoded.Value);
-        if (query.HasReservation || connections.ReserveOrDelay(connections.Of(query.Client), run))
-            context.Machine.Add(run);
+            : query.Decoded.Value, query);
+        var now = node.State.Now.Monotonic;
+        if (!query.HasReservation)
+        {
+            var connection = connections.Of(query.Client);
+            query.HasReservation = connections.ReserveOrDelay(connection, run);
+            var shedder = ShedderOf(query.Cost!, connection);
+            if (shedder.IsIdle) _busyShedders.Add(shedder);
+            shedder.Add(query, now);
+        }
+
+        if (query.HasReservation) scheduler.Add(run, now);
+    }
+
+    void RefuseLate(PendingRequest query)
+    {
+        if (!_pending.Remove(query.Id)) return;
+        if (query.HasReservation) connections.Release(connections.Of(query.Client));
+        _mayResume = true;
+        replies.RefuseLate(query, context.Monotonic);
     }
 
     void OnRefused(ReadRefused refused)
@@ -179,8 +233,10 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     {
         for (var i = 0; i < queries.Count; i++)
         {
-            if (!_pending.Remove(queries[i].ReadId, out var query) || why is null) continue;
-            replies.Batches.AddOrDrop(query.Client,
+            if (!_pending.Remove(queries[i].ReadId, out var query)) continue;
+            query.HasFailed = true;
+            if (why is null) replies.Batches.Forget(query.Client, query.RequestId);
+            else replies.Batches.AddOrDrop(query.Client,
                 new ClientReply(query.RequestId, ClientOutcome.Unknown, LogIndex.Zero, null, i == 0 ? why : null));
         }
     }

@@ -11,7 +11,9 @@ namespace AkkaRaft.Node;
 internal sealed class PendingWrites(NodeContext context, ClientReplies replies, ClientConnections connections,
     CommandFailures failures) : INodeFeature, IProposer
 {
+    readonly Queue<(Proposal Proposal, PendingRequest Request, long Bytes)> _admitted = [];
     readonly List<Proposal> _batch = [];
+    readonly ApplyWindow _window = new();
     readonly Dictionary<long, PendingRequest> _unappended = replies.NewBacklog<long>();
 
     // By index and term: another leader may commit another entry at the same index (B51).
@@ -20,16 +22,61 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     /// <summary>The writes that count toward <c>max-pending-proposals</c>.</summary>
     public int Count => _appended.Count + _unappended.Count;
 
-    /// <summary>The proposals that were admitted since the last flush.</summary>
+    /// <summary>The proposals for the core, once <see cref="FillBatch"/> has chosen them.</summary>
     public ReadOnlySpan<Proposal> Batch => CollectionsMarshal.AsSpan(_batch);
 
-    public long BatchBytes { get; private set; }
+    /// <summary>The writes that are admitted, and not yet proposed.</summary>
+    public int Buffered => _admitted.Count + _batch.Count;
+
+    public long BufferedBytes { get; private set; }
+
+    /// <summary>The most writes that a flush would propose now.</summary>
+    public int NextBatchCount => _window.IsFull ? _batch.Count : Buffered;
+
+    public LoadShedder Shedder => field ??= new LoadShedder(late =>
+    {
+        if (_unappended.Remove(late.Id)) replies.RefuseLate(late, context.Monotonic);
+    });
 
     public void Add(PendingRequest request, Proposal proposal, long bytes)
     {
         _unappended.Add(request.Id, request);
-        _batch.Add(proposal);
-        BatchBytes += bytes;
+        // A client can send no command before it has its session, so the opening does not queue behind commands.
+        if (proposal.Session is OpenSession) _batch.Add(proposal);
+        else _admitted.Enqueue((proposal, request, bytes));
+        BufferedBytes += bytes;
+        if (proposal.Command is not null) Shedder.Add(request, request.Deadline.ArrivedAt);
+        if (proposal.Stamp is not null) replies.Batches.Retried.Add(request);
+    }
+
+    /// <summary>Moves admitted writes into the batch.</summary>
+    /// <param name="isFinal">Whether they go straight into the log, from which they cannot be withdrawn.</param>
+    public void FillBatch(bool isFinal)
+    {
+        var now = context.Monotonic;
+        while (!(isFinal && _window.IsFull) && _admitted.TryDequeue(out var next))
+        {
+            BufferedBytes -= next.Bytes;
+            if (isFinal ? !next.Request.TryBegin(now) : next.Request.IsWithdrawn) continue;
+            if (isFinal) _window.Enter(next.Request);
+            _batch.Add(next.Proposal);
+        }
+    }
+
+    public void AfterMessage()
+    {
+        if (!Shedder.IsIdle) Shedder.Shed(context.Monotonic);
+    }
+
+    // Withdrawn commands must not count against the limits while the queue stands still.
+    public void OnTick()
+    {
+        for (var left = _admitted.Count; left > 0; left--)
+        {
+            var next = _admitted.Dequeue();
+            if (next.Request.IsWithdrawn) BufferedBytes -= next.Bytes;
+            else _admitted.Enqueue(next);
+        }
     }
 
     /// <summary>Re-encodes the batch's commands so that all members can read them, and refuses the rest.</summary>
@@ -42,7 +89,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
             var (encoded, whyNot) = forAllMembers(command, request.Decoded);
             if (encoded is null)
             {
-                _unappended.Remove(request.Id);
+                Remove(request.Id);
                 _batch.RemoveAt(i);
                 context.Metrics.Refused(ClientOutcome.NotAgreed);
                 replies.Fail(request, ClientOutcome.NotAgreed, whyNot!);
@@ -63,7 +110,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         for (var i = _batch.Count - 1; i >= 0; i--)
         {
             if (_batch[i].Command?.SerializerId != KeyedPayload.Id) continue;
-            _unappended.Remove(_batch[i].ProposalId, out var request);
+            var request = Remove(_batch[i].ProposalId);
             _batch.RemoveAt(i);
             var notYet = whyNotYet();
             var outcome = notYet is null ? ClientOutcome.Rejected : ClientOutcome.NotAgreed;
@@ -73,11 +120,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         }
     }
 
-    public void ClearBatch()
-    {
-        _batch.Clear();
-        BatchBytes = 0;
-    }
+    public void ClearBatch() => _batch.Clear();
 
     public void OnAppended(long proposalId, EntryId entry)
     {
@@ -86,16 +129,11 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         if (request.Trace is { } trace) context.Traced.Appended(trace, entry.Index);
     }
 
-    public object? TakeDecoded(long proposalId)
-    {
-        if (!_unappended.TryGetValue(proposalId, out var request)) return null;
-        (var decoded, request.Decoded) = (request.Decoded.Value, default);
-        return decoded;
-    }
+    public PendingRequest? RequestOf(long proposalId) => _unappended.GetValueOrDefault(proposalId);
 
     public void OnRefused(long proposalId, RequestRefusal reason)
     {
-        if (_unappended.Remove(proposalId, out var request)) replies.Refuse(request, reason);
+        if (Remove(proposalId) is { } request) replies.Refuse(request, reason);
     }
 
     /// <summary>Flags the entries whose result a client awaits here, and attaches their decoded commands.</summary>
@@ -114,10 +152,15 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     public void OnApplied(EntriesApplied applied)
     {
         var results = failures.ReleaseResults(applied);
-        replies.Rate.Count(results.Count, context.Now.Monotonic);
+        var now = context.Monotonic;
+        replies.Rate.Count(results.Count, now);
         foreach (var result in results)
         {
             if (!_appended.Remove(result.Entry, out var request)) continue;
+            _window.Leave(request);
+            request.Cost?.OnAnswered(request.BeganAt, now);
+            // The result of a handler that threw is released with a later batch.
+            if (result.Failure is null) request.Cost?.ApplyTime = applied.TimePerEntry;
             var index = result.AppliedAt ?? result.Entry.Index;
             if (SessionReplies.Refusal(result) is { } refusal)
                 replies.Fail(request, refusal.Outcome, refusal.Error, result.Entry.Index);
@@ -146,9 +189,16 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
                 $"Node {context.Id} appended the command, and then lost its leadership: "
                 + $"{QuotedError.WithoutOutcome(why).TrimEnd('.')}. It may or may not be committed. Read the state "
                 + "before you try again.");
+        foreach (var request in _appended.Values) _window.Leave(request);
         _appended.Clear();
         context.Traced.LeadershipLost();
     }
 
     public void Close(string why) => replies.RefuseAll(_unappended);
+
+    PendingRequest? Remove(long proposalId)
+    {
+        if (_unappended.Remove(proposalId, out var request)) _window.Leave(request);
+        return request;
+    }
 }

@@ -14,9 +14,18 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
     /// <summary>Called with the client and request id of each reply, even of a dropped one.</summary>
     public Action<IActorRef, long>? OnReply { get; set; }
 
+    public RetriedRequests Retried { get; } = new();
+
+    /// <summary>Ends a request without a reply.</summary>
+    public void Forget(IActorRef client, long requestId)
+    {
+        Retried.Remove(client, requestId);
+        OnReply?.Invoke(client, requestId);
+    }
+
     public void Add(IActorRef client, ClientReply reply)
     {
-        OnReply?.Invoke(client, reply.RequestId);
+        Forget(client, reply.RequestId);
         if (!ReferenceEquals(client, _last.Client))
         {
             if (!_replies.TryGetValue(client, out var replies)) _replies.Add(client, replies = []);
@@ -30,7 +39,7 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
     public void AddOrDrop(IActorRef client, ClientReply reply)
     {
         if (connections.HasRoomForRefusal(connections.Of(client))) Add(client, reply);
-        else OnReply?.Invoke(client, reply.RequestId);
+        else Forget(client, reply.RequestId);
     }
 
     /// <summary>Withdraws answers that were not sent: they may be stale.</summary>

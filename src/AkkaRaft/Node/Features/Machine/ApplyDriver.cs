@@ -2,7 +2,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Sends committed entries and ready queries to the state machine, and its progress to the core.</summary>
+/// <summary>Sends committed entries to the state machine, and its progress to the core.</summary>
 internal sealed class ApplyDriver(NodeContext context, ActiveNode node, PendingWrites writes, LogLookahead lookahead,
     ReplayCheck replay) : INodeFeature
 {
@@ -17,10 +17,9 @@ internal sealed class ApplyDriver(NodeContext context, ActiveNode node, PendingW
         return true;
     }
 
-    public void AfterEffects() => context.Machine.RunQueries();
-
     public void OnApplied(EntriesApplied applied)
     {
+        context.Machine.TimePerEntry = applied.TimePerEntry;
         context.Metrics.Applied(applied.UpTo - node.State.Applied);
         node.Step(new Applied(applied.UpTo)
         {

@@ -76,7 +76,7 @@ internal sealed class OutputGate(NodeContext context, FeatureSet features, Failu
         else if (output is QueriesAnswered answered)
         {
             if (replay.IsUnverified) _unverified.Enqueue(answered);
-            else foreach (var answer in answered.Answers) reads.OnAnswered(answer);
+            else reads.OnAnswered(answered);
         }
         else
         {
