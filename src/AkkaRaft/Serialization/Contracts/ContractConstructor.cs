@@ -49,6 +49,10 @@ internal sealed class ContractConstructor
         return found;
     }
 
+    /// <summary>The parameterless constructor of any visibility; null if the type has none.</summary>
+    public static ContractConstructor? Parameterless(Type type) =>
+        type.GetConstructor(ContractMember.Own, []) is { } constructor ? new(constructor, []) : null;
+
     /// <summary>Whether a parameter is named like a member: "total" like "Total" and "_total".</summary>
     public static bool Fits(ParameterInfo parameter, string member) =>
         member.AsSpan().TrimStart('_').Equals(parameter.Name, StringComparison.OrdinalIgnoreCase);

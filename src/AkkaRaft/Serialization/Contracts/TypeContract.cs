@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 
@@ -15,6 +16,8 @@ internal sealed class TypeContract
     readonly FrozenSet<string> _known;
     readonly Lazy<IReadOnlyList<ContractConstructor>> _constructors;
     readonly Lazy<IReadOnlyList<string>> _warnings;
+    readonly ContractConstructor? _parameterless;
+    readonly FieldInfo[] _unstored;
 
     public TypeContract(Type type, TypeChanges changes)
     {
@@ -26,6 +29,8 @@ internal sealed class TypeContract
         _known = Members.SelectMany(member => member.FormerNames.Prepend(member.Name)).Concat(_removed).ToFrozenSet();
         _constructors = new(() => ContractConstructor.Of(type, Members));
         _warnings = new(() => [.. TypeWarnings.Of(this)]);
+        _parameterless = ContractConstructor.Parameterless(type);
+        _unstored = [.. AllFields.Except(Members.Select(member => member.Field))];
         RejectContradictions();
     }
 
@@ -37,6 +42,8 @@ internal sealed class TypeContract
     public IReadOnlyCollection<string> Removed => _removed;
 
     public IReadOnlyList<string> Warnings => _warnings.Value;
+
+    IEnumerable<FieldInfo> AllFields => Type.AndBaseTypes().SelectMany(owner => owner.GetFields(ContractMember.Own));
 
     /// <summary>Whether the type has or had a member of this name.</summary>
     public bool Knows(string storedName) => _known.Contains(storedName);
@@ -68,6 +75,12 @@ internal sealed class TypeContract
     {
         var isComplete = !given.AsSpan().Contains(false);
         var made = isComplete ? RuntimeHelpers.GetUninitializedObject(Type) : Constructed(values, given);
+        // The constructor ran only to supply the new members. What else it did, such as raising an event, must go.
+        if (!isComplete && !LegacyReading.KeepsUnstoredFields)
+        {
+            foreach (var field in _unstored) field.SetValue(made, null);
+        }
+
         beforeMembers?.Invoke(made);
         for (var i = 0; i < values.Length; i++)
         {
@@ -80,8 +93,7 @@ internal sealed class TypeContract
     /// <summary>Copies all fields, also those that are not stored, and returns the target.</summary>
     public object Copy(object source, object target)
     {
-        foreach (var field in Type.AndBaseTypes().SelectMany(owner => owner.GetFields(ContractMember.Own)))
-            field.SetValue(target, field.GetValue(source));
+        foreach (var field in AllFields) field.SetValue(target, field.GetValue(source));
         return target;
     }
 
@@ -122,6 +134,7 @@ internal sealed class TypeContract
     [SuppressMessage("Design", "CA1031", Justification = "A constructor of the user's may throw anything.")]
     (bool IsPossible, object? Value) Without(int index)
     {
+        using var rules = LegacyReading.ForComparison();
         var given = new bool[Members.Count];
         Array.Fill(given, true);
         given[index] = false;
@@ -183,6 +196,7 @@ internal sealed class TypeContract
         }
     }
 
+    // A constructor that fits the stored members comes first, because it may derive a new member from them.
     object Constructed(object?[] values, bool[] given)
     {
         var constructor = _constructors.Value
@@ -191,17 +205,31 @@ internal sealed class TypeContract
             .ThenBy(candidate => candidate.Invented(given))
             .ThenBy(candidate => candidate.Count)
             .FirstOrDefault();
+        var fallback = LegacyReading.HasNoFallbacks ? null : _parameterless;
+        try
+        {
+            return ConstructedBy(constructor ?? fallback, values, given);
+        }
+        catch (SerializationException refusal) when (constructor is { Count: > 0 } && fallback is not null
+            && refusal.InnerException is not OutOfMemoryException)
+        {
+            return ConstructedBy(fallback, values, given);
+        }
+    }
+
+    object ConstructedBy(ContractConstructor? constructor, object?[] values, bool[] given)
+    {
         if (constructor is null && _constructors.Value.MaxBy(candidate => candidate.Stored(given)) is { } nearest)
             throw MissingValue(Members[nearest.Missing(given)!.Value]);
         var made = constructor?.Call(values, given);
-        if (_constructors.Value.Count == 0 && Type.IsValueType) made = RuntimeHelpers.GetUninitializedObject(Type);
+        if (_constructors.Value.Count == 0 && Type.IsValueType) made ??= RuntimeHelpers.GetUninitializedObject(Type);
         for (var i = 0; i < given.Length; i++)
         {
             if (given[i]) continue;
             var member = Members[i];
             var isMissing = made is null
                 || (!member.MayBeNull && ContractMember.CanBeNull(member.Type) && member.Field.GetValue(made) is null)
-                || (member.IsRequired && !member.MayBeNull && !constructor!.SetsRequiredMembers);
+                || (member.IsRequired && !member.MayBeNull && constructor?.SetsRequiredMembers != true);
             if (isMissing) throw MissingValue(member);
         }
 

@@ -33,6 +33,9 @@ internal sealed class JsonOutput
 
     public bool IsCanonical => _writing.IsCanonical;
 
+    /// <inheritdoc cref="JsonWriting.IsNormalized" />
+    public bool IsNormalized => _writing.IsNormalized;
+
     /// <inheritdoc cref="JsonWriting.IsLossless" />
     public bool IsLossless => _writing.IsLossless;
 

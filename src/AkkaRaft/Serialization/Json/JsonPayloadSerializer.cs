@@ -55,8 +55,9 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
     }
 
     /// <summary>See <see cref="IPayloadCodec.Canonical"/>.</summary>
-    public byte[] WriteCanonical(object value) => JsonOutput.Write(
-        new JsonWriting(_types.Value, PayloadFormat.Current) { IsCanonical = true }, RootOf(value),
+    public byte[] WriteCanonical(object value, bool isNormalized) => JsonOutput.Write(
+        new JsonWriting(_types.Value, PayloadFormat.Current) { IsCanonical = true, IsNormalized = isNormalized },
+        RootOf(value),
         static (output, root) =>
         {
             if (PlainTypes.IsPlain(root.Type)) root.Form.WriteObject(output, root.Value);

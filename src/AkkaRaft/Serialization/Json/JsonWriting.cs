@@ -11,6 +11,12 @@ internal readonly record struct JsonWriting(PayloadTypes Types, PayloadFormat Fo
     /// <summary>The bytes are hashed to compare replicas, so they omit all that equal values may differ in.</summary>
     public bool IsCanonical { get; init; }
 
+    /// <summary>
+    /// Numbers and times that are equal in C# get the same bytes, such as 10m and 10.00m. That suits the repeat of a
+    /// command. Replicas are compared without it, because a handler can tell such values apart.
+    /// </summary>
+    public bool IsNormalized { get; init; }
+
     /// <summary>A sequence with members of its own is rejected, instead of being written as a list.</summary>
     public bool IsLossless { get; init; }
 

@@ -64,6 +64,7 @@ internal sealed class FloatForm<T>(int safeDigits) : JsonForm<T> where T : struc
 
     public override void Write(JsonOutput output, T value)
     {
+        if (output.IsNormalized && T.IsZero(value)) value = T.Zero;
         Span<byte> text = stackalloc byte[MaxTextLength];
         value.TryFormat(text, out var length, default, CultureInfo.InvariantCulture);
         if (T.IsFinite(value)) output.Writer.WriteRawValue(text[..length], skipInputValidation: true);
@@ -102,6 +103,7 @@ internal sealed class DecimalForm : JsonForm<decimal>
 
     public override void Write(JsonOutput output, decimal value)
     {
+        if (output.IsNormalized) value = WithoutTrailingZeros(value);
         if (value != 0 || !decimal.IsNegative(value))
         {
             output.Writer.WriteNumberValue(value);
@@ -118,6 +120,13 @@ internal sealed class DecimalForm : JsonForm<decimal>
         && IsExact(reader.ValueSpan, value)
             ? value
             : throw new TypeMismatchException(ref reader, typeof(decimal));
+
+    static decimal WithoutTrailingZeros(decimal value)
+    {
+        while (value.Scale > 0 && decimal.Round(value, value.Scale - 1) is var shorter && shorter == value)
+            value = shorter;
+        return value == 0 ? 0 : value;
+    }
 
     // Parsing rounds a text that is too long.
     static bool IsExact(ReadOnlySpan<byte> text, decimal value)

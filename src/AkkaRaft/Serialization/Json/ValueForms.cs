@@ -27,8 +27,11 @@ internal sealed class GuidForm : JsonForm<Guid>
 /// <summary>Writes local times as UTC. Otherwise a node in another time zone would read a different instant.</summary>
 internal sealed class DateTimeForm : JsonForm<DateTime>
 {
-    public override void Write(JsonOutput output, DateTime value) =>
-        output.Writer.WriteStringValue(value.Kind == DateTimeKind.Local ? value.ToUniversalTime() : value);
+    public override void Write(JsonOutput output, DateTime value)
+    {
+        if (value.Kind == DateTimeKind.Local) value = value.ToUniversalTime();
+        output.Writer.WriteStringValue(output.IsNormalized ? DateTime.SpecifyKind(value, DateTimeKind.Utc) : value);
+    }
 
     public override DateTime Read(ref Utf8JsonReader reader, JsonInput input) =>
         reader.TokenType == JsonTokenType.String && reader.TryGetDateTime(out var value)
@@ -44,7 +47,7 @@ internal sealed class DateTimeOffsetForm : JsonForm<DateTimeOffset>
     // "Z" is shorter than "+00:00".
     public override void Write(JsonOutput output, DateTimeOffset value)
     {
-        if (value.Offset == TimeSpan.Zero) output.Writer.WriteStringValue(value.UtcDateTime);
+        if (value.Offset == TimeSpan.Zero || output.IsNormalized) output.Writer.WriteStringValue(value.UtcDateTime);
         else output.Writer.WriteStringValue(value);
     }
 

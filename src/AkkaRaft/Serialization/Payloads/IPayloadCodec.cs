@@ -53,6 +53,10 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnwritableException">As above.</exception>
     ReadOnlyMemory<byte> Canonical(object value) => Encode(value, PayloadFormat.Current.Number).Bytes;
 
+    /// <summary>Like <see cref="Canonical"/>, and <see cref="JsonWriting.IsNormalized"/>.</summary>
+    /// <exception cref="PayloadUnwritableException">As above.</exception>
+    ReadOnlyMemory<byte> Normalized(object value) => Canonical(value);
+
     /// <summary>
     /// Whether a serializer of the application may write a value of this type. Its <see cref="Canonical"/> bytes can
     /// then depend on hash order, and change without a change of <see cref="ShapesOf"/>.
@@ -100,4 +104,7 @@ internal interface IPayloadCodec
 
     /// <summary>Like <see cref="Inspect"/>, for a stored value, and with all types that can be decoded.</summary>
     DecodedPayload InspectStored(Payload payload) => Inspect(payload).AsStored();
+
+    /// <summary>Like <see cref="InspectStored"/>, for a table of this type (see <see cref="RenamedRows"/>).</summary>
+    DecodedPayload InspectRow(Payload payload, Type declared) => InspectStored(payload);
 }

@@ -26,6 +26,9 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     PayloadTypes Own => _own.Value;
 
+    // The bytes must follow the contracts that ShapesOf describes, even if a converter was registered after the start.
+    PayloadCodec Comparing => Own.Contracts == process.Contracts ? _process : Own.Codec;
+
     /// <summary>Registers all types of the machine, before its first entry is applied.</summary>
     public void Admit(IEnumerable<Type> types)
     {
@@ -44,7 +47,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     {
         if (agreed is null) return Own.Codec;
         if (_agreed is not { } known || !ReferenceEquals(known.Agreed, agreed))
-            _agreed = known = new AgreedCodec(agreed, TypesUnder(agreed).Codec);
+            _agreed = known = new AgreedCodec(agreed, TypesUnder(InOwnNames(agreed)).Codec);
         return known.Codec;
     }
 
@@ -53,8 +56,10 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     public Payload Encode(object value, Capabilities readers, int format) =>
         Own.Codec.Encode(value, readers, format);
 
+    // Before format 7, a reader may not recognize the types of a renamed assembly.
     public Payload EncodeState(object state, int format, Capabilities? readers) =>
-        Own.Codec.EncodeState(state, format, readers);
+        Own.Codec.EncodeState(state, format,
+            readers is null || format < Formats.Integrity ? readers : InOwnNames(readers));
 
     public bool AlwaysReadsBack(Type type) => Own.Codec.AlwaysReadsBack(type);
 
@@ -77,9 +82,9 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
             .SetItems(bases.Select(type => KeyValuePair.Create(CasesOf(type), Capabilities.None.Commands)));
     }
 
-    // The bytes must follow the contracts that ShapesOf describes, even if a converter was registered after the start.
-    public ReadOnlyMemory<byte> Canonical(object value) =>
-        (Own.Contracts == process.Contracts ? _process : Own.Codec).Canonical(value);
+    public ReadOnlyMemory<byte> Canonical(object value) => Comparing.Canonical(value);
+
+    public ReadOnlyMemory<byte> Normalized(object value) => Comparing.Normalized(value);
 
     public bool HasCustomSerializer(Type type) =>
         Own.Bound.Exists(bound => bound.IsAssignableTo(type) && !PlainTypes.IsPlain(bound));
@@ -102,7 +107,12 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public DecodedPayload InspectStored(Payload payload) => _process.Inspect(payload).AsStored();
 
+    public DecodedPayload InspectRow(Payload payload, Type declared) => _process.InspectRow(payload, declared);
+
     public object DecodeState(Payload payload) => _process.DecodeState(payload);
+
+    Capabilities InOwnNames(Capabilities agreed) =>
+        MovedTypes.Translate(agreed, Own.All.Types.SelectMany(NamesOf).Concat(_declared.Select(CasesOf)));
 
     static string CasesOf(Type type) => $"~cases of {TypeNames.Of(type)}";
 

@@ -47,7 +47,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public bool Lacks(Type type, Capabilities agreed) => PlainTypes.IsPlain(type)
         ? PayloadTypeClosure.PartsOf(type).Any(part => Lacks(part, agreed))
-        : !types.Admits(type) && NamesOf(type).Any(agreed.Members.ContainsKey);
+        : !types.Admits(type) && NamesOf(type).Any(name => MovedTypes.IsAmong(name, agreed.Members.Keys));
 
     public bool AlwaysReadsBack(Type type) => types.AlwaysReadsBack(type);
 
@@ -121,7 +121,11 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
     }
 
-    public ReadOnlyMemory<byte> Canonical(object value)
+    public ReadOnlyMemory<byte> Canonical(object value) => Canonical(value, isNormalized: false);
+
+    public ReadOnlyMemory<byte> Normalized(object value) => Canonical(value, isNormalized: true);
+
+    ReadOnlyMemory<byte> Canonical(object value, bool isNormalized)
     {
         var type = AdmittedTypeOf(value);
 
@@ -131,7 +135,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             return Write(value, PayloadFormat.Current, readers: null).Bytes;
         try
         {
-            return _json.WriteCanonical(value);
+            return _json.WriteCanonical(value, isNormalized);
         }
         catch (Exception e)
         {
@@ -231,6 +235,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public DecodedPayload Inspect(Payload payload) => Inspect(payload, isState: false);
 
+    public DecodedPayload InspectRow(Payload payload, Type declared) =>
+        RenamedRows.TryRead(payload, declared, types) ?? Inspect(payload).AsStored();
+
     DecodedPayload Inspect(Payload payload, bool isState)
     {
         try
@@ -255,7 +262,12 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             return _json.Read(payload.Bytes, payload.Manifest, isState);
         if (payload.SerializerId == _plainBytesId.Value) return new(payload.Bytes.ToArray());
         if (payload.SerializerId == HyperionPayloadSerializer.Id)
+        {
+            // A leader applies such a command as its admission has decoded it, and the followers must see the same.
+            using var rules = LegacyReading.ForFormat(Formats.First);
             return new(_hyperion.Read(payload.Bytes, payload.Manifest));
+        }
+
         if (!AllowedSerializers().TryGetValue(payload.SerializerId, out var serializer))
         {
             throw new SerializationException(WhyUnsafe(bound => bound.Identifier == payload.SerializerId)
@@ -264,10 +276,15 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
                 + $"{PayloadTypes.HowToRegister("the type")}");
         }
 
-        // Akka loads the type that such a manifest names.
-        if (serializer is not SerializerWithStringManifest && serializer.IncludeManifest
-            && !types.All.AdmitsName(payload.Manifest))
-            throw PayloadTypes.NotRegistered(payload.Manifest);
+        // Akka loads the type that such a manifest names, so it must get the name of the registered type.
+        if (serializer is not SerializerWithStringManifest && serializer.IncludeManifest)
+        {
+            var name = TypeNames.Of(
+                types.All.Find(payload.Manifest) ?? throw PayloadTypes.NotRegistered(payload.Manifest));
+            if (name != payload.Manifest && !LegacyReading.HasNoFallbacks)
+                payload = new Payload(payload.SerializerId, name, payload.Bytes);
+        }
+
         var value = BoundSerializers.Read(system, serializer, payload)
             ?? throw new SerializationException("there is no object in the bytes");
         return types.Admits(value.GetType())

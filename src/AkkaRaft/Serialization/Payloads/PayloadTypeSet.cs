@@ -16,6 +16,10 @@ internal sealed class PayloadTypeSet
     // Caches Find, only for the spelling that this library writes, because there are infinitely many others.
     readonly ConcurrentDictionary<string, Type> _found = new();
 
+    // The same types by their names without an assembly, and the results of Find that may depend on those.
+    readonly Lazy<ILookup<string, Type>> _byBareName;
+    readonly ConcurrentDictionary<string, Type?> _moved = new();
+
     readonly bool _hasStandardConverters;
 
     public PayloadTypeSet(IEnumerable<Type> types) : this(types, TypeChanges.InSourceOnly, false)
@@ -44,6 +48,7 @@ internal sealed class PayloadTypeSet
         }
 
         _named = named.ToFrozenDictionary();
+        _byBareName = new(() => _named.ToLookup(one => MovedTypes.BareName(one.Key), one => one.Value));
         foreach (var type in Types.Where(type => changes.FormerNames(type).Any()))
             _found.TryAdd(TypeNames.WithFormer(type, changes), type);
     }
@@ -69,19 +74,29 @@ internal sealed class PayloadTypeSet
     public bool AdmitsName(string name) => Find(name) is not null;
 
     /// <summary>The admitted type with this current or former name, or null. Never loads a type.</summary>
+    /// <remarks>If no type has the name, the only one that differs just in its assembly is taken.</remarks>
     public Type? Find(string name)
     {
         if (_found.TryGetValue(name, out var known)) return known;
+        if (LegacyReading.HasNoFallbacks) return Find(name, Named);
+        if (_moved.TryGetValue(name, out known)) return known;
+        known = Find(name, Named) ?? Find(name, NamedInAnyAssembly);
+        if (_moved.Count < MaxCached) _moved.TryAdd(name, known);
+        return known;
+    }
+
+    Type? Find(string name, Func<string, Type?> named)
+    {
         if (name.Contains(TypeNames.Former, StringComparison.Ordinal))
-            return name.Split(TypeNames.Former).Select(Find).FirstOrDefault(found => found is not null);
-        var type = TypeNames.Parse(name) is { } parsed ? Resolve(parsed) : null;
+            return name.Split(TypeNames.Former).Select(one => Find(one, named)).OfType<Type>().FirstOrDefault();
+        var type = TypeNames.Parse(name) is { } parsed ? Resolve(parsed, named) : null;
         if (type is null || !Admits(type)) return null;
         if (_found.Count < MaxCached && TypeNames.Of(type) == name) _found.TryAdd(name, type);
         return type;
     }
 
     /// <summary>
-    /// The error for a name that <see cref="Find"/> does not know. The location reads like " of Order.Lines".
+    /// The error for a name that <see cref="Find(string)"/> does not know. The location reads like " of Order.Lines".
     /// </summary>
     public SerializationException Unknown(string name, string location = "")
     {
@@ -99,24 +114,24 @@ internal sealed class PayloadTypeSet
     {
         if (name.IsArray) return PartUnknown(name.GetElementType());
         if (!name.IsConstructedGenericType) return name;
-        return name.GetGenericArguments().FirstOrDefault(part => Resolve(part) is null) is { } unknown
-            ? PartUnknown(unknown) : name;
+        return name.GetGenericArguments().FirstOrDefault(part => Resolve(part, NamedInAnyAssembly) is null)
+            is { } unknown ? PartUnknown(unknown) : name;
     }
 
-    Type? Resolve(TypeName name)
+    Type? Resolve(TypeName name, Func<string, Type?> named)
     {
         if (name.IsPointer || name.IsByRef || name.IsVariableBoundArrayType && name.GetArrayRank() == 1) return null;
         var comparable = TypeNames.Comparable(name);
-        if (Named(comparable) is { } known) return known;
+        if (named(comparable) is { } known) return known;
         if (name.IsArray)
         {
-            var element = Resolve(name.GetElementType());
+            var element = Resolve(name.GetElementType(), named);
             return name.IsSZArray ? element?.MakeArrayType() : element?.MakeArrayType(name.GetArrayRank());
         }
 
         if (!name.IsConstructedGenericType) return null;
-        var definition = Named(TypeNames.Comparable(name.GetGenericTypeDefinition()));
-        var arguments = name.GetGenericArguments().Select(Resolve).ToArray();
+        var definition = named(TypeNames.Comparable(name.GetGenericTypeDefinition()));
+        var arguments = name.GetGenericArguments().Select(argument => Resolve(argument, named)).ToArray();
         return definition is not { IsGenericTypeDefinition: true } || arguments.Contains(null)
             ? null
             : definition.ClosedOrNull(arguments!);
@@ -124,4 +139,7 @@ internal sealed class PayloadTypeSet
 
     Type? Named(string comparable) =>
         _named.GetValueOrDefault(comparable) ?? PlainTypes.Named(comparable) ?? StandardConverters.Named(comparable);
+
+    Type? NamedInAnyAssembly(string comparable) => Named(comparable)
+        ?? (_byBareName.Value[MovedTypes.BareName(comparable)].Distinct().ToList() is [var only] ? only : null);
 }

@@ -62,6 +62,7 @@ internal sealed class EntryApplier(
 
         Activity.Begin(MachineWork.Entry, entry.Index.Value);
         state.Advance(entry);
+        using var rules = LegacyReading.ForFormat(entry.Moment.Format);
         object? result = null;
         var ended = entry switch
         {

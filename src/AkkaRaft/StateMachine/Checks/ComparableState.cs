@@ -27,6 +27,7 @@ internal readonly record struct ComparedRow(string Table, ReadOnlyMemory<byte> K
     /// </summary>
     public static CanonicalBytes OfTransactional(Payload stored, IPayloadCodec codec)
     {
+        using var rules = LegacyReading.ForComparison();
         try
         {
             var read = codec.Inspect(stored);

@@ -55,6 +55,7 @@ internal static class SnapshotLayout
         var saved = Parser<Proto.SavedSessions>.Read(await ReadMessage(reader, "its sessions"));
         WireChecks.Version(saved.Version);
         (group.Format, group.IsTransactional) = ((int)saved.Version, saved.IsTransactional);
+        reader.Format = group.Format;
         group.Clock = EntryFormat.Time(saved.ClockMs);
         group.WallClock = EntryFormat.Time(saved.Version < Formats.GroupClock ? saved.ClockMs : saved.WallMs);
         group.Agreed = saved.Agreed is { } agreed ? EntryFormat.Read(agreed) : null;

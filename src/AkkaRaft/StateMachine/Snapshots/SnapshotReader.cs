@@ -19,6 +19,9 @@ internal sealed class SnapshotReader(
     long _length;
     bool _ended;
 
+    /// <summary>The format of the snapshot's last entry, once the sections have been read.</summary>
+    public int Format { get; set; }
+
     /// <summary>The snapshot's table file, if it can be used in place. Known once the header was read.</summary>
     public Func<TableVersion?> OnDisk { get; init; } = () => null;
 

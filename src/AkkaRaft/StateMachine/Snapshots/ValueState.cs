@@ -54,6 +54,7 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
         var bytes = await reader.Read(header.StateLength, "its state");
         await reader.RequireEnd();
         var stored = new Payload(header.Serializer, WireChecks.Manifest(header.Manifest), bytes);
+        using var rules = LegacyReading.ForFormat(reader.Format);
         var read = codec.DecodeState(stored);
         if (FlattenedValues.Includes(stored, read, typeof(T)))
             read = FlattenedValues.Recover(stored, typeof(T), codec) ?? read;

@@ -222,6 +222,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         List<StoredTable> declared = [.. _tables.Values.Where(table => table.ValueType is not null)];
         TableImage[] images = [.. declared.Select(table => ToCompare(table, codec))];
         var isTransactional = state.IsTransactional;
+        var typeOf = declared.ToDictionary(table => table.Name, table => table.ValueType!);
         return new ComparableState(
             ComparableState.ContractsOf(codec, Types,
                 declared.Select(table => $"{table.Name} {table.KeyShape} {TypeNames.Of(table.ValueType!)}")),
@@ -229,7 +230,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
                 () => TableImage.ValueOf(row, image.Forms) is var stored && isTransactional && IsSerialized(stored)
                     ? ComparedRow.OfTransactional(stored, codec)
-                    : Decode(stored, codec)))));
+                    : Decode(stored, codec, typeOf[image.Name])))));
     }
 
     // A cell's initial value is not stored, but handlers and queries see it, so it is compared too. Not in a
@@ -293,8 +294,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         {
             var stored = table.ValueOf(row);
             TryDecode(stored, type, out _);
-            if (state.IsTransactional && IsSerialized(stored) && Codec.InspectStored(stored).Unknown is { } unknown)
-                RestoredGap ??= BuildGap.Of(unknown);
+            if (state.IsTransactional && IsSerialized(stored) && Codec.InspectRow(stored, type).Unknown is { } members)
+                RestoredGap ??= BuildGap.Of(members);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
@@ -306,7 +307,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     Payload Encode(StoredTable table, object value)
     {
-        var stored = Values.Write(value, borrows: true);
+        var stored = RenamedRows.Marked(Values.Write(value, borrows: true), value, table.ValueType!, state.Format);
         if (!Values.MustReadBackRow(stored, value)) return stored;
         try
         {
@@ -323,15 +324,15 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     static bool IsSerialized([NotNullWhen(true)] Payload? stored) =>
         stored is not null && ValueForm.Of(stored) != ValueForm.Bytes;
 
-    static object? Decode(Payload? stored, IPayloadCodec codec) =>
-        IsSerialized(stored) ? codec.Decode(stored) : stored?.Bytes.ToArray();
+    static object? Decode(Payload? stored, IPayloadCodec codec, Type type) =>
+        IsSerialized(stored) ? codec.InspectRow(stored, type).Value : stored?.Bytes.ToArray();
 
     /// <returns>False for a value that is also a sequence, of which log format 5 stored only the elements.</returns>
     bool TryDecode(Payload? stored, Type type, out object? value)
     {
         value = scope.Transaction is { } transaction && IsSerialized(stored)
-            ? transaction.Read(Codec.InspectStored(stored))
-            : Decode(stored, Codec);
+            ? transaction.Read(Codec.InspectRow(stored, type))
+            : Decode(stored, Codec, type);
         if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) value = new ReadOnlyMemory<byte>(bytes);
         if (type.IsInstanceOfType(value) || (value is null && ContractMember.CanBeNull(type))) return true;
         value = value is not null && FlattenedValues.Includes(stored!, value, type)

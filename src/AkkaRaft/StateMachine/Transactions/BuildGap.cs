@@ -25,9 +25,9 @@ internal sealed record BuildGap(string Why)
     public bool MayBeClosedBy(Capabilities other, Capabilities mine)
     {
         if (Members.Count > 0) return Members.All(member => other.MembersOf(member.Type).Contains(member.Name));
-        if (Command is not null && !other.Commands.Contains(Command)) return false;
-        if (Query is not null && !other.Members.ContainsKey(Query)) return false;
-        return (Command is not null && !mine.Commands.Contains(Command)) || MayReadMore(other, mine);
+        if (Command is not null && !MovedTypes.IsAmong(Command, other.Commands)) return false;
+        if (Query is not null && !MovedTypes.IsAmong(Query, other.Members.Keys)) return false;
+        return (Command is not null && !MovedTypes.IsAmong(Command, mine.Commands)) || MayReadMore(other, mine);
     }
 
     /// <param name="body">A client's command or query.</param>

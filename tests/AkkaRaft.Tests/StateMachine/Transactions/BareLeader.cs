@@ -31,8 +31,10 @@ internal sealed class BareLeader
 
     /// <param name="types">The registry of its process.</param>
     /// <param name="declares">False for a build that has none of the tables, types and handlers.</param>
-    public BareLeader(PayloadTypes types, bool declares = true)
+    /// <param name="format">The format in which its group begins.</param>
+    public BareLeader(PayloadTypes types, bool declares = true, int format = Formats.Newest)
     {
+        Format = format;
         var machine = new MachineDefinition(GetType()) { TransactionsSince = 1 };
         var store = _store = new TableStore(Scope, State, 1);
         machine.Add(store);
@@ -74,12 +76,14 @@ internal sealed class BareLeader
 
     public TimeSpan GroupClock { get; set; }
 
+    public int Format { get; set; }
+
     /// <summary>The entries that were evaluated, and that the machine has not applied.</summary>
     public List<LogEntry> Unapplied { get; } = [];
 
     public List<LogEntry> Log { get; } = [];
 
-    LogMoment Moment => new(Formats.Newest, GroupClock);
+    LogMoment Moment => new(Format, GroupClock);
 
     public void Spend(TimeSpan time) => _time.Ticks += time.Ticks;
 

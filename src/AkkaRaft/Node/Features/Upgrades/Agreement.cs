@@ -18,7 +18,10 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     Configuration? _members;
     Capabilities? _readers;
     Term _evaluatedIn = Term.Zero;
+
+    // The agreement in this build's names. Agreed has the names of the log.
     Capabilities? _agreed;
+    bool _translatesNames;
     (Term Term, Capabilities Gained) _proposed = (Term.Zero, Capabilities.None);
 
     public Capabilities Mine => mine.Capabilities;
@@ -26,11 +29,11 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <summary>The agreement as of the last applied entry.</summary>
     public Capabilities? Agreed
     {
-        get => _agreed;
+        get;
         set
         {
-            if (ReferenceEquals(_agreed, value)) return;
-            _agreed = value;
+            if (ReferenceEquals(field, value)) return;
+            (field, _agreed) = (value, InOwnNames(value));
             ClearCaches();
         }
     }
@@ -46,10 +49,23 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         ? Formats.SelfRepair
         : _agreed is null ? Formats.First : Formats.Upgrades;
 
+    /// <summary>
+    /// From format 7 on, all members recognize a type in a renamed assembly, so its names count as one. An older member
+    /// would stop at a command with the other name.
+    /// </summary>
+    public void OnFormatApplied(int format)
+    {
+        if (_translatesNames || format < Formats.Integrity) return;
+        _translatesNames = true;
+        _agreed = InOwnNames(Agreed);
+        foreach (var (node, known) in _announced.ToList())
+            _announced[node] = (known.Incarnation, InOwnNames(known.Capabilities));
+        ClearCaches();
+    }
+
     public void OnHandshake(PeerHeader from, Capabilities? capabilities)
     {
-        // Equal builds share one instance, so that they can be told apart by reference.
-        _announced[from.From] = (from.Incarnation, Mine.Equals(capabilities) ? Mine : capabilities);
+        _announced[from.From] = (from.Incarnation, InOwnNames(capabilities));
         ClearCaches();
     }
 
@@ -82,7 +98,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
             common = common.Intersect(known);
         }
 
-        if (_agreed is not null && common.IsWithin(_agreed)) return null;
+        if (Agreed is not null && common.IsWithin(Agreed)) return null;
         if (_proposed.Term == term && common.IsWithin(_proposed.Gained)) return null;
         _proposed = (term, common);
         return common;
@@ -199,6 +215,14 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         return $"{unreadable.InnerException!.Message}: {string.Join(", ", others.Select(id => $"node {id}"))}. This "
             + $"{type} was definitely not applied. When all nodes have one version, the group takes such commands by "
             + "itself.";
+    }
+
+    // Equal builds share one instance, so that they can be told apart by reference.
+    Capabilities? InOwnNames(Capabilities? other)
+    {
+        if (other is not null && _translatesNames)
+            other = MovedTypes.Translate(other, Mine.Commands.Concat(Mine.Members.Keys));
+        return Mine.Equals(other) ? Mine : other;
     }
 
     void UseConfiguration(Configuration members)

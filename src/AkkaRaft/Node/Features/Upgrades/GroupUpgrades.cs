@@ -23,8 +23,11 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
 
     public void Start() => context.Machine.Version = agreement.Mine.Version;
 
-    public void OnApplied(EntriesApplied applied) =>
+    public void OnApplied(EntriesApplied applied)
+    {
         (agreement.Agreed, agreement.IsTransactional) = (applied.Agreed, applied.IsTransactional);
+        agreement.OnFormatApplied(node.State.MomentOf(node.State.Applied).Format);
+    }
 
     public void OnRestored(SnapshotRestored restored) =>
         (agreement.Agreed, agreement.IsTransactional) = (restored.Agreed, restored.IsTransactional);

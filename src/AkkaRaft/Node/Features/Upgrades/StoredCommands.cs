@@ -85,8 +85,9 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         if (PayloadReference.In(command) is { } large)
         {
             var name = TypeNames.CurrentIn(command.Manifest);
-            return large.SerializerId != Serialization.Json.JsonPayloadSerializer.Id || _mine.Commands.Overlaps(
-                command.Manifest.Split(TypeNames.Former).Select(TypeNames.CurrentIn)) ? null : NoHandler(name);
+            return large.SerializerId != Serialization.Json.JsonPayloadSerializer.Id
+                || command.Manifest.Split(TypeNames.Former).Any(one => MovedTypes.IsAmong(one, _mine.Commands))
+                    ? null : NoHandler(name);
         }
 
         try
@@ -94,8 +95,8 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
             var type = codec.Decode(command).GetType();
             return _types.Contains(type) ? null : NoHandler(type.ToString());
         }
-        catch (PayloadUnreadableException) when (!_types.Any(
-            type => TypeNames.Of(type) == TypeNames.CurrentIn(command.Manifest)))
+        catch (PayloadUnreadableException) when (
+            !MovedTypes.IsAmong(TypeNames.CurrentIn(command.Manifest), _types.Select(TypeNames.Of)))
         {
             return NoHandler(TypeNames.CurrentIn(command.Manifest));
         }
