@@ -31,38 +31,36 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
     /// <summary>Records an operation's duration and outcome. The error is null for an answer.</summary>
     public void Ended(Operation operation, Exception? error)
     {
-        EndTrace(operation, error);
+        EndTrace((operation as CommandOrQuery)?.Span, error);
         TimeSpan? began = operation.Deadline != TimeSpan.MaxValue ? operation.Deadline - operation.Timeout
             : _endless.Remove(operation, out var since) ? since : null;
-        if (RaftMeter.Operations.Enabled && began is { } then) Record(settings, operation, error, clock.Now - then);
+        if (RaftMeter.Operations.Enabled && began is { } then && operation is CommandOrQuery call)
+            Record(settings, call.IsCommand, error, clock.Now - then);
     }
 
     /// <summary>Records an operation that was refused because the client is closed or at its limits.</summary>
-    public static void Refused(RaftClientSettings settings, Operation operation, Exception error)
+    public static void Refused(RaftClientSettings settings, bool isCommand, Activity? span, Exception error)
     {
-        EndTrace(operation, error);
-        if (RaftMeter.Operations.Enabled) Record(settings, operation, error, TimeSpan.Zero);
+        EndTrace(span, error);
+        if (RaftMeter.Operations.Enabled) Record(settings, isCommand, error, TimeSpan.Zero);
     }
 
-    static void EndTrace(Operation operation, Exception? error)
+    static void EndTrace(Activity? span, Exception? error)
     {
-        if (operation is not CommandOrQuery { Span: { } span }) return;
+        if (span is null) return;
         span.SetTag("akkaraft.outcome", OutcomeOf(error));
         if (error is not (null or RequestRefusedException)) span.SetStatus(ActivityStatusCode.Error, error.Message);
         RaftSpans.End(span);
     }
 
-    static void Record(RaftClientSettings settings, Operation operation, Exception? error, TimeSpan took)
-    {
-        if (operation is not CommandOrQuery request) return;
+    static void Record(RaftClientSettings settings, bool isCommand, Exception? error, TimeSpan took) =>
         RaftMeter.Operations.Record(took.TotalSeconds,
         [
             new("akkaraft.cluster", settings.ClusterId.Value),
             new("akkaraft.group", settings.GroupId.Value),
-            new("akkaraft.operation", request.IsCommand ? "command" : "query"),
+            new("akkaraft.operation", isCommand ? "command" : "query"),
             new("akkaraft.outcome", OutcomeOf(error)),
         ]);
-    }
 
     static string OutcomeOf(Exception? error) => error switch
     {

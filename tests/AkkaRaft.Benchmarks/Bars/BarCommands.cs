@@ -9,7 +9,7 @@ internal static class BarCommands
         new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
-            Archive(),
+            Archive(), Overload(),
             Transactions(), FailOver(), Process() };
 
     static Command Recovery()
@@ -66,6 +66,9 @@ internal static class BarCommands
 
     static Command Coordination() => New(OwnBar.Coordination, "Keys, locks and watches, beside etcd.", [],
         (run, _) => CoordinationBar.Measure(run));
+
+    static Command Overload() => New(OwnBar.Overload, "Offers 2 and 10 times the capacity of slow handlers.", [],
+        (run, _) => OverloadBar.Measure(run));
 
     static Command Leases() => New(OwnBar.Leases, "What 1,000 leases of 20 clients cost the leader.", [],
         (run, _) => LeasesBar.Measure(run));

@@ -39,6 +39,8 @@ internal sealed record OwnBar(
     public static OwnBar Coordination { get; } =
         new("coordination", "Keys, locks and watches", 5, 3, CoordinationBar.Measure);
 
+    public static OwnBar Overload { get; } = new("overload", "Overload", 1, 12, OverloadBar.Measure);
+
     public static OwnBar Leases { get; } = new("leases", "Leases", 1, 20, LeasesBar.Measure);
 
     public static OwnBar Persistence { get; } = new("persistence", "Persistence", 5, 3, PersistenceBar.Measure);
@@ -71,7 +73,7 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive];
+        Template, LargeJournal, Archive, Overload];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

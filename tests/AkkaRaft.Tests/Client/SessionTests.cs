@@ -153,7 +153,8 @@ public sealed class SessionTests(ITestOutputHelper output) : ClientTestKit(outpu
             while (Node(1).HasMessages)
             {
                 if (Node(1).ReceiveOne() is not ProposeBatch again) continue;
-                again.Requests.Single().ShouldBe(first);
+                (again.Requests.Single() with { AnswerWithin = first.AnswerWithin })
+                    .ShouldBe(first with { Retry = sent.Count + 1 });
                 sent.Add(tenth);
             }
         }

@@ -12,15 +12,39 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
 
     RaftClientSettings Settings => channel.Settings;
 
-    public async Task<T> Propose<T>(object command, TimeSpan? timeout, CancellationToken cancellation) =>
+    public Task<T> Propose<T>(object command, TimeSpan? timeout, CancellationToken cancellation) =>
+        Refusal<T>(isCommand: true, command, cancellation) ?? Run<T>(command, timeout, cancellation);
+
+    public Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout, CancellationToken cancellation) =>
+        Refusal<RaftResult<T>>(isCommand: true, command, cancellation)
+        ?? RunDetailed<T>(command, timeout, cancellation);
+
+    public Task Propose(object command, TimeSpan? timeout, CancellationToken cancellation) =>
+        Refusal<object>(isCommand: true, command, cancellation) ?? Run(command, timeout, cancellation);
+
+    public Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation) =>
+        Refusal<T>(isCommand: false, query, cancellation) ?? Ask<T>(query, options, timeout, cancellation);
+
+    public Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout,
+        CancellationToken cancellation) => Refusal<RaftResult<T>>(isCommand: false, query, cancellation)
+        ?? AskDetailed<T>(query, options, timeout, cancellation);
+
+    // A full client refuses most calls. Serializing each and throwing would take the CPU that the others need.
+    Task<T>? Refusal<T>(bool isCommand, object? body, CancellationToken cancellation)
+    {
+        if (body is null || cancellation.IsCancellationRequested || channel.Open.WhyFull() is not { } full) return null;
+        OperationMetrics.Refused(Settings, isCommand, OperationMetrics.Trace(Settings, isCommand, body), full);
+        return Task.FromException<T>(full);
+    }
+
+    async Task<T> Run<T>(object command, TimeSpan? timeout, CancellationToken cancellation) =>
         (await Read<T>(await SubmitCommand(command, timeout, cancellation).NoContext(), cancellation).NoContext())
             .Value;
 
-    public async Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout,
-        CancellationToken cancellation) =>
+    async Task<RaftResult<T>> RunDetailed<T>(object command, TimeSpan? timeout, CancellationToken cancellation) =>
         await Read<T>(await SubmitCommand(command, timeout, cancellation).NoContext(), cancellation).NoContext();
 
-    public async Task Propose(object command, TimeSpan? timeout, CancellationToken cancellation)
+    async Task Run(object command, TimeSpan? timeout, CancellationToken cancellation)
     {
         try
         {
@@ -32,12 +56,11 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         }
     }
 
-    public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout,
-        CancellationToken cancellation) =>
+    async Task<T> Ask<T>(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation) =>
         (await Read<T>(await SubmitQuery(query, options, timeout, cancellation).NoContext(), cancellation).NoContext())
             .Value;
 
-    public async Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout,
+    async Task<RaftResult<T>> AskDetailed<T>(object query, ReadOptions options, TimeSpan? timeout,
         CancellationToken cancellation) =>
         await Read<T>(await SubmitQuery(query, options, timeout, cancellation).NoContext(), cancellation).NoContext();
 

@@ -10,6 +10,8 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     readonly Dictionary<long, Operation> _open = [];
     readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly long _origin = time.GetTimestamp();
+    readonly string _fullMessage =
+        ClientErrors.TooMany("max-pending-requests", settings.MaxPendingRequests, settings.MaxPendingRequests).Message;
     List<Operation> _arrived = [];
     long _sequence;
     long _bytes;
@@ -39,14 +41,16 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     /// <summary>Completes when all operations have ended.</summary>
     public Task WhenClosed => _closed.Task;
 
+    /// <summary>The error for a further operation, if there are too many. Without the lock it may be stale.</summary>
+    public OverloadedException? WhyFull() => _open.Count < settings.MaxPendingRequests ? null : new(_fullMessage);
+
     /// <summary>Adds an operation, or throws. True if the actor needs an <see cref="OperationsArrived"/>.</summary>
     public bool Admit(Operation operation)
     {
         lock (_gate)
         {
             if (_isClosed) throw ClientErrors.Closed();
-            if (_open.Count >= settings.MaxPendingRequests)
-                throw ClientErrors.TooMany("max-pending-requests", settings.MaxPendingRequests, _open.Count);
+            if (WhyFull() is { } full) throw full;
             // Large payloads have their own budget, so that they cannot starve small ones. One is always admitted.
             if (_bytes + operation.Size > settings.MaxPendingBytes || (operation.LargeBytes > 0 && _largeBytes > 0
                 && _largeBytes + operation.LargeBytes > settings.MaxPendingBytes))

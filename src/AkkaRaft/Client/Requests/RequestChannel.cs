@@ -112,7 +112,8 @@ internal sealed class RequestChannel
         }
         catch (Exception refused) when (refused is OverloadedException or ClientClosedException)
         {
-            OperationMetrics.Refused(Settings, operation, refused);
+            if (operation is CommandOrQuery call)
+                OperationMetrics.Refused(Settings, call.IsCommand, call.Span, refused);
             throw;
         }
 

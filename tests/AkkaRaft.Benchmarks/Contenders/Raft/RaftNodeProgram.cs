@@ -37,6 +37,7 @@ internal static class RaftNodeProgram
         DeterministicLedger.Name => Props.Create(() => new DeterministicLedger()),
         TransactionalLedger.Name => Props.Create(() => new TransactionalLedger()),
         TransactionalValues.Name => Props.Create(() => new TransactionalValues()),
+        SlowMachine.Name => Props.Create(() => new SlowMachine()),
         _ => Props.Create(() => new ValueMachine()),
     };
 }
