@@ -20,6 +20,6 @@ public sealed class RaftHostingOptions
     }
 
     /// <summary>Whether the host stops, with exit code 1, when a node has failed permanently. Default true.</summary>
-    /// <remarks>Only a new process can start the node again.</remarks>
+    /// <remarks>That includes a handler that never returns. Only a new process can start the node again.</remarks>
     public bool StopHostWithNode { get; set; } = true;
 }

@@ -214,6 +214,7 @@ public sealed class Raft : IExtension
             trace = OpenTrace(settings);
             var (activity, hooks) = (new NodeActivity(), NodeSetup.Of(_system));
             AccessControl.Of(_system)?.AddNode(settings.GroupId, settings.NodeId);
+            var liveness = new MachineLiveness(settings);
             var node = RaftNode.Props(new RaftNodeOptions
             {
                 Settings = settings,
@@ -236,6 +237,7 @@ public sealed class Raft : IExtension
                 Addresses = stores.Addresses,
                 Activity = activity,
                 Marker = marker,
+                Liveness = liveness,
                 OtherGroups = () => _groups.WithAutoJoin(except: settings.GroupId),
                 Discovery = ContactDiscovery.Of(_system, settings.Discovery, settings.PathOf(SettingKeys.Discovery)),
                 Claim = stores.Claim,
@@ -249,7 +251,7 @@ public sealed class Raft : IExtension
                 ArchiveBytes = archiveBytes,
             });
             var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,
-                new NodeFiles(trace, marker, stores));
+                new NodeFiles(trace, marker, stores), liveness);
             GroupShutdown.Register(_system, group);
             return group;
         }

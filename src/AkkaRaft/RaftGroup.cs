@@ -12,10 +12,11 @@ public sealed class RaftGroup
     readonly IActorRef _group;
 
     internal RaftGroup(ExtendedActorSystem system, RaftSettings settings, string address, Props node,
-        NodeActivity activity, IDisposable? storage)
+        NodeActivity activity, IDisposable? storage, MachineLiveness liveness)
     {
         System = system;
         Settings = settings;
+        Liveness = liveness;
         var ready = new TaskCompletionSource<RaftNodeReady>(TaskCreationOptions.RunContinuationsAsynchronously);
         var stopped = new TaskCompletionSource<RaftNodeStopped>(TaskCreationOptions.RunContinuationsAsynchronously);
         WhenReady = ready.Task;
@@ -38,6 +39,8 @@ public sealed class RaftGroup
     }
 
     internal ActorSystem System { get; }
+
+    internal MachineLiveness Liveness { get; }
 
     /// <summary>The settings of the node.</summary>
     public RaftSettings Settings { get; }

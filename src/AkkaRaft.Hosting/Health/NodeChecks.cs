@@ -37,14 +37,14 @@ internal static class NodeChecks
             node is { WhenStopped.IsCompleted: false } ? declared.Declaration.Archiver?.Problem : null)),
         HealthStatus.Degraded, ["raft", "archive"], Timeout);
 
-    /// <summary>Fails if the node has failed permanently, or its actors do not respond.</summary>
+    /// <summary>Fails if the node has failed permanently, does not respond, or has a hung state machine.</summary>
     static async Task<string?> WhyNotLive(RaftGroup? node, CancellationToken cancellationToken)
     {
         if (node is null) return null;   // the host is about to start it
         await node.GetProgress(cancellationToken).NoContext();
         return node.WhenStopped.IsCompleted && (await node.WhenStopped.NoContext()).Cause is { } cause
             ? $"Node {node.Settings.NodeId} has stopped: {cause.Message}"
-            : null;
+            : node.Liveness.WhyHung;
     }
 
     static async Task<string?> WhyOperatorIsNeeded(RaftGroup? node, CancellationToken cancellationToken) =>

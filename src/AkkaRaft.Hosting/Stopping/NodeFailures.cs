@@ -9,7 +9,12 @@ internal sealed class NodeFailures(
 {
     public async Task Watch(RaftGroup group)
     {
-        if (await group.WhenStopped.NoContext() is not { Cause: { } cause } || !options.StopHostWithNode) return;
+        // A node whose handler never returns cannot stop, because its state machine's actor never ends.
+        var hung = group.Liveness.WhenGivenUp;
+        var cause = await Task.WhenAny(group.WhenStopped, hung).NoContext() == hung
+            ? new TimeoutException(await hung.NoContext())
+            : (await group.WhenStopped.NoContext()).Cause;
+        if (cause is null || !options.StopHostWithNode) return;
         log.LogCritical(cause, "The host is stopping because node {Node} of group {Group} has failed permanently.",
             group.Settings.NodeId, group.Settings.GroupId);
         if (Environment.ExitCode == 0) Environment.ExitCode = 1;

@@ -40,7 +40,7 @@ internal sealed record CommandFailure(FailureEffect Effect, string Type, string 
     public int Size => Encoding.UTF8.GetByteCount(Type) + Encoding.UTF8.GetByteCount(Message);
 
     public static CommandFailure Of(FailureEffect effect, Exception thrown) =>
-        new(effect, Short(thrown.GetType().ToString()), Short(thrown.Message));
+        new(effect, Short(UserErrors.TypeOf(thrown).ToString()), Short(UserErrors.MessageOf(thrown)));
 
     // Through UTF-8, so that half a surrogate pair reads the same here as after serialization.
     static string Short(string? text) => Encoding.UTF8.GetString(

@@ -51,6 +51,7 @@ internal sealed class MachineDriver(NodeContext context)
             Time = context.Options.Time,
             Activity = Activity,
             FailsCommands = context.Settings.OnHandlerError == RaftHandlerError.FailCommand,
+            MaxAnswerBytes = Math.Max(context.Settings.AppendMaxBytes, context.Settings.MaxPayloadSize),
             TablesOnDisk = context.Settings.TableStore == RaftTableStore.Disk,
         }, context.Self);
     }

@@ -97,7 +97,7 @@ internal sealed class NodeFeatures
             Doubt,
             Resync,
             // DelayStop: the outbox appends its last entries before the final snapshot is taken.
-            new NodeActions(context, node, proposals, peers, hints, upgrades, types, retained.SurvivedAttempts),
+            new NodeActions(context, node, proposals, peers, hints, upgrades, types, fatal, retained.SurvivedAttempts),
             new ExtraSnapshots(context, node, requests, failures),
             // OnRestored: steps the core, after all others have adopted the restored state.
             Snapshots,

@@ -23,6 +23,8 @@ internal sealed record RaftNodeOptions
 
     public Props? SnapshotStore { get; init; }
 
+    public MachineLiveness? Liveness { get; init; }
+
     public bool HasSnapshotFiles { get; init; }
 
     public string SnapshotPath { get; init; } = "";

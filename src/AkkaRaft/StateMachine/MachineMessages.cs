@@ -20,6 +20,9 @@ internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerif
 
     public bool TablesOnDisk { get; init; }
 
+    /// <summary>The largest answer to a query that the node can send.</summary>
+    public int MaxAnswerBytes { get; init; } = int.MaxValue;
+
     public MachineActivity Activity { get; init; } = new();
 }
 
@@ -170,6 +173,9 @@ internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Paylo
 {
     /// <summary>Whether the error is the message of a <see cref="RequestRefusedException"/>.</summary>
     public bool IsRefusal { get; init; }
+
+    /// <summary>Whether the error is that the answer exceeds the size limit.</summary>
+    public bool IsTooLarge { get; init; }
 
     /// <summary>In a transactional group: set if the error is a row that this build cannot read.</summary>
     public BuildGap? Gap { get; init; }

@@ -337,7 +337,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
-            return new SnapshotNotCaptured(at, cause);
+            return new SnapshotNotCaptured(at, UserErrors.Capture(cause));
         }
     }
 
@@ -373,7 +373,8 @@ public abstract partial class RaftStateMachine : UntypedActor
         {
             throw new RaftNodeException(RaftNodeFailure.SnapshotUnreadable,
                 $"The snapshot at {last} in {restore.Location} cannot be restored by the state machine {GetType()}: "
-                + $"{cause.Message} {SnapshotErrors.RemediesOf(cause)}", cause);
+                + $"{UserErrors.MessageOf(cause)} {SnapshotErrors.RemediesOf(cause)}",
+                UserErrors.Restore(UserErrors.Capture(cause)));
         }
 
         _activity.End();

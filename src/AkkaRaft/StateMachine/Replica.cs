@@ -29,7 +29,7 @@ internal sealed class Replica
         };
         _evaluator = new(() => new BatchEvaluator(machine, state, start,
             new CommandEvaluator(machine, scope, state, start, actions)));
-        Queries = new QueryRunner(machine, state, start.Codec);
+        Queries = new QueryRunner(machine, state, start.Codec, start.MaxAnswerBytes);
         QueryTurn = new QueryTurn(Queries, start);
     }
 
@@ -136,7 +136,8 @@ internal sealed class Replica
         }
         catch (Exception cause)
         {
-            return new CapturedState(check, null, $"could not capture its state: {cause.Message}");
+            return new CapturedState(check, null,
+                QuotedError.Short($"could not capture its state: {UserErrors.MessageOf(cause)}"));
         }
     }
 

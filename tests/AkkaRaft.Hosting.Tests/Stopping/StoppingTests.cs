@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Hosting;
 
 namespace AkkaRaft.Hosting.Tests.Stopping;
 
+[Collection(nameof(Environment.ExitCode))]
 public sealed class StoppingTests : HostedTest
 {
     [Theory]

@@ -32,7 +32,7 @@ public sealed class FatalRunTests
             _runs.ShouldBe(2);
             (await client.Propose(new Schedule([]), Patience)).ShouldBeTrue();
             (await TroubleOf(cluster, status => status.Role == RaftRole.Leader))
-                .ShouldContain($"died or hung in one run of the handler of command {typeof(Work)}");
+                .ShouldContain($"two nodes hang in the handler of command {typeof(Work)}");
             return true;
         }
         finally
@@ -42,25 +42,66 @@ public sealed class FatalRunTests
     }
 
     [Fact]
-    public async Task A_periodic_timer_that_blocks_two_leaders_is_held_and_can_be_resumed()
+    public async Task A_periodic_timer_that_blocks_two_leaders_fires_again_when_their_runs_return()
     {
         await using var cluster = new LocalCluster(3, more: ShortStalls);
         var client = await StartBlocking(cluster);
         try
         {
-            await client.Propose(new Schedule(["sweep"]), Patience);
+            await client.Propose(new Schedule(["sweep", "sweep too"]), Patience);
 
-            (await TroubleOf(cluster, status => status.Actions.HeldTimers == 1))
+            (await TroubleOf(cluster, status => status.Machine.Condition == RaftMachineCondition.Healthy))
                 .ShouldContain($"{typeof(Work)} for the timer \"sweep\"");
-            _runs.ShouldBe(2);
+            await Should.ThrowAsync<CommandFailedException>(() => client.Propose(new Work("other"), Patience));
+            _runs.ShouldBe(2, "no timer or command of that type may block the last node");
         }
         finally
         {
             _release.SetResult();
         }
 
-        (await client.ResumeTimers(RaftSelection.Held, Patience)).ShouldBe(1);
         await Eventually.Holds("two firings", () => client.Query(new Done(), timeout: Patience), done => done >= 2);
+        (await client.ListTimers().ToListAsync()).ShouldAllBe(timer => timer.State == RaftActionState.Pending);
+    }
+
+    [Fact]
+    public async Task An_idempotency_key_that_blocks_two_leaders_is_accepted_when_their_runs_return()
+    {
+        await using var cluster = new LocalCluster(3, more: ShortStalls);
+        var client = await StartBlocking(cluster);
+        var command = new Work("a").WithIdempotencyKey("key");
+
+        var refusal = await Record.ExceptionAsync(() => client.Propose(command, Patience));
+        _release.SetResult();
+
+        refusal.ShouldBeOfType<CommandFailedException>();
+        await Eventually.Holds("the key to be accepted",
+            async () => await Record.ExceptionAsync(() => client.Propose(command, Patience)) is null);
+        (await client.Query(new Done(), timeout: Patience)).ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task After_three_fatal_runs_a_type_is_held_until_an_operator_resumes_it()
+    {
+        await using var cluster = new LocalCluster(1);
+        var group = Start(cluster, 1, _ => throw new InsufficientMemoryException());
+        await group.Propose(new Schedule([.. Enumerable.Range(0, 2000).Select(number => $"{number}")],
+            Repeats: false), Patience);
+        for (var stops = 1; stops <= 6; stops++)
+        {
+            await group.WhenStopped.WaitAsync(Patience);
+            await cluster.Stop(1);
+            group = Start(cluster, 1, stops < 6 ? _ => throw new InsufficientMemoryException() : _ => { });
+        }
+
+        (await Should.ThrowAsync<CommandFailedException>(() => group.Propose(new Work("new"), Patience)))
+            .Message.ShouldContain("akkaraft timers resume --held");
+        (await TroubleOf(cluster, status => status.Actions.HeldTimers == 2000))
+            .ShouldContain($"holds all commands of the same type as in the handler of command {typeof(Work)}");
+
+        (await group.Client.ResumeTimers(RaftSelection.Held, Patience)).ShouldBe(2000);
+        await Eventually.Holds("all firings", () => group.Query(new Done(), timeout: Patience), done => done == 2000);
+        await Eventually.Holds("no trouble", () => group.GetStatus(), status => status.Machine.Trouble is null);
     }
 
     [Fact]
@@ -143,7 +184,7 @@ public sealed class FatalRunTests
 
     public sealed record Work(string Name) : IRaftCommand<int>;
 
-    public sealed record Schedule(string[] Timers) : IRaftCommand<bool>;
+    public sealed record Schedule(string[] Timers, bool Repeats = true) : IRaftCommand<bool>;
 
     public sealed record Done : IRaftQuery<int>;
 
@@ -154,12 +195,18 @@ public sealed class FatalRunTests
             var done = Cell("done", 0);
             Command((Work command) =>
             {
-                work(command.Name);
+                // As if the memory had run out in the middle of a write, which stops the node.
+                Scope.TornWrite = (OutOfMemoryException?)Record.Exception(() => work(command.Name));
                 return ++done.Value;
             });
             Command((Schedule schedule) =>
             {
-                foreach (var name in schedule.Timers) Every(TimeSpan.FromMilliseconds(200), name, new Work(name));
+                foreach (var name in schedule.Timers)
+                {
+                    if (schedule.Repeats) Every(TimeSpan.FromMilliseconds(200), name, new Work(name));
+                    else After(TimeSpan.FromMilliseconds(200), name, new Work(name));
+                }
+
                 return true;
             });
             Query((Done _) => done.Value);

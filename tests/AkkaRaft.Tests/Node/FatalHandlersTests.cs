@@ -6,6 +6,8 @@ namespace AkkaRaft.Tests.Node;
 
 public sealed class FatalHandlersTests : IDisposable
 {
+    const long Pay = 42;
+
     static readonly NodeId Peer = new("2");
     static readonly HandlerDeath Seven = new(7, "the handler of command Pay");
 
@@ -25,7 +27,7 @@ public sealed class FatalHandlersTests : IDisposable
         _fatal.OnReport(Peer, [Seven]);
         _fatal.OnReport(Peer, [Seven]);
 
-        _fatal.Runs.ShouldBeEmpty();
+        _fatal.Withheld.FatalRuns.ShouldBeEmpty();
         _fatal.Problem.ShouldBeNull();
     }
 
@@ -35,10 +37,10 @@ public sealed class FatalHandlersTests : IDisposable
         DieIn(7);
         _fatal.OnReport(Peer, [Seven]);
 
-        _fatal.Runs.ShouldBe([7]);
+        _fatal.Withheld.FatalRuns.ShouldBe([7]);
         _fatal.Problem!.ShouldContain("command System.String for the timer \"sweep\" (node 1, node 2)");
         _fatal.OnReport(Peer, []);
-        _fatal.Runs.ShouldBeEmpty();
+        _fatal.Withheld.FatalRuns.ShouldBeEmpty();
         _fatal.Problem.ShouldBeNull();
     }
 
@@ -61,7 +63,7 @@ public sealed class FatalHandlersTests : IDisposable
         _fatal.OnReport(Peer, [Seven, Seven]);
 
         _fatal.Problem.ShouldBeNull();
-        _fatal.Runs.ShouldBe([7]);
+        _fatal.Withheld.FatalRuns.ShouldBe([7]);
     }
 
     [Fact]
@@ -69,7 +71,7 @@ public sealed class FatalHandlersTests : IDisposable
     {
         foreach (var run in new[] { 7, 9, 11, 7, 9 }) DieIn(run);
 
-        _fatal.Runs.ShouldBe([7, 9], ignoreOrder: true);
+        _fatal.Withheld.FatalRuns.ShouldBe([7, 9], ignoreOrder: true);
     }
 
     [Fact]
@@ -90,7 +92,7 @@ public sealed class FatalHandlersTests : IDisposable
 
         _fatal.Own.ShouldHaveSingleItem();
         DieIn(7);
-        _fatal.Runs.ShouldBe([7]);
+        _fatal.Withheld.FatalRuns.ShouldBe([7]);
     }
 
     [Fact]
@@ -128,6 +130,51 @@ public sealed class FatalHandlersTests : IDisposable
         Start(build: isEdited ? 2 : 1);
 
         _fatal.Own.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_stall_that_has_returned_is_no_death_after_a_later_kill_either()
+    {
+        _activity.Begin(MachineWork.Transaction, 7, typeof(string));
+        _fatal.CountCurrentRun(_activity);
+        _fatal.OnReport(Peer, [Seven]);
+        _fatal.WithdrawReturnedRun().ShouldBeFalse();
+        _fatal.Withheld.Of(7, Pay).ShouldBe(Withholding.WhileHanging);
+
+        _activity.End();
+
+        _fatal.WithdrawReturnedRun().ShouldBeTrue();
+        _fatal.Withheld.Of(7, Pay).ShouldBe(Withholding.None);
+        Kill();
+        _fatal.Own.ShouldBeEmpty();
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Kills_in_different_runs_hold_their_type_only_if_the_runs_had_stalled(bool haveStalled)
+    {
+        for (var run = 1; run <= 11; run += 2)
+        {
+            _activity.Prepare(Pay, new LogIndex(10));
+            _activity.Begin(MachineWork.Transaction, run, typeof(string));
+            if (haveStalled) _fatal.CountCurrentRun(_activity);
+            Kill();
+        }
+
+        _fatal.Withheld.HeldTypes.Contains(Pay).ShouldBe(haveStalled);
+    }
+
+    [Theory, InlineData(10, true), InlineData(11, false)]
+    public void A_resume_forgets_only_earlier_deaths_even_if_they_are_reported_again(long resumedAt, bool isHeld)
+    {
+        HandlerDeath[] deaths =
+            [.. Enumerable.Range(0, 6).Select(i => Seven with { Run = 1 + (i / 2), CommandType = Pay, Applied = 10 })];
+        _fatal.OnReport(Peer, deaths);
+
+        _fatal.OnResumed(new LogIndex(resumedAt));
+        _fatal.OnReport(Peer, deaths);
+        _time.Advance(TimeSpan.FromDays(1));
+
+        (_fatal.Withheld.HeldTypes.Contains(Pay), _fatal.Problem is not null).ShouldBe((isHeld, isHeld));
     }
 
     public void Dispose()

@@ -78,6 +78,18 @@ internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMes
 internal readonly record struct HandlerDeath(long Run, string Handler)
 {
     public const int MaxPerNode = 16;
+
+    /// <summary>A hash of the name of the command's type; 0 if it is unknown, as from release 0.4.</summary>
+    public long CommandType { get; init; }
+
+    /// <summary>The last index that the node had applied before the run; 0 from release 0.4.</summary>
+    public long Applied { get; init; }
+
+    /// <summary>Whether the run was seen to hang. Otherwise its process may have been killed by chance.</summary>
+    public bool HasStalled { get; init; }
+
+    /// <summary>Whether the run has not ended yet. If it returns, its node withdraws the death.</summary>
+    public bool MayReturn { get; init; }
 }
 
 /// <summary>What a node has acknowledged, and therefore must have stored.</summary>

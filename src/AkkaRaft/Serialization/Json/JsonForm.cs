@@ -18,7 +18,7 @@ internal abstract class JsonForm<T> : JsonForm
 
     public abstract T Read(ref Utf8JsonReader reader, JsonInput input);
 
-    public sealed override void WriteObject(JsonOutput output, object? value) => Write(output, (T)value!);
+    public override void WriteObject(JsonOutput output, object? value) => Write(output, (T)value!);
 
     public sealed override object? ReadObject(ref Utf8JsonReader reader, JsonInput input) => Read(ref reader, input);
 }

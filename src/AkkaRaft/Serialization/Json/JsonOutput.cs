@@ -5,7 +5,7 @@ using System.Text.Json;
 namespace AkkaRaft.Serialization;
 
 /// <summary>The state of writing one JSON payload. Instances are reused per thread.</summary>
-internal sealed class JsonOutput
+internal sealed class JsonOutput : IBufferWriter<byte>
 {
     const int MaxReusedCapacity = 64 * 1024;
 
@@ -23,7 +23,7 @@ internal sealed class JsonOutput
     int _depth;
     bool _isExtended;
 
-    JsonOutput() => Writer = new Utf8JsonWriter(_bytes, Options);
+    JsonOutput() => Writer = new Utf8JsonWriter(this, Options);
 
     public Utf8JsonWriter Writer { get; }
 
@@ -106,6 +106,22 @@ internal sealed class JsonOutput
     }
 
     public void Leave() => _depth--;
+
+    // The writer calls this before it asks for more space, and at its end.
+    void IBufferWriter<byte>.Advance(int count)
+    {
+        _bytes.Advance(count);
+        PayloadLimit.Check(_bytes.WrittenCount);
+    }
+
+    // The writer gets the space in portions, or it would fill a doubled buffer before the next check.
+    Memory<byte> IBufferWriter<byte>.GetMemory(int sizeHint)
+    {
+        var free = _bytes.GetMemory(sizeHint);
+        return free[..Math.Min(free.Length, Math.Max(sizeHint, MaxReusedCapacity))];
+    }
+
+    Span<byte> IBufferWriter<byte>.GetSpan(int sizeHint) => _bytes.GetSpan(sizeHint);
 
     static (byte[] Bytes, bool IsExtended) Write<TState>(in JsonWriting writing, int depth, TState state,
         Action<JsonOutput, TState> write)

@@ -67,11 +67,12 @@ internal sealed class KeyedForm<TCollection, T>(
         else
         {
             var written = new byte[value.Count][];
-            var count = 0;
+            var (count, bytes) = (0, 0L);
             foreach (var item in value)
             {
-                written[count++] = output.WriteSeparately(
+                written[count] = output.WriteSeparately(
                     (element, item), static (apart, one) => one.element.Write(apart, one.item));
+                PayloadLimit.Check(bytes += written[count++].Length);
             }
 
             Array.Sort(written, static (one, other) => one.AsSpan().SequenceCompareTo(other));

@@ -36,6 +36,7 @@ internal static class PackedJson
     {
         if (bytes.Length < HeaderLength || bytes.Span[0] != 0) return bytes;
         var length = BinaryPrimitives.ReadUInt32LittleEndian(bytes.Span[1..]);
+        PayloadLimit.Check(length);
         var json = length <= MaxJsonLength ? new byte[length] : null;
         return json is not null && BrotliDecoder.TryDecompress(bytes.Span[HeaderLength..], json, out var written)
             && written == length ? json : throw new SerializationException("its compressed bytes are corrupt");

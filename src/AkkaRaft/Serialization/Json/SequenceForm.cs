@@ -11,8 +11,14 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
     public override void Write(JsonOutput output, TSequence value)
     {
         if (IsDefaultImmutableArray(value)) output.Writer.WriteBooleanValue(false);
-        else if (typeof(T) == typeof(byte)) output.Writer.WriteBase64StringValue(((IEnumerable<byte>)value).ToArray());
         else WriteElements(output, value);
+    }
+
+    // A lazy sequence stands in for its list (see StandIn).
+    public override void WriteObject(JsonOutput output, object? value)
+    {
+        if (value is TSequence exact) Write(output, exact);
+        else WriteElements(output, (IEnumerable<T>)value!);
     }
 
     public override TSequence Read(ref Utf8JsonReader reader, JsonInput input)
@@ -30,8 +36,23 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
     // A default ImmutableArray is neither null nor empty.
     static bool IsDefaultImmutableArray(TSequence value) => value is ImmutableArray<T> { IsDefault: true };
 
-    void WriteElements(JsonOutput output, TSequence value)
+    static void WriteBytes(JsonOutput output, IEnumerable<byte> value)
     {
+        // If Take cuts the sequence short, its base64 exceeds the limit, so a truncated value is never stored.
+        var bytes = value as byte[] ?? (value.TryGetNonEnumeratedCount(out var count) && count < PayloadLimit.Bytes
+            ? value : value.Take(PayloadLimit.Bytes)).ToArray();
+        PayloadLimit.Check(bytes.Length * 4L / 3);
+        output.Writer.WriteBase64StringValue(bytes);
+    }
+
+    void WriteElements<TSource>(JsonOutput output, TSource value) where TSource : IEnumerable<T>
+    {
+        if (typeof(T) == typeof(byte))
+        {
+            WriteBytes(output, (IEnumerable<byte>)value);
+            return;
+        }
+
         output.Writer.WriteStartArray();
         switch (value)
         {

@@ -30,9 +30,13 @@ internal readonly record struct StandIn(object Value, Type Type)
     /// <param name="value">Its type is admitted, or has a base type with a converter, or is a sequence.</param>
     /// <param name="declared">The declared type of its member, or object for a top-level value.</param>
     /// <param name="types">The registry.</param>
+    /// <remarks>Under a <see cref="PayloadLimit"/> a sequence is not copied into its list, because it may be endless.
+    /// It is enumerated while it is written.</remarks>
     public static StandIn? Of(object value, Type declared, PayloadTypes types) =>
         TypeFor(value.GetType(), declared, types) is { } type
-            ? new StandIn(type.IsInstanceOfType(value) ? value : Activator.CreateInstance(type, value)!, type)
+            ? new StandIn(
+                type.IsInstanceOfType(value) || PayloadLimit.IsSet ? value : Activator.CreateInstance(type, value)!,
+                type)
             : null;
 
     /// <summary>Throws if a list would replace an application class that has public members of its own.</summary>

@@ -13,6 +13,7 @@ internal sealed class StringForm : JsonForm<string?>
 
     public override void Write(JsonOutput output, string? value)
     {
+        PayloadLimit.Check(value?.Length ?? 0);
         if (value is null) output.Writer.WriteNullValue();
         else if (!value.AsSpan().ContainsAnyInRange(FirstSurrogate, LastSurrogate))
             output.Writer.WriteStringValue(value);

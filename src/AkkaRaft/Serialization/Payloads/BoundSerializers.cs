@@ -45,8 +45,11 @@ internal static class BoundSerializers
 
     static ReadOnlyMemory<byte> BytesOf(Serializer serializer, object value, PayloadUse use)
     {
+        // Other values can only be measured afterwards, because Akka's serializers return one whole array.
+        if (value is string text) PayloadLimit.Check(text.Length);
         var shared = serializer as IZeroCopySerializer;
         var bytes = shared is null ? serializer.ToBinary(value).AsMemory() : shared.ToMemory(value);
+        PayloadLimit.Check(bytes.Length);
         return use switch
         {
             PayloadUse.Borrowed => bytes,

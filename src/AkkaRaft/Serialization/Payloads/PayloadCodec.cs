@@ -76,7 +76,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         PayloadUse use = PayloadUse.Kept, bool isStored = false)
     {
         ArgumentNullException.ThrowIfNull(value);
-        if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id)
+        if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id
+            && ((byte[])value).Length <= PayloadLimit.Bytes)
             return new Payload(id, "", use == PayloadUse.Borrowed ? (byte[])value : ((byte[])value).AsSpan().ToArray());
         var type = AdmittedTypeOf(value);
         // Akka's string serializer replaces an unpaired surrogate by U+FFFD.
@@ -217,7 +218,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     static PayloadUnwritableException Unwritable(Type type, Serializer serializer, Exception e) => new(
         type, $"An object of type \"{TypeNames.Of(type)}\" cannot be sent or stored: {serializer.GetType().Name} (id "
-            + $"{serializer.Identifier}) cannot write it: {Innermost(e).Message}. Nothing was sent.", e);
+            + $"{serializer.Identifier}) cannot write it: {ReasonOf(e)}. Nothing was sent.", Printable(e));
 
     public object Decode(Payload payload) => Inspect(payload).Value;
 
@@ -252,7 +253,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             throw new PayloadUnreadableException(
                 payload.SerializerId, payload.Manifest,
                 $"A payload of type \"{TypeNames.CurrentIn(payload.Manifest)}\" (serializer {payload.SerializerId}, "
-                + $"{payload.Bytes.Length} bytes) cannot be read: {Innermost(e).Message}. Nothing was changed.", e);
+                + $"{payload.Bytes.Length} bytes) cannot be read: {ReasonOf(e)}. Nothing was changed.", Printable(e));
         }
     }
 
@@ -326,7 +327,14 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     }
 
     // Hyperion wraps the exception for an unregistered type once per level of nesting.
-    static Exception Innermost(Exception e) => e.InnerException is { } inner ? Innermost(inner) : e;
+    static string ReasonOf(Exception e)
+    {
+        while (e.InnerException is { } inner) e = inner;
+        return UserErrors.MessageOf(e);
+    }
+
+    // It may come from a converter, a callback, a constructor or a lazy sequence of the application.
+    static Exception Printable(Exception e) => UserErrors.Restore(UserErrors.Capture(e));
 
     sealed record Alike(Type Type, Capabilities Readers);
 

@@ -30,6 +30,9 @@ internal sealed class ApplyOutput
     /// <summary>How many timers or outbox messages each resume or drop by an operator has selected.</summary>
     public ImmutableList<(EntryId Entry, long Selected)> Orders { get; set; } = [];
 
+    /// <summary>The last entry with which an operator has resumed timers or outbox messages; zero if none.</summary>
+    public LogIndex ResumedAt { get; set; }
+
     /// <summary>Set if an entry could not be applied. The machine's state is then unusable.</summary>
     public Exception? Fault { get; set; }
 }

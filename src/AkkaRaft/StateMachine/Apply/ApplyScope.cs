@@ -26,6 +26,9 @@ internal sealed class ApplyScope
     /// <summary>An error of this node alone. It stops the node even if the handler catches it.</summary>
     public Exception? Fault { get; private set; }
 
+    /// <summary>Set if memory ran out in the middle of a transaction's write, which no rollback can undo.</summary>
+    public OutOfMemoryException? TornWrite { get; set; }
+
     public static EntryRandom RandomOf(LogIndex index)
     {
         if (_running is not { _state: { } state } scope || scope.Entry!.Value.Index != index)

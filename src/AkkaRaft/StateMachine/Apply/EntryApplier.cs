@@ -191,6 +191,7 @@ internal sealed class EntryApplier(
             case ActionOrder order:
                 var selected = order.OfOutbox ? state.Outbox.ApplyOrder(order) : state.Timers.ApplyOrder(order);
                 _output.Orders = _output.Orders.Add((note.Id, selected));
+                if (!order.Drops) _output.ResumedAt = note.Index;
                 break;
         }
 
@@ -255,18 +256,21 @@ internal sealed class EntryApplier(
         // An error that is local to this node must not fail the command, because the other nodes apply it.
         var isLocal = scope.Fault is not null || ProcessFaults.Includes(cause);
         var isRolledBack = !isLocal && form?.TryRollBack() == true;
+        var captured = UserErrors.Capture(cause);
         if (isLocal || !(isRolledBack || FailsCommands))
         {
             throw Fault(entry, type.ToString(), scope.Fault is not null ? cause.Message
-                : $"its handler threw {cause.GetType().Name}: {cause.Message}", cause, isLocal ? ""
+                : $"its handler threw {cause.GetType().Name}: {captured.Message}", UserErrors.Restore(captured),
+                isLocal ? ""
                 : (cause is RequestRefusedException ? " State in fields cannot be rolled back, so refuse a command "
                     + "by its result." : "")
                 + $" Or set akka.raft.{Settings.SettingKeys.OnHandlerError} = fail-command on all nodes: then the "
                 + "command fails, and what its handler changed before it threw stays.");
         }
 
-        var failure = CommandFailure.Of(isRolledBack ? FailureEffect.Unrecorded : FailureEffect.Partial, cause);
-        _output.Thrown = _output.Thrown.Add(new ThrownCommand(entry, type, cause, failure));
+        var failure = CommandFailure.Of(isRolledBack ? FailureEffect.Unrecorded : FailureEffect.Partial, captured);
+        _output.Thrown = _output.Thrown.Add(
+            new ThrownCommand(entry, type, cause is RequestRefusedException ? cause : captured, failure));
         return failure;
     }
 
@@ -278,6 +282,7 @@ internal sealed class EntryApplier(
 
         try
         {
+            using var limit = PayloadLimit.ForReplicas(entry.Moment.Format);
             return new SessionResult(entry.Index, codec.Encode(result, entry.Moment.Format), null);
         }
         catch (Exception cause)
@@ -307,7 +312,8 @@ internal sealed class EntryApplier(
         catch (Exception cause)
         {
             throw Fault(entry, $"the upgrade from version {from} to {state.Version}",
-                $"it threw {cause.GetType().Name}: {cause.Message}", cause);
+                $"it threw {cause.GetType().Name}: {UserErrors.MessageOf(cause)}",
+                UserErrors.Restore(UserErrors.Capture(cause)));
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.IO.MemoryMappedFiles;
+using System.Runtime.InteropServices;
 
 namespace AkkaRaft.StateMachine;
 
@@ -11,8 +12,9 @@ namespace AkkaRaft.StateMachine;
 /// <remarks>
 /// Layout: the running work (8 bytes: its number, and its kind in the lowest byte); the work in which the previous
 /// process ended (8); the last handler's type name (1008); its timer's name (256); the build (8); the running work, if
-/// it is among the deaths already (8); the deaths, each a run (8) and its description (376). Texts are UTF-8, and
-/// zero-terminated.
+/// it is among the deaths already (8); the deaths, each a run (8) and its description (376); the details of each death
+/// and then of the running work: its command type (8), the applied index (8), and whether it has stalled (8). A file of
+/// release 0.4 ends before the details. Texts are UTF-8, and zero-terminated.
 /// </remarks>
 internal sealed class HandlerMarker : IDisposable
 {
@@ -23,12 +25,15 @@ internal sealed class HandlerMarker : IDisposable
     const int CountedAt = 1288;
     const int DeathsAt = 1296;
     const int DeathSize = 384;
-    const int Size = DeathsAt + (HandlerDeath.MaxPerNode * DeathSize);
+    const int DetailsAt = DeathsAt + (HandlerDeath.MaxPerNode * DeathSize);
+    const int DetailSize = 24;
+    const int RunningDetailsAt = DetailsAt + (HandlerDeath.MaxPerNode * DetailSize);
+    const int Size = RunningDetailsAt + DetailSize;
 
-    readonly ConcurrentDictionary<Type, byte[]> _names = [];
+    readonly ConcurrentDictionary<object, byte[]> _names = [];
     readonly string _path;
     readonly MemoryMappedViewAccessor _view;
-    Type? _named;
+    object? _named;
     string? _timer;
 
     /// <param name="path">The file.</param>
@@ -53,7 +58,7 @@ internal sealed class HandlerMarker : IDisposable
         List<HandlerDeath> deaths = [.. DeathsIn(page)];
         if (work == MachineWork.Transaction && HandlerRunId.OutlivesCrash(number)
             && running != BitConverter.ToInt64(page, CountedAt))
-            deaths.Add(new HandlerDeath(number, handler));
+            deaths.Add(DeathOf(number, handler, page.AsSpan(RunningDetailsAt)));
         Deaths = build == BitConverter.ToInt64(page, BuildAt) ? [.. deaths.TakeLast(HandlerDeath.MaxPerNode)] : [];
 
         // Writing the pages allocates their blocks. A store into a sparse page on a full disk would kill the process.
@@ -83,11 +88,11 @@ internal sealed class HandlerMarker : IDisposable
     /// <summary>Whether the node stops because of the running work, which the next start must then find.</summary>
     public bool IsKept { get; set; }
 
-    public void Write(MachineWork work, long number, Type? type, string? timer = null)
+    public void Write(MachineWork work, long number, object? type, string? timer = null)
     {
-        if (type is not null && type != _named)
+        if (type is not null && !type.Equals(_named))
         {
-            var name = _names.GetOrAdd(_named = type, static of => BytesOf(of.ToString(), TimerAt - NameAt));
+            var name = _names.GetOrAdd(_named = type, static of => BytesOf($"{of}", TimerAt - NameAt));
             _view.WriteArray(NameAt, name, 0, name.Length);
         }
 
@@ -100,11 +105,18 @@ internal sealed class HandlerMarker : IDisposable
         _view.Write(0, (number << 8) | (byte)work);
     }
 
-    /// <summary>Replaces the deaths. The last is the running one, and does not count again if it is killed.</summary>
-    public void Store(IReadOnlyList<HandlerDeath> deaths)
+    /// <inheritdoc cref="MachineActivity.Prepare" />
+    public void Prepare(long commandType, long applied)
     {
-        _view.Write(CountedAt, (deaths[^1].Run << 8) | (byte)MachineWork.Transaction);
-        _view.WriteArray(DeathsAt, BytesOf(deaths), 0, Size - DeathsAt);
+        _view.Write(RunningDetailsAt, commandType);
+        _view.Write(RunningDetailsAt + sizeof(long), applied);
+    }
+
+    /// <summary>Replaces the deaths. If the last one is running, it does not count again when it is killed.</summary>
+    public void Store(IReadOnlyList<HandlerDeath> deaths, bool isLastRunning)
+    {
+        _view.Write(CountedAt, isLastRunning ? (deaths[^1].Run << 8) | (byte)MachineWork.Transaction : 0);
+        _view.WriteArray(DeathsAt, BytesOf(deaths), 0, RunningDetailsAt - DeathsAt);
     }
 
     /// <summary>Deletes the file, unless it is kept. Call it after the state machine has stopped.</summary>
@@ -130,17 +142,26 @@ internal sealed class HandlerMarker : IDisposable
 
     static byte[] BytesOf(string text, int size) => [.. Encoding.UTF8.GetBytes(text).Take(size - 1), 0];
 
-    static IEnumerable<HandlerDeath> DeathsIn(byte[] page) => page.Skip(DeathsAt).Chunk(DeathSize)
-        .Select(slot => new HandlerDeath(BitConverter.ToInt64(slot), TextIn(slot.AsSpan(sizeof(long)))))
+    static IEnumerable<HandlerDeath> DeathsIn(byte[] page) => page[DeathsAt..DetailsAt].Chunk(DeathSize)
+        .Select((slot, i) => DeathOf(BitConverter.ToInt64(slot), TextIn(slot.AsSpan(sizeof(long))),
+            page.AsSpan(DetailsAt + (i * DetailSize))))
         .Where(death => death.Run != 0);
+
+    static HandlerDeath DeathOf(long run, string handler, ReadOnlySpan<byte> details)
+    {
+        var numbers = MemoryMarshal.Cast<byte, long>(details);
+        return new(run, handler) { CommandType = numbers[0], Applied = numbers[1], HasStalled = numbers[2] != 0 };
+    }
 
     static byte[] BytesOf(IReadOnlyList<HandlerDeath> deaths)
     {
-        var bytes = new byte[Size - DeathsAt];
+        var bytes = new byte[RunningDetailsAt - DeathsAt];
         for (var i = 0; i < deaths.Count; i++)
         {
             BitConverter.TryWriteBytes(bytes.AsSpan(i * DeathSize), deaths[i].Run);
             BytesOf(deaths[i].Handler, DeathSize - sizeof(long)).CopyTo(bytes, (i * DeathSize) + sizeof(long));
+            MemoryMarshal.AsBytes<long>([deaths[i].CommandType, deaths[i].Applied, deaths[i].HasStalled ? 1 : 0])
+                .CopyTo(bytes.AsSpan(DetailsAt - DeathsAt + (i * DetailSize)));
         }
 
         return bytes;

@@ -29,7 +29,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 {
     volatile int _steps;
     volatile int _taken;
-    Type? _type;
+    object? _type;
     string? _timer;
 
     /// <summary>Changes whenever the machine makes progress.</summary>
@@ -42,6 +42,9 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 
     /// <summary>The entry's index, or the query's read id.</summary>
     public long Number { get; private set; }
+
+    /// <summary>The values of the last <see cref="Prepare"/>.</summary>
+    public (long CommandType, long Applied) Transaction { get; private set; }
 
     /// <summary>Whether the current work has made the node stop.</summary>
     public bool IsAborted { get; private set; }
@@ -61,7 +64,16 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 
     public void OnTaken() => _taken++;
 
-    public void Begin(MachineWork work, long number, Type? type = null, string? timer = null)
+    /// <summary>Records what a <see cref="HandlerDeath"/> in the next transaction would report.</summary>
+    public void Prepare(long commandType, LogIndex applied)
+    {
+        if (Transaction == (commandType, applied.Value)) return;
+        Transaction = (commandType, applied.Value);
+        marker?.Prepare(commandType, applied.Value);
+    }
+
+    /// <summary>Begins some work. The type is a <see cref="Type"/>, or a name if nothing is decoded yet.</summary>
+    public void Begin(MachineWork work, long number, object? type = null, string? timer = null)
     {
         if (IsAborted) return;
         (Work, Number, _type, _timer) = (work, number, type, timer);

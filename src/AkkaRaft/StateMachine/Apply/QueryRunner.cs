@@ -4,7 +4,7 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Answers queries from the current state.</summary>
-internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState state, IPayloadCodec codec)
+internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState state, IPayloadCodec codec, int maxBytes)
 {
     [SuppressMessage("Design", "CA1031",
         Justification = "A query changes nothing, so an exception fails only that query.")]
@@ -31,7 +31,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
             return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {cause.GetType().Name}: "
-                + $"{cause.Message} Nothing was changed.", cause);
+                + $"{UserErrors.MessageOf(cause)} Nothing was changed.", cause);
         }
 
         if (TypedResults.WhyAsync(answer) is { } why)
@@ -40,7 +40,17 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
 
         try
         {
-            return new QueryAnswered(request.ReadId, state.Applied, codec.EncodeAnswer(answer, state.Format), null);
+            using var limit = PayloadLimit.ForMessage(maxBytes);
+            var encoded = codec.EncodeAnswer(answer, state.Format);
+            // An oversized answer is dropped here, because the node gets the answers of a whole batch at once.
+            if (encoded.Size > maxBytes) encoded = EncodedResult.Of(codec, encoded, Formats.Newest, maxBytes);
+            return encoded.Size > maxBytes
+                ? TooLarge(request, $"has {encoded.Size} bytes")
+                : new QueryAnswered(request.ReadId, state.Applied, encoded, null);
+        }
+        catch (PayloadUnwritableException cause) when (PayloadLimit.HasCaused(cause))
+        {
+            return TooLarge(request, "is too large, or has a sequence that never ends");
         }
         catch (Exception cause)
         {
@@ -50,6 +60,11 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
                 + "with PayloadTypes, or answer with a type that can be serialized.", cause);
         }
     }
+
+    QueryAnswered TooLarge(RunQuery request, string what) => new(request.ReadId, state.Applied, null,
+        $"The result {what}; the larger of {Settings.SettingKeys.AppendMaxBytes} and max-payload-size allows "
+        + $"{maxBytes}. Make the result smaller, or raise akka.raft.max-payload-size, up to 16MiB.")
+        { IsTooLarge = true };
 
     QueryAnswered Failed(RunQuery request, string error, Exception? cause = null)
     {

@@ -24,7 +24,18 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         var format = Math.Max(state.Format, Formats.Tables);
         try
         {
+            // A version step that fails stops the node, so a limit would not help it.
+            if (scope.IsUpgrade) return Codec.EncodeStored(value, format, borrows);
+            using var limit = scope.Transaction is null
+                ? PayloadLimit.ForReplicas(state.Format)
+                : new PayloadLimit(TransactionScope.MaxBytes);
             return Codec.EncodeStored(value, format, borrows);
+        }
+        catch (PayloadUnwritableException refused) when (PayloadLimit.HasCaused(refused))
+        {
+            // This fails the transaction, even if its handler catches the exception.
+            scope.Transaction?.Count(TransactionScope.MaxBytes + 1);
+            throw;
         }
         catch (PayloadUnwritableException refused)
             when (IsStrict && refused.InnerException is null or UnregisteredTypeException)

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
@@ -29,10 +30,35 @@ internal sealed class OutboxAttempt(
 
     public CancellationToken Cancellation => cancellation;
 
+    /// <summary>
+    /// Serializes the handler's result. That runs converters and lazy sequences, which may block, so it belongs on the
+    /// handler's thread and under the attempt's timeout.
+    /// </summary>
+    public required Func<object, DeliveryResult> Encode { get; init; }
+
     /// <summary>Reports the outcome to the node, from any thread.</summary>
-    public void End(object? result, Exception? error) =>
-        node.Tell(new AttemptEnded(this, result, error), ActorRefs.NoSender);
+    public void End(object? result, Exception? error) => node.Tell(
+        error is null ? Succeeded(result) : new AttemptEnded(this, null, UserErrors.Capture(error)),
+        ActorRefs.NoSender);
+
+    AttemptEnded Succeeded(object? result)
+    {
+        try
+        {
+            return new AttemptEnded(this, result is null ? null : Encode(result), null);
+        }
+        catch (Exception cause) when (cause is PayloadUnwritableException or PayloadUnreadableException
+            or InvalidOperationException)
+        {
+            // The receiver has acted, and a retry would only repeat that and this mistake.
+            return new AttemptEnded(this, null, UserErrors.Capture(cause), MayRetry: false);
+        }
+    }
 }
 
-internal sealed record AttemptEnded(OutboxAttempt Attempt, object? Result, Exception? Error)
+/// <summary>The command that an outbox handler has returned, as it is written and as it reads back.</summary>
+internal sealed record DeliveryResult(Payload Written, DecodedPayload Read);
+
+internal sealed record AttemptEnded(
+    OutboxAttempt Attempt, DeliveryResult? Result, Exception? Error, bool MayRetry = true)
     : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;

@@ -354,9 +354,17 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     void Write(StateWrite write)
     {
-        if (scope.Transaction is { } transaction) transaction.Write(write, Undo);
-        // An upgrade that fails stops the node, so it needs no undo log, which would hold a second copy of the state.
-        else write.ApplyToTable(scope.IsUpgrade ? null : Undo);
+        try
+        {
+            if (scope.Transaction is { } transaction) transaction.Write(write, Undo);
+            // An upgrade that fails stops the node, so it needs no undo log, which would hold a copy of the state.
+            else write.ApplyToTable(scope.IsUpgrade ? null : Undo);
+        }
+        catch (OutOfMemoryException cause)
+        {
+            scope.TornWrite = cause;
+            throw;
+        }
     }
 
     StoredTable? ForUpgrade(string name) => scope is { IsRunning: true, IsUpgrade: true }

@@ -167,10 +167,19 @@ internal sealed class BatchEvaluator
             : _commands.Run(entry, candidate, rules);
         if (keyed is not null) output.KeyBytes = _keyed.LiveBytes;
         // A withheld run must be committed before the next handler runs, which may end the process too.
-        output.IsBarrier |= outcome.IsFatal;
+        output.IsBarrier |= outcome.Withheld == Withholding.FatalRun;
+        // The hang was reported after this was proposed. The timer stays due, and the message is delivered again.
+        if (outcome.Withheld == Withholding.WhileHanging
+            && proposal.Note is TimerFired or DeliveryEnded { Error: null })
+            return (transaction with { Cause = null, IsSkipped = true }, outcome.Type, null);
         if (outcome.Error is { } error)
-            return outcome.IsFatal ? Withhold(transaction, id, outcome.Type, error)
+        {
+            var (failure, type, report) = outcome.MaySucceedLater ? Withhold(transaction, id, outcome.Type, error)
                 : Fail(transaction, id, outcome.Type, error, kept: null);
+            // A held type may have thousands of timers, so the log does not name each of them.
+            return (failure, type, outcome.Withheld == Withholding.HeldType ? report! with { Kept = null } : report);
+        }
+
         transaction = transaction
             with { Result = outcome.Result, Failure = outcome.KeyFailure, Repeats = outcome.Repeats };
         if (outcome.Gap is not { } gap) return (transaction, outcome.Type, null);

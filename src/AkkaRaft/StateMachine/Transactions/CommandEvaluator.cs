@@ -11,8 +11,11 @@ internal readonly record struct HandlerOutcome(string Type)
 
     public Exception? Error { get; init; }
 
-    /// <summary>Whether the error is that the run is among the <see cref="EvaluationRules.FatalRuns"/>.</summary>
-    public bool IsFatal { get; init; }
+    /// <summary>Set if the error is that the handler was not run.</summary>
+    public Withholding Withheld { get; init; }
+
+    /// <summary>Whether the error is not the handler's own decision, so that a timer or message must be kept.</summary>
+    public bool MaySucceedLater { get; init; }
 
     public BuildGap? Gap { get; init; }
 
@@ -30,6 +33,7 @@ internal sealed class CommandEvaluator(
     readonly TableStore _tables = machine.Tables!;
     readonly TransactionScope _transaction = new();
     (Type? Type, string Name) _lastType;
+    (string? Manifest, long Id) _lastManifest;
 
     /// <summary>The writes of the last run; empty if it did not succeed.</summary>
     public List<StateWrite> Writes => _transaction.Writes;
@@ -49,19 +53,20 @@ internal sealed class CommandEvaluator(
         var mark = _tables.Undo.Count;
         var outcome = new HandlerOutcome(TypeNames.CurrentIn(entry.Command.Manifest));
         // This follows the lookup of an idempotency key: a run that some leader has completed keeps its result.
-        if (rules.FatalRuns.Count > 0 && rules.FatalRuns.Contains(HandlerRunId.Of(candidate.Proposal)))
+        var (run, type) = (HandlerRunId.Of(candidate.Proposal), TypeIdOf(entry.Command.Manifest));
+        if (rules.Withheld.Of(run, type) is var reason and not Withholding.None)
             return outcome with
             {
-                IsFatal = true,
-                Error = new InvalidOperationException("Two leaders have died or hung in this run of the handler, so it "
-                    + "was not run again. Check the handler for a stack overflow, an endless loop, a blocking call, or "
-                    + "running out of memory."),
+                Withheld = reason,
+                MaySucceedLater = true,
+                Error = new InvalidOperationException(WithheldRuns.Explain(reason)),
             };
 
+        start.Activity.Prepare(type, state.Applied);
         scope.Transaction = _transaction;
         try
         {
-            Run(entry, candidate, rules, ref outcome);
+            Run(entry, candidate, run, rules, ref outcome);
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
@@ -73,6 +78,11 @@ internal sealed class CommandEvaluator(
             scope.Transaction = null;
         }
 
+        var error = outcome.Error;
+        // A refusal is never logged, and its class is sealed.
+        if (error is not (null or RequestRefusedException))
+            outcome = outcome
+                with { Error = UserErrors.Capture(error), MaySucceedLater = ProcessFaults.IsOutOfMemory(error) };
         RequireSoundNode(entry, outcome);
         // The handler is not to blame for what happens from here on.
         start.Activity.Begin(MachineWork.Batch, 0);
@@ -85,8 +95,12 @@ internal sealed class CommandEvaluator(
         return outcome with { Result = null };
     }
 
-    void Run(CommandEntry entry, Candidate candidate, EvaluationRules rules, ref HandlerOutcome outcome)
+    void Run(CommandEntry entry, Candidate candidate, long run, EvaluationRules rules, ref HandlerOutcome outcome)
     {
+        var timer = (candidate.Proposal.Note as TimerFired)?.Name;
+        // A stored command has not passed admission, so this build's converters and callbacks may be fatal for it.
+        if (candidate.Proposal.Note is not null)
+            start.Activity.Begin(MachineWork.Transaction, run, outcome.Type, timer);
         object command;
         try
         {
@@ -105,8 +119,7 @@ internal sealed class CommandEvaluator(
         outcome = outcome with { Gap = handler is null ? BuildGap.OfHandler(outcome.Type) : DroppedMembers(rules) };
         if (handler is null || outcome.Gap is not null) return;
 
-        start.Activity.Begin(MachineWork.Transaction, HandlerRunId.Of(candidate.Proposal), command.GetType(),
-            (candidate.Proposal.Note as TimerFired)?.Name);
+        start.Activity.Begin(MachineWork.Transaction, run, command.GetType(), timer);
         scope.Begin(entry, state);
         var result = handler(command);
         start.Observer?.HandlerEvaluated(entry);
@@ -132,12 +145,14 @@ internal sealed class CommandEvaluator(
             throw new InvalidOperationException($"The command failed: {why}.");
         try
         {
+            using var limit = new PayloadLimit(TransactionScope.MaxBytes);
             var encoded = start.Codec.Encode(result, state.Format);
             _transaction.Count(encoded.Size);
             return encoded;
         }
         catch (PayloadUnwritableException cause)
         {
+            if (PayloadLimit.HasCaused(cause)) _transaction.Count(TransactionScope.MaxBytes + 1);
             throw new InvalidOperationException(
                 $"The handler's result cannot be serialized: {QuotedError.WithoutOutcome(cause.Message)}", cause);
         }
@@ -162,15 +177,19 @@ internal sealed class CommandEvaluator(
 
     // These are faults of this node, and must not become a command's outcome. They may also have struck in the middle
     // of a write, so that no rollback can be trusted. The batch is lost with the machine.
+    // A handler that only asked for too much memory is no such fault: no other replica runs it, so it can simply fail.
     void RequireSoundNode(CommandEntry entry, HandlerOutcome outcome)
     {
         if (_tables.Disk?.Fault is { } unreadable) throw new Storage.TablesUnreadableException(unreadable);
-        if (!ProcessFaults.IsOutOfMemory(outcome.Error)) return;
+        if (scope.TornWrite is null && (!outcome.MaySucceedLater || ProcessFaults.HasMemory())) return;
         start.Activity.Abort();
         throw new StateMachineFailedException(entry.Id, outcome.Type, $"The handler of command {outcome.Type} ran "
             + "out of memory, and the node stops. Nothing of that run was appended, and no data is lost. Start the "
-            + "node again, and make the handler use less memory.", outcome.Error);
+            + "node again, and make the handler use less memory.", scope.TornWrite ?? outcome.Error);
     }
+
+    long TypeIdOf(string manifest) => (_lastManifest.Manifest == manifest ? _lastManifest
+        : _lastManifest = (manifest, HandlerRunId.OfType(manifest))).Id;
 
     string NameOf(Type type) => (_lastType.Type == type ? _lastType : _lastType = (type, TypeNames.Of(type))).Name;
 }

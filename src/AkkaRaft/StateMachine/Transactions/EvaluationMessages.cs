@@ -42,8 +42,8 @@ internal sealed record EvaluationRules(int MaxEntryBytes, int FragmentBytes)
 
     public IdempotencyLimits Keys { get; init; } = IdempotencyLimits.Default;
 
-    /// <summary>The <see cref="HandlerRunId"/>s in which too many processes have died or hung.</summary>
-    public ImmutableHashSet<long> FatalRuns { get; init; } = [];
+    /// <summary>The runs and types in which too many processes have died or hung.</summary>
+    public WithheldRuns Withheld { get; init; } = WithheldRuns.None;
 }
 
 /// <summary>Machine to leader: the entries for the first candidates, with fragments that have proposal id 0.</summary>

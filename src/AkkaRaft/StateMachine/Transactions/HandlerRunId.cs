@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
@@ -20,6 +21,10 @@ internal static class HandlerRunId
         { Note: DeliveryEnded ended } => Hash([3, ended.Message.Index, ended.Message.Ordinal]),
         _ => Hash([5, proposal.Command!.Checksum, proposal.Command.Size]) & ~1L,
     };
+
+    /// <summary>Identifies a command's type before it is decoded; 0 if its serializer does not name types.</summary>
+    public static long OfType(string manifest) => manifest.Length == 0 ? 0 : (long)XxHash3.HashToUInt64(
+        MemoryMarshal.AsBytes(TypeNames.CurrentIn(ExtendedJson.Unmarked(manifest)).AsSpan()));
 
     /// <summary>
     /// Whether the run is repeated after a crash. A command without a key or a session is not: only a leader that hangs

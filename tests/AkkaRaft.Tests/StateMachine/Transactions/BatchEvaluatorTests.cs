@@ -71,9 +71,9 @@ public sealed class BatchEvaluatorTests : CodecTest
     }
 
     [Fact]
-    public void Running_out_of_memory_is_a_fault_of_the_node_and_no_outcome() =>
+    public void Running_out_of_memory_within_a_write_is_a_fault_of_the_node() =>
         Should.Throw<StateMachineFailedException>(
-            () => _leader.Evaluate(_leader.Command(() => throw new InsufficientMemoryException())))
+            () => _leader.Evaluate(_leader.Command(() => _leader.Scope.TornWrite = new InsufficientMemoryException())))
             .Message.ShouldContain("ran out of memory");
 
     [Fact]

@@ -111,7 +111,7 @@ public sealed class BatchOverlayTests : CodecTest
     public void A_fatal_run_fails_a_command_holds_a_timer_and_keeps_a_message()
     {
         Proposal[] fatal = [Counted(1), SetTimer(), Ended(Send(), _leader.Encode(Counting()), null)];
-        _leader.Rules = _leader.Rules with { FatalRuns = [.. fatal.Select(HandlerRunId.Of)] };
+        _leader.Rules = _leader.Rules with { Withheld = new() { FatalRuns = [.. fatal.Select(HandlerRunId.Of)] } };
 
         Run(false, fatal).ShouldAllBe(result => result.Failure != null);
 
@@ -120,9 +120,23 @@ public sealed class BatchOverlayTests : CodecTest
     }
 
     [Fact]
+    public void A_timer_and_a_message_stay_pending_while_their_run_may_still_return()
+    {
+        Proposal[] hanging = [SetTimer(), Ended(Send(), _leader.Encode(Counting()), null)];
+        _leader.Rules = _leader.Rules with { Withheld = new() { Hanging = [.. hanging.Select(HandlerRunId.Of)] } };
+        Run(false, hanging);
+        _runs.ShouldBe(0);
+
+        _leader.Rules = _leader.Rules with { Withheld = WithheldRuns.None };
+        Run(false, hanging);
+
+        _runs.ShouldBe(2);
+    }
+
+    [Fact]
     public void A_batch_ends_after_a_fatal_run_because_the_next_handler_may_end_the_process_too()
     {
-        _leader.Rules = _leader.Rules with { FatalRuns = [HandlerRunId.Of(Counted(1))] };
+        _leader.Rules = _leader.Rules with { Withheld = new() { FatalRuns = [HandlerRunId.Of(Counted(1))] } };
 
         var batch = _leader.Evaluate(Counted(1), Counted(2));
 
@@ -134,7 +148,7 @@ public sealed class BatchOverlayTests : CodecTest
     {
         var keyed = new Proposal(1, new KeyedPayload(7, _leader.Encode(Counting())).ToPayload());
         Run(true, keyed);
-        _leader.Rules = _leader.Rules with { FatalRuns = [HandlerRunId.Of(keyed)] };
+        _leader.Rules = _leader.Rules with { Withheld = new() { FatalRuns = [HandlerRunId.Of(keyed)] } };
 
         _leader.Decode(Run(true, keyed).Single()).ShouldBe(1);
     }

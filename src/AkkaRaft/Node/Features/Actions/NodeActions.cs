@@ -8,8 +8,8 @@ namespace AkkaRaft.Node;
 /// fires timers, delivers messages and trims feeds.
 /// </summary>
 internal sealed class NodeActions(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
-    LeaderHints hints, GroupUpgrades upgrades, MachineTypes types, SortedSet<ActionOrdinal> survivedAttempts)
-    : INodeFeature
+    LeaderHints hints, GroupUpgrades upgrades, MachineTypes types, FatalHandlers fatal,
+    SortedSet<ActionOrdinal> survivedAttempts) : INodeFeature
 {
     const string WakeTimer = "wake";
 
@@ -124,8 +124,9 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
             if (!proposals.MayPropose) return;
         }
 
-        var (timers, outbox, feeds) = _leading ??= (new TimerFiring(context, node, proposals, peers),
-            new OutboxDelivery(context, node, proposals, upgrades, types), new FeedRetention(context, node, proposals));
+        var (timers, outbox, feeds) = _leading ??= (new TimerFiring(context, node, proposals, peers, fatal),
+            new OutboxDelivery(context, node, proposals, upgrades, types, fatal),
+            new FeedRetention(context, node, proposals));
         // Each of them may step the core, which may end the leadership. A timer's command may send messages, so it has
         // the same backpressure as a client's.
         var first = View.Outbox.IsFullUnder(context.Settings) ? TimeSpan.MaxValue : timers.FireDue(View.Timers);

@@ -22,7 +22,7 @@ namespace AkkaRaft.Node;
 /// </para>
 /// </remarks>
 internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, ProposalQueue proposals,
-    GroupUpgrades upgrades, MachineTypes types)
+    GroupUpgrades upgrades, MachineTypes types, FatalHandlers fatal)
 {
     /// <summary>
     /// After this many lost attempts, an outbox runs one such message at a time. So a crash takes at most one of its
@@ -45,7 +45,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
     readonly List<Running> _running = [];
     readonly PriorityQueue<Delivery, (TimeSpan At, ActionOrdinal Ordinal)> _backingOff = new();
     readonly List<(Delivery Delivery, DeliveryEnded Outcome)> _ended = [];
-    readonly List<(Delivery Delivery, object Result)> _unagreed = [];
+    readonly List<(Delivery Delivery, DeliveryResult Result)> _unagreed = [];
     readonly Queue<(LogIndex Index, Delivery Delivery)> _appended = [];
     readonly List<Delivery> _parked = [];
 
@@ -97,7 +97,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         if (_running.Find(running => running.Attempt == ended.Attempt) is not { } found) return;
         _running.Remove(found);
         Release(found.Delivery);
-        if (ended.Error is { } error) Fail(found.Delivery, error);
+        if (ended.Error is { } error) Fail(found.Delivery, error, ended.MayRetry);
         else Succeed(found.Delivery, ended.Result);
     }
 
@@ -249,7 +249,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
             var cancellation = new CancellationTokenSource();
             var attempt = new OutboxAttempt(context.Self, outbox, message.Value,
                 new OutboxContext(delivery.Id, delivery.LostAttempts + delivery.Attempts), cancellation.Token)
-                { MaxConcurrent = Settings.OutboxMaxConcurrent };
+                { MaxConcurrent = Settings.OutboxMaxConcurrent, Encode = Encode };
             _running.Add(new Running(delivery, attempt, cancellation, now + Settings.OutboxTimeout));
             context.Options.Outbox.Send(attempt);
         }
@@ -272,29 +272,20 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         return true;
     }
 
-    void Succeed(Delivery delivery, object? result)
+    void Succeed(Delivery delivery, DeliveryResult? result)
     {
-        try
+        var (command, whyNot) = result is null ? default : Offer(delivery, result);
+        if (whyNot is null)
         {
-            var (command, whyNot) = result is null ? default : Encode(result);
-            if (whyNot is null)
-            {
-                _ended.Add((delivery, new DeliveryEnded(delivery.Ordinal, command, null)));
-                return;
-            }
+            _ended.Add((delivery, new DeliveryEnded(delivery.Ordinal, command, null)));
+            return;
+        }
 
-            // The receiver has acted. During a rolling upgrade the result waits until all members can apply it.
-            _unagreed.Add((delivery, result!));
-            if (MayWarn())
-                context.Log.Warning("node {0}: outbox message {1} is delivered, and its result waits: {2}", context.Id,
-                    delivery.Id, QuotedError.WithoutOutcome(whyNot));
-        }
-        catch (Exception cause) when (cause is PayloadUnwritableException or PayloadUnreadableException
-            or InvalidOperationException)
-        {
-            // The receiver has acted, and a retry would only repeat that and this mistake.
-            Fail(delivery, cause, mayRetry: false);
-        }
+        // The receiver has acted. So the result waits, for example until all members of a rolling upgrade can apply it.
+        _unagreed.Add((delivery, result!));
+        if (MayWarn())
+            context.Log.Warning("node {0}: outbox message {1} is delivered, and its result waits: {2}", context.Id,
+                delivery.Id, QuotedError.WithoutOutcome(whyNot));
     }
 
     void Reoffer(TimeSpan now)
@@ -313,14 +304,23 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         new($"The handler's result has {result.Bytes.Length} bytes, and max-command-size allows {limit}.");
 
     // It passes the checks of a client's command: in the log, one that a member cannot apply would stop that member.
-    (Payload? Command, string? WhyNot) Encode(object result)
+    // This runs on the handler's thread.
+    DeliveryResult Encode(object result)
     {
         if (!types.IsCommand(result.GetType()) || types.IsRetired(result.GetType()))
             throw NoCommand(result);
         var codec = context.Options.Codec;
+        using var limit = PayloadLimit.ForMessage(Settings.MaxCommandSize);
         var written = codec.Encode(result, Formats.Actions);
         if (written.Bytes.Length > Settings.MaxCommandSize) throw TooLarge(written, Settings.MaxCommandSize);
-        var offered = upgrades.ForAllMembers(written, codec.Inspect(written));
+        return new DeliveryResult(written, codec.Inspect(written));
+    }
+
+    (Payload? Command, string? WhyNot) Offer(Delivery delivery, DeliveryResult result)
+    {
+        if (fatal.Withheld.Postpones(new DeliveryEnded(delivery.Ordinal, null, null), result.Written.Manifest))
+            return (null, "Earlier leaders still hang in its handler.");
+        var offered = upgrades.ForAllMembers(result.Written, result.Read);
         return offered.Command?.Bytes.Length > Settings.MaxCommandSize
             ? (null, "In the form that all members read, it exceeds max-command-size.")
             : offered;

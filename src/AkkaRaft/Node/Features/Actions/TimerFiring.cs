@@ -10,7 +10,8 @@ namespace AkkaRaft.Node;
 /// has come when a majority of the voters have each reported a reading of their wall clock at or after it, so no
 /// minority of wrong clocks can fire a timer early, or keep it from firing.
 /// </remarks>
-internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers)
+internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
+    FatalHandlers fatal)
 {
     /// <summary>The most unapplied firings. It bounds memory, and leaves room for clients' commands.</summary>
     const int MaxInFlight = 1024;
@@ -21,6 +22,12 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
     /// <summary>How often readings are renewed while no timer is near: a clock may have been corrected.</summary>
     static readonly TimeSpan IdlePollInterval = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// Each search for due timers passes all postponed ones, of which there may be thousands. The next search waits
+    /// this long for each of them, so that searching takes only a small part of the node's time.
+    /// </summary>
+    static readonly TimeSpan PausePerPostponed = TimeSpan.FromMicroseconds(50);
+
     readonly HashSet<TimerFired> _inFlight = [];
     readonly Queue<(LogIndex Index, TimerFired Firing)> _byIndex = [];
     readonly Dictionary<NodeId, (long Ticks, TimeSpan At)> _readings = [];
@@ -29,6 +36,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
     TimeSpan? _askedAt;
     int _limit = FirstInFlight;
     bool _hasWarned;
+    TimeSpan _searchAt = TimeSpan.MinValue;
 
     public void OnClock(ClockReply reply) => _readings[reply.From] = (reply.UtcTicks, context.Now.Monotonic);
 
@@ -50,12 +58,16 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
         if (node.State.LastMoment.Format < Formats.Actions) return AwaitFormat();
 
         var now = context.Now.Monotonic;
+        if (now < _searchAt) return _searchAt;
         var clock = GroupClock.At(node.State, now).Ticks;
         var wall = view.ByWall.Count == 0 ? -1 : WallOfMajority(now, isEstimate: false);
         if (!ReferenceEquals(view, _next.View) || clock >= _next.Clock || wall >= _next.Wall)
         {
             List<TimerFired> due = [];
-            _next = (view, Collect(view.ByClock, clock, due), Collect(view.ByWall, wall, due));
+            _searchAt = now;
+            _next = (view, Collect(view, view.ByClock, clock, due), Collect(view, view.ByWall, wall, due));
+            // The hang may end without a change of the view.
+            if (_searchAt > now) _next.View = null;
             Append(due);
         }
 
@@ -76,16 +88,21 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
     }
 
     /// <returns>When the first one is due that is neither in flight nor collected.</returns>
-    long Collect(RowTree.Frozen timers, long now, List<TimerFired> due)
+    long Collect(TimerView view, RowTree.Frozen timers, long now, List<TimerFired> due)
     {
         foreach (var row in timers.Scan())
         {
             if (TimerSection.DueOf(row) > now || _inFlight.Count >= _limit) return TimerSection.DueOf(row);
-            if (TimerSection.FiringOf(row) is var firing && _inFlight.Add(firing)) due.Add(firing);
+            var firing = TimerSection.FiringOf(row);
+            if (IsPostponed(view, firing)) _searchAt += PausePerPostponed;
+            else if (_inFlight.Add(firing)) due.Add(firing);
         }
 
         return long.MaxValue;
     }
+
+    bool IsPostponed(TimerView view, TimerFired firing) => !fatal.Withheld.Hanging.IsEmpty && fatal.Withheld.Postpones(
+        firing, ActionRows.TimerIn(view.All.Find(Encoding.UTF8.GetBytes(firing.Name))).Command.Manifest);
 
     void Append(List<TimerFired> due)
     {

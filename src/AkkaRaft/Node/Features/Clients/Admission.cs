@@ -163,6 +163,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
         decoded = default;
         try
         {
+            using var limit = PayloadLimit.ForMessage(_settings.LargestRequest);
             decoded = context.Options.Codec.Inspect(body);
             var type = decoded.Value.GetType();
             return (isQuery ? types.IsQuery(type) : types.IsCommand(type)) ? null

@@ -105,6 +105,8 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             replies.Fail(query, ClientOutcome.NotLeader, $"The state of node {context.Id} may lack acknowledged "
                 + "writes. The query was not answered. Ask another node; akkaraft explain says what is wrong.");
         else if (answered.Gap is { } gap) OnGap(query, gap, answered.Error!);
+        else if (answered.IsTooLarge)
+            replies.Fail(query, ClientOutcome.ResultUnavailable, answered.Error!, answered.Index);
         else if (answered.IsRefusal)
             replies.Fail(query, new ClientReply(query.RequestId, ClientOutcome.QueryFailed, answered.Index, null,
                 answered.Error) { IsRefusal = true });

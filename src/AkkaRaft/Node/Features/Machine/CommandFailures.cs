@@ -150,6 +150,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
                 : "its writes were rolled back. A fix that refuses such a command by its result needs nothing more. "
                 + "Register a fix that makes it succeed for a new Version.",
             others == 0 ? "" : $" {others} other commands have failed since the last report.");
-        context.Publish(new Events.CommandFailed(thrown.Entry.Id, thrown.Type.ToString(), thrown.Cause, others));
+        context.Publish(new Events.CommandFailed(thrown.Entry.Id, thrown.Type.ToString(),
+            UserErrors.Restore(thrown.Cause), others));
     }
 }

@@ -11,7 +11,8 @@ namespace AkkaRaft.Node;
 /// A slow handler must not cause repeated elections. A command is slow on every replica: so a leader waits twice as
 /// long as its followers take to report their own stall, and transfers only to one that has not. A query is slow on
 /// each leader in turn: so after a stall that caused a transfer, a node tolerates one of twice that length. A
-/// transactional handler is slow on each leader too: its stall counts as a death in <see cref="FatalHandlers"/>.
+/// transactional handler is slow on each leader too: its stall counts as a death in <see cref="FatalHandlers"/>,
+/// until it returns.
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateDoubt doubt, StateChecks checks,
     FailureConfirmations confirmations, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
@@ -52,8 +53,16 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
         }
 
         (_checkedAt, _steps) = (now, steps);
-        if (_stalledFor >= context.Settings.StallTimeout && node.State.Role != RaftRole.Leader) CountDeath();
+        UpdateDeaths(now);
+        context.Options.Liveness?.Update(context.Machine.Activity, _stalledFor,
+            node.State.Role != RaftRole.Leader && ApplyBacklog.IsFull(node.State));
         Report(Condition);
+    }
+
+    public void OnApplied(EntriesApplied applied)
+    {
+        if (applied.Output is { } output && fatal.OnResumed(output.ResumedAt))
+            peers.SendHandshakes(context.Now.Monotonic, context.Self);
     }
 
     public void AfterMessage() => Update();
@@ -91,6 +100,18 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
         // Before the transfer, so that the successor knows of it when it gets the command.
         if (_hasTransferred) CountDeath();
         transfers.BeginTransfer(TransferLeadership.ByItself, null);
+    }
+
+    void UpdateDeaths(TimeSpan now)
+    {
+        if (fatal.WithdrawReturnedRun()) peers.SendHandshakes(now, context.Self);
+        if (_stalledFor >= context.Settings.StallTimeout && node.State.Role != RaftRole.Leader) CountDeath();
+        // The handshake that withdraws a death may be lost, and a removed member sends none.
+        foreach (var peer in fatal.HangingPeers)
+        {
+            if (node.State.Configuration.Find(peer) is null) fatal.OnReport(peer, []);
+            else peers.RequestHandshake(peer, now, context.Self);
+        }
     }
 
     void CountDeath()

@@ -5,16 +5,21 @@ namespace AkkaRaft.Node;
 /// <summary>
 /// Counts the runs of handlers in which leaders have died or hung. A client's retries, or a timer that is still due,
 /// would take such a run to every leader in turn. After two deaths in the whole group, a run is withheld.
+/// After three such runs of one command type, the whole type is held, because its timers may come in thousands.
 /// </summary>
 /// <remarks>
 /// One death proves nothing, because a process may be killed from outside at any moment. Each node reports only its
 /// own deaths, in every handshake, and a report replaces the one before it. So no death counts twice, and the group
 /// forgets a death when its node does (<see cref="HandlerMarker"/>). The count is not replicated state: a leader that
 /// lacks a report only dies once more, and then knows of its own death.
+/// <para>A run that hangs may only be waiting for a slow service. So its death is withdrawn when it returns, and until
+/// then nothing is held in the replicated state. While two nodes hang in one type, all runs of that type are withheld,
+/// because the next run would block the last node of a group of three.</para>
 /// </remarks>
 internal sealed class FatalHandlers
 {
     const int FatalDeaths = 2;
+    const int DeathsOfHeldType = 3 * FatalDeaths;
     const int MaxNamed = 4;
 
     /// <summary>Far more than a group has members.</summary>
@@ -27,8 +32,10 @@ internal sealed class FatalHandlers
     readonly HandlerMarker? _marker;
     readonly TimeProvider _time;
     readonly SortedDictionary<NodeId, IReadOnlyList<HandlerDeath>> _deaths = [];
-    (MachineActivity?, int Steps) _counted;
+    (MachineActivity? Activity, int Steps) _counted;
     (string? Text, long At) _problem;
+    string? _typeProblem;
+    LogIndex _resumedAt;
 
     public FatalHandlers(NodeId self, HandlerMarker? marker, TimeProvider time)
     {
@@ -39,22 +46,57 @@ internal sealed class FatalHandlers
     /// <summary>This node's latest deaths, oldest first.</summary>
     public IReadOnlyList<HandlerDeath> Own => _deaths.GetValueOrDefault(_self, []);
 
-    public ImmutableHashSet<long> Runs { get; private set; } = [];
+    public WithheldRuns Withheld { get; private set; } = WithheldRuns.None;
 
-    /// <summary>Names the handlers of fatal runs; null if none was found recently.</summary>
-    public string? Problem =>
-        _problem.Text is { } text && _time.GetElapsedTime(_problem.At) < ReportedFor ? text : null;
+    /// <summary>The peers whose last report has a run that may still return.</summary>
+    public IReadOnlyList<NodeId> HangingPeers { get; private set; } = [];
+
+    /// <summary>Names the withheld types, or else the handlers of recent fatal runs; null if there are none.</summary>
+    public string? Problem => _typeProblem
+        ?? (_problem.Text is { } text && _time.GetElapsedTime(_problem.At) < ReportedFor ? text : null);
 
     /// <summary>Counts the run that the state machine is in, if any, as a death of this node.</summary>
     /// <returns>Whether that is news for the peers.</returns>
     public bool CountCurrentRun(MachineActivity activity)
     {
-        if (activity.Work != MachineWork.Transaction || _counted == (activity, activity.Steps)) return false;
-        _counted = (activity, activity.Steps);
-        OnReport(_self,
-            [.. Own.TakeLast(HandlerDeath.MaxPerNode - 1), new HandlerDeath(activity.Number, activity.ToString())]);
-        _marker?.Store(Own);
+        // Read first: if the run ends from here on, WithdrawReturnedRun sees other steps.
+        var current = (activity, activity.Steps);
+        if (activity.Work != MachineWork.Transaction) return false;
+        if (_counted == current && Own[^1].MayReturn != activity.IsAborted) return false;
+        _counted = current;
+        Store([.. Own.Where(death => !death.MayReturn).TakeLast(HandlerDeath.MaxPerNode - 1),
+            new HandlerDeath(activity.Number, activity.ToString())
+            {
+                CommandType = activity.Transaction.CommandType,
+                Applied = activity.Transaction.Applied,
+                HasStalled = !activity.IsAborted,
+                MayReturn = !activity.IsAborted,
+            }]);
         return true;
+    }
+
+    /// <summary>Withdraws the death of a run that has hung, if the state machine has moved on since.</summary>
+    /// <inheritdoc cref="CountCurrentRun" path="/returns" />
+    public bool WithdrawReturnedRun()
+    {
+        if (_counted.Activity is not { } activity || activity.Steps == _counted.Steps) return false;
+        _counted = default;
+        Store([.. Own.Where(death => !death.MayReturn)]);
+        return true;
+    }
+
+    /// <summary>
+    /// Forgets the deaths from before an operator's resume. The index makes that safe to repeat: the replay of an old
+    /// resume forgets no later death, and a node that has missed the resume cannot bring an earlier death back.
+    /// </summary>
+    /// <inheritdoc cref="CountCurrentRun" path="/returns" />
+    public bool OnResumed(LogIndex index)
+    {
+        if (index <= _resumedAt) return false;
+        _resumedAt = index;
+        var before = Own.Count;
+        Store([.. Own.Where(Counts)]);
+        return Own.Count < before;
     }
 
     public void OnReport(NodeId node, IReadOnlyList<HandlerDeath> deaths)
@@ -62,18 +104,55 @@ internal sealed class FatalHandlers
         if (deaths.Count == 0) _deaths.Remove(node);
         else if (_deaths.Count < MaxReporters || _deaths.ContainsKey(node))
             _deaths[node] = [.. deaths.TakeLast(HandlerDeath.MaxPerNode)];
+        Judge([.. _deaths.SelectMany(report => report.Value.Where(Counts), (report, death) => (report.Key, death))]);
+    }
 
-        var fatal = _deaths.SelectMany(report => report.Value, (report, death) => (Node: report.Key, Death: death))
-            .GroupBy(each => each.Death.Run).Where(run => run.Count() >= FatalDeaths).ToList();
-        if (fatal.Count == 0) _problem = default;
+    bool Counts(HandlerDeath death) => death.MayReturn || death.Applied == 0 || death.Applied >= _resumedAt.Value;
+
+    void Store(IReadOnlyList<HandlerDeath> own)
+    {
+        OnReport(_self, own);
+        _marker?.Store(own, isLastRunning: _counted.Activity is not null && own.Count > 0);
+    }
+
+    void Judge(List<(NodeId Node, HandlerDeath Death)> all)
+    {
+        var runs = all.GroupBy(each => each.Death.Run).Where(run => run.Count() >= FatalDeaths).ToList();
+        var fatal = runs.Where(run => run.Count(each => !each.Death.MayReturn) >= FatalDeaths)
+            .Select(run => run.Key).ToImmutableHashSet();
+        var types = all.Select(each => each.Death).Where(death => death.CommandType != 0)
+            .GroupBy(death => death.CommandType).ToList();
+        // Single crashes do not count for a type: kills from outside mostly hit the busiest handler.
+        var held = types.FindAll(type => DeathsOfHeldType
+            <= type.Count(death => !death.MayReturn && (death.HasStalled || fatal.Contains(death.Run))));
+        var hanging = types.FindAll(type => type.Count(death => death.MayReturn) >= FatalDeaths);
+
+        if (runs.Count == 0) _problem = default;
         // Reports arrive in any order after a restart, so a run that is new here need not be the latest.
-        if (fatal.Exists(run => !Runs.Contains(run.Key)))
-            _problem = (Explain(fatal.OrderBy(run => Runs.Contains(run.Key))
+        if (runs.Exists(run => !IsKnown(run.Key)))
+            _problem = (Explain(runs.OrderBy(run => IsKnown(run.Key))
                 .DistinctBy(run => run.First().Death.Handler).Take(MaxNamed)
                 .Select(run => $"one run of {QuotedError.Short(run.First().Death.Handler)} (node "
                     + $"{string.Join(", node ", run.Select(each => each.Node))})")), _time.GetTimestamp());
-        Runs = [.. fatal.Select(run => run.Key)];
+        _typeProblem = held.Count > 0 ? $"the group holds all commands of the same type as in {HandlersOf(held)}, "
+                + "because leaders have died or hung in several of them. Such commands fail, and their timers are "
+                + "held. Fix the cause, and then run akkaraft timers resume --held, which also lifts this hold."
+            : hanging.Count > 0 ? $"two nodes hang in {HandlersOf(hanging)}. Until one of them returns or is "
+                + "restarted, commands of that type fail, and their timers wait."
+            : null;
+        HangingPeers = [.. all.Where(each => each.Death.MayReturn && each.Node != _self).Select(each => each.Node)];
+        Withheld = runs.Count + held.Count + hanging.Count == 0 ? WithheldRuns.None : new WithheldRuns
+        {
+            FatalRuns = fatal,
+            HeldTypes = [.. held.Select(type => type.Key)],
+            Hanging = [.. runs.Select(run => run.Key).Except(fatal), .. hanging.Select(type => type.Key)],
+        };
     }
+
+    bool IsKnown(long run) => Withheld.Of(run, type: 0) != Withholding.None;
+
+    static string HandlersOf(IEnumerable<IEnumerable<HandlerDeath>> types) =>
+        string.Join(", and in ", types.Take(MaxNamed).Select(type => QuotedError.Short(type.First().Handler)));
 
     static string Explain(IEnumerable<string> runs) =>
         $"leaders have died or hung in {string.Join(", and in ", runs)}. The group does not repeat such a run: a "

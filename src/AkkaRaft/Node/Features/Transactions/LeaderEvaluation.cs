@@ -56,7 +56,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
                 HasSuccessor = handover.Finder,
                 DropsUnknownMembers = context.Settings.Get(SettingKeys.DropUnknownMembers),
                 Keys = _keyLimits,
-                FatalRuns = fatal.Runs,
+                Withheld = fatal.Withheld,
             }));
     }
 
@@ -120,6 +120,6 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         context.Log.Error(failed.Cause, "node {0}: command {1} at index {2} failed, and was rolled back: {3} {4}{5}",
             context.Id, failed.Type, failed.Entry.Index, failed.Cause.Message, failed.Kept ?? "The group continues.",
             others == 0 ? "" : $" {others} other commands have failed since the last report.");
-        context.Publish(new Events.CommandFailed(failed.Entry, failed.Type, failed.Cause, others));
+        context.Publish(new Events.CommandFailed(failed.Entry, failed.Type, UserErrors.Restore(failed.Cause), others));
     }
 }

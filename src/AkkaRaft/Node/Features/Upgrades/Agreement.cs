@@ -212,7 +212,8 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     {
         var others = Lacking(members,
             known => Mine.Members.All(inside => known.MembersOf(inside.Key).SetEquals(inside.Value)));
-        return $"{unreadable.InnerException!.Message}: {string.Join(", ", others.Select(id => $"node {id}"))}. This "
+        var why = UserErrors.MessageOf(unreadable.InnerException ?? unreadable);
+        return $"{why}: {string.Join(", ", others.Select(id => $"node {id}"))}. This "
             + $"{type} was definitely not applied. When all nodes have one version, the group takes such commands by "
             + "itself.";
     }

@@ -84,10 +84,16 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
                 + $"{Largest}. This one was definitely not applied. Send less at a time, or try again when all nodes "
                 + "have one version.");
         }
+        catch (PayloadUnreadableException cause)
+        {
+            // Rewriting decodes the command again, and a converter that succeeded at admission may fail now.
+            return (null, cause.Message);
+        }
         catch (PayloadUnwritableException unreadable)
         {
             return (null, areAlike
-                ? $"{unreadable.InnerException!.Message}. This {type} was definitely not applied."
+                ? $"{UserErrors.MessageOf(unreadable.InnerException ?? unreadable)}. This {type} was definitely not "
+                    + "applied."
                 : agreement.WhyNotThisOne(type, members, unreadable));
         }
     }
