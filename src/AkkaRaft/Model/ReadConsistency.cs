@@ -18,7 +18,8 @@ public enum ReadConsistency
 
     /// <summary>
     /// The answer is what one node has applied. It may lack commands that were acknowledged long ago; see
-    /// <see cref="ReadOptions.MinIndex"/> and <see cref="ReadOptions.MaxStaleness"/>. No other node is asked.
+    /// <see cref="ReadOptions.MinIndex"/> and <see cref="ReadOptions.MaxStaleness"/>. The node asks the leader
+    /// only if it cannot meet these bounds yet.
     /// </summary>
     Local,
 }

@@ -19,6 +19,13 @@ internal static class FollowerReads
         if (!node.Reads.IsAsked) Ask(node, effects);
     }
 
+    /// <summary>A leader of any release answers a request for its commit index with a round of heartbeats.</summary>
+    public static void AskForHeartbeat(NodeState node, Effects effects)
+    {
+        node.Reads.NeedsHeartbeat = true;
+        if (!node.Reads.IsAsked) Ask(node, effects);
+    }
+
     /// <summary>
     /// The leader's commit index is from after the request left. So it holds for every read that came before, and a
     /// late or duplicate reply is harmless (B76).
@@ -35,6 +42,8 @@ internal static class FollowerReads
             reads.Confirmed.Enqueue(new ConfirmedRead(read.ReadId, reply.Index));
         }
 
+        // A leader with a lease has sent no heartbeat that carries this index.
+        FollowerReplication.OnLeaderCommit(node, reply.Index, effects);
         ReadAnswers.Give(node, effects);
         if (reply.Request != reads.LastRequest) return;
         reads.IsAsked = false;
@@ -59,7 +68,7 @@ internal static class FollowerReads
     public static void OnTick(NodeState node, Effects effects)
     {
         var reads = node.Reads;
-        if (node.Leadership is not null || reads.Forwarded.Count + reads.Confirmed.Count == 0) return;
+        if (node.Leadership is not null || (reads.Count == 0 && !reads.IsAsked)) return;
         if (node.IsLeaderlessAt(node.Now.Monotonic))
         {
             while (reads.Forwarded.TryDequeue(out var read))
@@ -70,6 +79,7 @@ internal static class FollowerReads
         }
         else if (reads.IsAsked && node.Now.Monotonic - reads.AskedAt >= 2 * node.Options.HeartbeatInterval)
         {
+            reads.IsAsked = false;
             Ask(node, effects);
         }
     }
@@ -78,11 +88,13 @@ internal static class FollowerReads
     static void Ask(NodeState node, Effects effects)
     {
         var reads = node.Reads;
-        if (reads.Forwarded.Count == 0 || node.Leader is not { } leader) return;
+        var needsHeartbeat = reads.NeedsHeartbeat && reads.Local.Count > 0;
+        reads.NeedsHeartbeat = false;
+        if ((reads.Forwarded.Count == 0 && !needsHeartbeat) || node.Leader is not { } leader) return;
         reads.LastRequest++;
         reads.IsAsked = true;
         reads.AskedAt = node.Now.Monotonic;
         effects.Send(leader, new ReadIndexRequest(node.Self, node.Term, reads.LastRequest,
-            reads.Forwarded.All(read => read.ByLease)));
+            !needsHeartbeat && reads.Forwarded.All(read => read.ByLease)));
     }
 }

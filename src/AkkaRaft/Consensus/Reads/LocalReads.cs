@@ -8,14 +8,25 @@ internal static class LocalReads
 {
     public static void OnRead(NodeState node, ReadLocal read, Effects effects)
     {
+        var needsHeartbeat = false;
         foreach (var each in read.Reads)
         {
             if (node.PendingReads >= node.Options.MaxPendingReads)
                 effects.Add(new ReadRefused(each.ReadId, RequestRefusal.Overloaded));
             else if (IsMet(node, each)) effects.Add(new ReadReady(each.ReadId, node.Applied));
             else if (each.Wait <= TimeSpan.Zero) Refuse(node, each, effects);
-            else node.Reads.Local.Add(new WaitingLocalRead(each, node.Now.Monotonic + each.Wait));
+            else
+            {
+                node.Reads.Local.Add(new WaitingLocalRead(each, node.Now.Monotonic + each.Wait));
+                needsHeartbeat |= each.MaxStaleness is not null
+                    || (node.Leadership is null && each.MinIndex > node.LeaderCommit);
+            }
         }
+
+        // In an idle group, only the next periodic heartbeat would bring the commit index, or prove the state fresh.
+        if (!needsHeartbeat) return;
+        if (node.Leadership is null) FollowerReads.AskForHeartbeat(node, effects);
+        else LeaderReplication.SendReadRound(node, effects);
     }
 
     public static void Give(NodeState node, Effects effects) => node.Reads.Local.RemoveAll(waiting =>

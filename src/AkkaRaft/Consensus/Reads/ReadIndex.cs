@@ -54,7 +54,7 @@ internal static class ReadIndex
     public static void AnswerConfirmed(NodeState node, Effects effects)
     {
         var leader = node.Leadership!;
-        if (leader.Reads.Count == 0 && !node.Options.LeaseReads) return;
+        if (leader.Reads.Count + node.Reads.Local.Count == 0 && !node.Options.LeaseReads) return;
         var confirmed = LeaderReplication.RoundOfMajority(node, leader);
         leader.Lease.Confirmed(confirmed);
         while (leader.Reads.TryPeek(out var read) && read.Round <= confirmed)

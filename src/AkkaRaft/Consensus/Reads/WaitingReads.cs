@@ -19,6 +19,9 @@ internal sealed class WaitingReads(long requestsBefore)
 
     public bool IsAsked { get; set; }
 
+    /// <summary>A local read has come since the last request, and waits for news from the leader.</summary>
+    public bool NeedsHeartbeat { get; set; }
+
     public TimeSpan AskedAt { get; set; }
 }
 

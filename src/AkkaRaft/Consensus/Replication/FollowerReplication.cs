@@ -52,6 +52,14 @@ internal static class FollowerReplication
         }
     }
 
+    /// <summary>This term's leader has reported its commit index outside of an append.</summary>
+    public static void OnLeaderCommit(NodeState node, LogIndex commit, Effects effects)
+    {
+        if (commit <= node.LeaderCommit) return;
+        node.LeaderCommit = commit;
+        AdvanceCommit(node, effects);
+    }
+
     public static void OnDurable(NodeState node, Effects effects)
     {
         AdvanceCommit(node, effects);

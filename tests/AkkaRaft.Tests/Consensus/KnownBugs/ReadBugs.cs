@@ -10,7 +10,7 @@ public sealed class ReadBugs
     [Fact, Trait("RaftBug", "B80"), Trait("RaftBug", "B77")]
     public void A_follower_asks_the_leader_and_waits_until_it_has_applied_that()
     {
-        var follower = Core.Follower(term: 3, log: "1 3 3", commit: 2);
+        var follower = Core.Follower(term: 3, log: "1 3 3", commit: 2, verified: 2);
 
         follower.Receives(ReadAnywhere(1)).Did("-> 2 term 3 asks what is committed");
         follower.Receives(Confirm(follower, 3)).DidNothing();
@@ -115,8 +115,8 @@ public sealed class ReadBugs
         var follower = Core.Follower(term: 3, log: "1 3", commit: 2, options: Options with { MaxPendingReads = 2 });
 
         follower.Receives(ReadAnywhere(1), Local(2, minIndex: 9, wait: 1000), ReadAnywhere(3)).Effects.Select(Trace.Of).ShouldContain("read r3 refused: Overloaded");
-        follower.Receives(Confirm(follower, 2)).Did("read r1 ready at 2");
-        follower.Receives(ReadAnywhere(4)).Sent.Count().ShouldBe(1);
+        follower.Receives(Confirm(follower, 2)).Did("read r1 ready at 2", "-> 2 term 3 asks what is committed");
+        follower.Receives(Confirm(follower, 2), ReadAnywhere(4)).Sent.Count().ShouldBe(1);
     }
 
     [Fact, Trait("RaftBug", "B75"), Trait("RaftBug", "B76")]
@@ -189,11 +189,11 @@ public sealed class ReadBugs
 
         follower.Receives(Local(1, minIndex: 2, wait: 0)).Did("read r1 ready at 2");
         follower.Receives(Local(2, minIndex: 3, wait: 0)).Effects.Single().ShouldBe(new ReadRefused(2, RequestRefusal.NotApplied) { Applied = new LogIndex(2) });
-        follower.Receives(Local(3, minIndex: 3, wait: 200)).DidNothing();
+        follower.Receives(Local(3, minIndex: 3, wait: 200)).Did("-> 2 term 3 asks what is committed");
         follower.Receives(Append(from: 2, term: 3, after: "3/3", commit: 3)).Effects.Select(Trace.Of).ShouldContain("read r3 ready at 3");
         follower.Receives(Local(4, minIndex: 4, wait: 200)).DidNothing();
         follower.Waits(150).DidNothing();
-        follower.Waits(50).Did("read r4 refused: NotApplied");
+        follower.Waits(50).Did("-> 2 term 3 asks what is committed", "read r4 refused: NotApplied");
     }
 
     /// <summary>As old as the last message of a leader whose commit index is applied.</summary>
@@ -205,7 +205,7 @@ public sealed class ReadBugs
 
         follower.Receives(Local(1, staleness: 200)).Did("read r1 ready at 2");
         follower.Receives(Local(2, staleness: 199)).Effects.Single().ShouldBe(new ReadRefused(2, RequestRefusal.TooStale) { Applied = new LogIndex(2) });
-        follower.Receives(Local(3, staleness: 50, wait: 500)).DidNothing();
+        follower.Receives(Local(3, staleness: 50, wait: 500)).Did("-> 2 term 3 asks what is committed");
         follower.Receives(Append(from: 2, term: 3, after: "2/3", commit: 2)).Effects.Select(Trace.Of).ShouldContain("read r3 ready at 2");
     }
 
