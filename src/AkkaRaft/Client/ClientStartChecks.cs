@@ -18,7 +18,7 @@ internal static class ClientStartChecks
 
         errors.AddRange(RemotingChecks.FrameErrors(system.Settings.Config,
             ("akka.raft.client.max-batch-bytes", settings.MaxBatchBytes)));
-        errors.AddRange(TlsSettings.ErrorsWithoutTls(system.Settings.Config));
+        errors.AddRange(RemotingChecks.TlsErrors(system.Settings.Config));
         if (errors.Count > 0) throw RaftClientSettings.Refusal(errors);
         if (UnusedTlsWarning.Warning(system.Settings.Config) is { } unused && Notices.Of(system).IsNew(unused))
             Logging.GetLogger(system, typeof(RaftClient)).Warning("{0}", unused);

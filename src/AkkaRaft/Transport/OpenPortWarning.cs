@@ -14,7 +14,6 @@ internal static class OpenPortWarning
     const string Tcp = SocketSettings.Section;
     const string HostKey = Tcp + ".hostname";
     const string SslKey = Tcp + ".enable-ssl";
-    const string AdaptersKey = Tcp + ".applied-adapters";
     const string Means = "any host that reaches it can send this process any Akka message: votes, log entries, "
         + "commands, and payloads for its serializers.";
     const string Remedy = "Include hocon/tls.conf on all nodes and clients alike";
@@ -33,8 +32,8 @@ internal static class OpenPortWarning
             + $"{Remedy}, listen at 127.0.0.1, or let only the nodes and their clients reach the port.";
     }
 
-    public static bool IsMutual(Config config) =>
-        config.GetStringList(AdaptersKey, [])
+    public static bool IsMutual(Config config, string transport = Tcp) =>
+        config.GetStringList($"{transport}.applied-adapters", [])
         .Any(name => config.GetString($"akka.remote.adapters.{name}", "")
             .StartsWith(typeof(TlsAdapterProvider).FullName!, StringComparison.Ordinal));
 

@@ -16,6 +16,8 @@ internal static class RemotingChecks
     public const string QuarantineKey = "akka.remote.prune-quarantine-marker-after";
     public const string ReuseKey = "akka.remote.dot-netty.tcp.tcp-reuse-addr";
     const string ProviderKey = "akka.actor.provider";
+    const string ArteryKey = "akka.remote.artery.enabled";
+    const string TransportsKey = "akka.remote.enabled-transports";
 
     /// <summary>The allowance for paths, manifests and headers in each frame.</summary>
     public const int FrameOverhead = 8 * 1024;
@@ -55,7 +57,7 @@ internal static class RemotingChecks
                 (settings.PathOf(SettingKeys.MaxCommandSize), settings.MaxCommandSize),
                 (settings.PathOf(SettingKeys.AppendMaxBytes), settings.AppendMaxBytes),
                 (settings.PathOf(SettingKeys.SnapshotChunkBytes), settings.SnapshotChunkBytes)),
-            .. TlsSettings.ErrorsWithoutTls(config),
+            .. TlsErrors(config),
         ];
         if (errors.Count > 0)
             throw new RaftSettingsException($"{settings.Refusal} the remoting of its ActorSystem does not fit its "
@@ -77,6 +79,21 @@ internal static class RemotingChecks
                     + "silently drops what does not fit. Lower the one or raise the other, on all nodes alike.";
             }
         }
+    }
+
+    /// <summary>The errors if TLS or roles are configured, but would not protect every connection.</summary>
+    public static IEnumerable<string> TlsErrors(Config config)
+    {
+        if (!OpenPortWarning.IsMutual(config)) return TlsSettings.ErrorsWithoutTls(config);
+        if (config.GetBoolean(ArteryKey, false))
+        {
+            return [$"{ArteryKey} = on: AkkaRaft's TLS and roles do not apply to Artery, so any host that reaches its "
+                + "port could read and change the data. Set it to off."];
+        }
+
+        return config.GetStringList(TransportsKey, []).Where(transport => !OpenPortWarning.IsMutual(config, transport))
+            .Select(transport => $"{TransportsKey} has {transport}: AkkaRaft's TLS and roles do not apply to that "
+                + "transport, so any host that reaches its port could read and change the data. Remove it.");
     }
 
     static List<string> Warnings(Config config, string? ofLoopbackName)
