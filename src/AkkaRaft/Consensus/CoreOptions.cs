@@ -85,6 +85,11 @@ internal sealed record CoreOptions
     /// <summary>The most log to keep in memory; 0 derives it from the other limits.</summary>
     public long MaxLogBytes { get; init; }
 
+    /// <summary>The limit of <see cref="LogBudget"/>. A derived one has room for what other settings keep.</summary>
+    public double LogLimit => MaxLogBytes > 0 ? MaxLogBytes : Math.Max(
+        Math.Max(768 * 1024 * 1024, (double)SnapshotBytes * Math.Max(SnapshotMaxIntervals, 6)),
+        6.0 * Math.Max(TrailingBytes, ArchiveBytes));
+
     /// <summary>This many entries are kept behind a snapshot, for followers that lag a little.</summary>
     public int TrailingEntries { get; init; } = 10_000;
 

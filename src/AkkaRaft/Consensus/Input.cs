@@ -93,6 +93,9 @@ internal sealed record SnapshotStored(StoredSnapshot Snapshot) : Input;
 /// <summary>Answers <see cref="TakeSnapshot"/>: it could not be taken or stored.</summary>
 internal sealed record SnapshotNotStored(SnapshotMeta At) : Input;
 
+/// <summary>So many bytes of the snapshot in progress are written. Reported only once the log outruns it.</summary>
+internal sealed record SnapshotAdvanced(long Bytes) : Input;
+
 /// <summary>
 /// Asks for a durable snapshot that covers this index, which is applied. Ends with <see cref="SnapshotRequestEnded"/>.
 /// </summary>

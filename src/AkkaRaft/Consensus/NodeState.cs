@@ -194,6 +194,11 @@ internal sealed class NodeState
 
     public WriteBuffers Buffers => field ??= new WriteBuffers(Options);
 
+    public LogBudget Budget => field ??= new LogBudget(this);
+
+    /// <summary>How many snapshot transfers were given up because the log outran them. For diagnosis only.</summary>
+    public int SlowTransfers { get; set; }
+
     /// <summary>The size of all entries sent to the state machine since the start.</summary>
     public long BytesFed { get; set; }
 

@@ -55,6 +55,10 @@ internal sealed class RaftCore
             case SnapshotStored taken:
                 SnapshotTaking.OnTaken(_node, taken.Snapshot, effects);
                 break;
+            case SnapshotAdvanced advanced:
+                _node.Budget.OnWritten(advanced.Bytes);
+                MachineFeed.Feed(_node, effects);
+                break;
             case SnapshotNotStored failed:
                 SnapshotTaking.OnFailed(_node, failed.At, effects);
                 break;

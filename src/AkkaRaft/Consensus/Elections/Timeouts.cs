@@ -34,6 +34,7 @@ internal static class Timeouts
         EarlyElection.OnTick(node, effects);
         SnapshotTaking.TakeIfDue(node, effects);
         ReadAnswers.OnTick(node, effects);
+        if (node.Budget.IsWaiting) MachineFeed.Feed(node, effects);
     }
 
     /// <summary>

@@ -8,14 +8,11 @@ internal static class MachineFeed
         // A state machine that restores a snapshot is given nothing (B56).
         if (node.IsMachineRestoring || node.Buffers.AreFull || SnapshotTaking.WaitsForDisk(node)) return;
         var last = LogIndex.Min(node.CommitIndex, node.Applied + node.Options.MaxApplyEntries);
-        if (last <= node.Applying) return;
-        var entries = node.Log.Slice(node.Applying.Next, last, int.MaxValue, long.MaxValue);
+        if (last <= node.Applying || node.Budget.Room() is not (> 0 and var room)) return;
+        var entries = node.Log.Slice(node.Applying.Next, last, int.MaxValue, room);
         effects.Add(new ApplyCommitted(entries));
-        node.Applying = last;
-        var bytes = 0L;
-        foreach (var entry in entries) bytes += entry.Size;
-        node.BytesSinceSnapshot += bytes;
-        node.BytesFed += bytes;
+        node.Applying = entries[^1].Index;
+        node.Budget.OnFed(entries);
         SnapshotTaking.TakeIfDue(node, effects);
     }
 

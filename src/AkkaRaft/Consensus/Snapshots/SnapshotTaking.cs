@@ -29,12 +29,13 @@ internal static class SnapshotTaking
         AnswerRequests(node, effects);
         EndSlowTransfers(node, effects);
         if (node.Log.Base.Index < node.Obsolete && !node.Archive.DelaysObsolete(node)) Compact(node, effects);
+        if (node.Log.Base.Index < LogIndex.Min(node.Budget.MustCompactTo, node.Applied)) Compact(node, effects);
         if (!IsDue(node) || node.Applying > node.Log.Durable || !node.Log.TryGetId(node.Applying, out var last)) return;
 
         node.Taking = new SnapshotMeta(last, node.Configurations.CommittedAt(node.Applying))
             { Moment = node.MomentOf(last.Index) };
         node.LastSnapshotTry = node.Applying;
-        node.BytesSinceSnapshot = 0;
+        node.Budget.OnSnapshotBegun();
         node.Buffers.OnFlushBegun();
         node.SnapshotShare = node.Random.Fraction();
         effects.Add(new TakeSnapshot(node.Taking));
@@ -73,7 +74,7 @@ internal static class SnapshotTaking
         node.Buffers.OnFlushed();
         node.Backlog.Release(taken.Last.Index);
         Adopt(node, taken, effects);
-        if (node.Options.TablesOnDisk) MachineFeed.Feed(node, effects);
+        if (node.Options.TablesOnDisk || node.Budget.IsWaiting) MachineFeed.Feed(node, effects);
     }
 
     static void Adopt(NodeState node, StoredSnapshot taken, Effects effects)
@@ -108,6 +109,7 @@ internal static class SnapshotTaking
             effects.Add(new SnapshotRequestEnded(request.RequestId, null));
             return true;
         });
+        if (node.Budget.IsWaiting) MachineFeed.Feed(node, effects);
     }
 
     public static void Retain(NodeState node, Effects effects) => effects.Add(new RetainSnapshots(Kept(node)));
@@ -123,6 +125,7 @@ internal static class SnapshotTaking
             BeforeLast(node, snapshot, node.Options.TrailingEntries, node.Options.TrailingBytes));
         if (node.Options.ArchiveBytes > 0 && index > node.Log.Base.Index)
             index = node.Archive.Limit(node, index, bytes => BeforeLast(node, snapshot, double.MaxValue, bytes));
+        index = LogIndex.Max(index, node.Budget.MustCompactTo);
         // the state machine needs the rest itself
         index = LogIndex.Min(index, LogIndex.Min(snapshot.Last.Index, node.Applied));
         foreach (var snapshotSent in BeingSent(node)) index = LogIndex.Min(index, snapshotSent.Last.Index);
@@ -148,10 +151,12 @@ internal static class SnapshotTaking
     {
         var following = node.Leadership?.Peers.Values.Where(peer => peer.FollowsSnapshot).ToList() ?? [];
         if (following.Count == 0) return following;
-        var first = node.Options.TablesOnDisk
+        // Large snapshots are many intervals apart.
+        var first = node.Options.TablesOnDisk || snapshot.Length > SmallSnapshot
             ? BeforeLast(node, snapshot, double.MaxValue, BytesForSlowPeers(node, snapshot))
             : BeforeLast(node, snapshot, (double)node.Options.SnapshotEntries * IntervalsForSlowPeers,
                 (double)node.Options.SnapshotBytes * IntervalsForSlowPeers);
+        first = LogIndex.Max(first, node.Budget.MustCompactTo);
         foreach (var peer in following)
         {
             var isSilent = node.Now.Monotonic - peer.LastContact > 2 * node.Options.ElectionTimeoutMax;
@@ -165,11 +170,12 @@ internal static class SnapshotTaking
     {
         // Random: if all nodes took theirs at once, the whole group would be slow.
         var share = 0.5 + (node.SnapshotShare / 2);
+        var isNeeded = IsAskedFor(node) || node.Budget.IsSnapshotDue;
         // With tables on disk a snapshot is a cheap flush. No transfer may delay it: the machine would soon wait.
         if (node.Options.TablesOnDisk)
             return MayTake(node)
-                && (IsAskedFor(node) || HavePassed(node, share) || node.Buffers.IsFlushDue(share, node.Now.Monotonic));
-        return MayTake(node) && (IsAskedFor(node) || (HavePassed(node, share) && IsWorthWriting(node, share)))
+                && (isNeeded || HavePassed(node, share) || node.Buffers.IsFlushDue(share, node.Now.Monotonic));
+        return MayTake(node) && (isNeeded || (HavePassed(node, share) && IsWorthWriting(node, share)))
             && Kept(node).Count < MaxKept;
     }
 
@@ -194,13 +200,14 @@ internal static class SnapshotTaking
 
     /// <summary>
     /// A peer that gets its snapshot more slowly than the log grows would block the next one, and compaction, forever.
-    /// It is sent the newest one instead, once the log since then is larger than the snapshot.
+    /// It is sent the newest one instead, once the log since then is larger than the snapshot, or than its budget.
     /// </summary>
     static void EndSlowTransfers(NodeState node, Effects effects)
     {
         if (node.Leadership is not { } leader || node.Snapshot is null) return;
-        if (!node.Options.TablesOnDisk
-            && (!MayTake(node) || !HavePassed(node, IntervalsForSlowPeers) || Kept(node).Count < MaxKept)) return;
+        // This runs for each applied batch, which should not have to visit the peers.
+        if (!node.Options.TablesOnDisk && !HavePassed(node, IntervalsForSlowPeers) && !node.Budget.IsSnapshotDue
+            && node.Budget.MustCompactTo <= node.Log.Base.Index) return;
         List<Progress>? slow = null;
         foreach (var peer in leader.Peers.Values)
         {
@@ -209,14 +216,20 @@ internal static class SnapshotTaking
         }
 
         if (slow is null) return;
+        node.SlowTransfers += slow.Count;
         foreach (var peer in slow) peer.GiveUpTransfer();
         Retain(node, effects);
         Compact(node, effects);
     }
 
-    static bool IsTooSlow(NodeState node, OutgoingSnapshot sent) => node.Options.TablesOnDisk
-        ? node.BytesFed - sent.BytesFedBefore > BytesForSlowPeers(node, sent.Snapshot)
-        : sent.Snapshot.Length <= node.BytesSinceSnapshot;
+    static bool IsTooSlow(NodeState node, OutgoingSnapshot sent)
+    {
+        if (sent.Snapshot.Last.Index < node.Budget.MustCompactTo) return true;
+        if (node.Options.TablesOnDisk)
+            return node.BytesFed - sent.BytesFedBefore > BytesForSlowPeers(node, sent.Snapshot);
+        return MayTake(node) && (node.Budget.IsSnapshotDue
+            || (HavePassed(node, IntervalsForSlowPeers) && sent.Snapshot.Length <= node.BytesSinceSnapshot));
+    }
 
     /// <summary>The most log to keep in memory for a slow peer. Tables on disk may exceed the memory.</summary>
     static double BytesForSlowPeers(NodeState node, StoredSnapshot snapshot) => Math.Max(

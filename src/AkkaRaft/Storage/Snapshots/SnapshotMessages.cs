@@ -35,6 +35,12 @@ internal sealed record SnapshotOptions
 /// <summary>SnapshotStore to node, at startup: the newest snapshot, if any.</summary>
 internal sealed record SnapshotsRecovered(StoredSnapshot? Newest) : INoSerializationVerificationNeeded;
 
+/// <summary>
+/// Node to SnapshotStore: write the snapshot in progress up to this length without the rate limit, and report each
+/// piece with <see cref="SnapshotAdvanced"/>.
+/// </summary>
+internal sealed record HurrySnapshot(long Length) : INoSerializationVerificationNeeded;
+
 /// <summary>SnapshotStore to node: the message to send for a <see cref="SendSnapshotChunk"/>.</summary>
 internal sealed record SnapshotChunkRead(NodeId To, InstallSnapshot Message) : INoSerializationVerificationNeeded;
 

@@ -5,7 +5,7 @@ namespace AkkaRaft.Storage;
 
 /// <summary>
 /// An actor that enumerates the content of the node's own snapshot, and sends it to the store in pieces. It is
-/// rate-limited, because the log needs the same disk.
+/// rate-limited, because the log needs the same disk, except as far as the node asks it to hurry.
 /// </summary>
 internal sealed class SnapshotProducer : UntypedActor, IWithTimers
 {
@@ -23,6 +23,8 @@ internal sealed class SnapshotProducer : UntypedActor, IWithTimers
     ReadOnlyMemory<byte> _rest;
     TimeSpan _nextAt;
     int _written;
+    long _length;
+    long _hurryTo;
     bool _ended;
     bool _producing;
 
@@ -55,6 +57,12 @@ internal sealed class SnapshotProducer : UntypedActor, IWithTimers
             case PieceTaken:
                 ScheduleNext();
                 break;
+            case HurrySnapshot hurry:
+                _hurryTo = hurry.Length;
+                if (_length >= _hurryTo || !Timers.IsTimerActive(nameof(Next))) break;
+                Timers.Cancel(nameof(Next));
+                ScheduleNext();
+                break;
             default:
                 Unhandled(message);
                 break;
@@ -85,6 +93,7 @@ internal sealed class SnapshotProducer : UntypedActor, IWithTimers
 
             if (_ended) await _content.DisposeAsync();
             _written = _piece.WrittenCount;
+            _length += _written;
             parent.Tell(new Piece(_piece.WrittenMemory, _ended), self);
         }
         catch (Exception cause)
@@ -104,8 +113,8 @@ internal sealed class SnapshotProducer : UntypedActor, IWithTimers
         var now = _options.Time.GetElapsedTime(0);
         // Compensates for a late timer, but must not flood the disk after a stall.
         var earliest = now - MaxCatchUp;
-        _nextAt = (_nextAt > earliest ? _nextAt : earliest)
-            + TimeSpan.FromSeconds((double)_written / _options.WriteRate);
+        _nextAt = _length < _hurryTo ? now
+            : (_nextAt > earliest ? _nextAt : earliest) + TimeSpan.FromSeconds((double)_written / _options.WriteRate);
         var wait = _nextAt - now;
         // Akka's timers are no finer than 10 ms.
         if (wait > TimeSpan.FromMilliseconds(5)) Timers.StartSingleTimer(nameof(Next), new Next(), wait);

@@ -67,6 +67,9 @@ internal sealed class SnapshotStore(string id, SnapshotOptions options) : Untype
             case WriteSnapshot write:
                 _writer.Begin(write);
                 break;
+            case HurrySnapshot hurry:
+                _writer.Hurry(hurry);
+                break;
             case SnapshotProducer.Piece piece:
                 _writer.OnPiece(piece, Sender);
                 break;

@@ -14,11 +14,12 @@ internal sealed class SnapshotWriter(
     int _slot;
     ISlotWriter? _writer;
     IActorRef? _producer;
+    bool _isHurried;
 
     public void Begin(WriteSnapshot write)
     {
         Invariant.Holds(_at is null);
-        (_at, _slot) = (write.At, catalog.Directory.Open());
+        (_at, _slot, _isHurried) = (write.At, catalog.Directory.Open(), false);
         if (write.Flush is not null) slots.PrepareFlush(_slot, write.Flush);
         // Each piece is synced before the next is produced, because the log needs the same disk.
         else _writer = slots.Write(_slot, maxUnsynced: 0);
@@ -30,9 +31,17 @@ internal sealed class SnapshotWriter(
         });
     }
 
+    // The node repeats the request at each tick, so one that comes before the producer exists may be dropped.
+    public void Hurry(HurrySnapshot hurry)
+    {
+        _isHurried = true;
+        _producer?.Tell(hurry, context.Self);
+    }
+
     public void OnPiece(SnapshotProducer.Piece piece, IActorRef sender)
     {
         if (!sender.Equals(_producer)) return;
+        if (_isHurried) node.TellCore(new SnapshotAdvanced(_writer!.Length));
         _writer!.Add(piece.Bytes, piece.IsLast, failure =>
         {
             if (failure is not null) Abort("a part of it could not be stored", failure);

@@ -14,6 +14,7 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
 {
     static readonly TimeSpan Overdue = TimeSpan.FromMinutes(10);
 
+    readonly SnapshotPacing _pacing = new(context, node);
     TimeSpan _takingSince;
 
     /// <summary>A warning if a snapshot is overdue: the application's code may hang while it is written.</summary>
@@ -21,6 +22,8 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
         ? $"the snapshot at index {at.Last.Index} has not finished for {Phrase.Time(Overdue)}, and the log grows "
         + "meanwhile. Check the disk, and that the state machine's snapshot stream and serializers do not hang."
         : null;
+
+    public void OnTick() => _pacing.OnTick();
 
     public bool OnEffect(Effect effect)
     {
