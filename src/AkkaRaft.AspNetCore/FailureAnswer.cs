@@ -25,8 +25,9 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
             { Title = "Invalid idempotency key" },
         CommandRejectedException { KeyError: IdempotencyKeyError.Reused } => new(
             StatusCodes.Status422UnprocessableEntity,
-            "The idempotency key belongs to another request, which was applied. This one was not. Use a new key for "
-            + "each operation.") { Title = "Idempotency key reused" },
+            "The first request with this idempotency key was applied. This one differs from it, and was not applied. "
+            + "If it is a retry, a new key would apply it twice. Use a new key only for a different operation.")
+            { Title = "Idempotency key reused" },
         OutcomeUnknownException { HasIdempotencyKey: true } => new(StatusCodes.Status504GatewayTimeout,
             "The outcome of the request is unknown. Retry it with the same idempotency key.", ShortestWait),
         CommandRejectedException { IsTooLarge: true } or QueryFailedException { IsTooLarge: true } =>

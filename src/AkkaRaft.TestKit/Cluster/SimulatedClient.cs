@@ -198,7 +198,7 @@ internal sealed class SimulatedClient
             var command = RepeatedKeys.CommandOf(input);
             codec.Admit([command.GetType()]);
             var json = codec.Encode(command, Formats.Newest);
-            var sent = input is IdempotentCommand keyed ? json = new KeyedPayload(keyed.Digest(), json).ToPayload()
+            var sent = input is IdempotentCommand keyed ? json = keyed.Wrap(json)
                 : LegacyPayloads.TryHyperion(codec, () => command) ?? json;
             foreach (var form in (Payload[])[json, PayloadReference.To(json), PayloadReference.To(sent)])
                 Book.CountAs(form, sent);

@@ -20,7 +20,8 @@ internal static class CodeText
             + "null, DateTimeStyles.RoundtripKind)",
         ITuple tuple => $"({string.Join(", ", Enumerable.Range(0, tuple.Length).Select(i => Of(tuple[i])))})",
         IdempotentCommand keyed => $"{Of(keyed.Command)}.WithIdempotencyKey({Of(keyed.Key)}"
-            + (keyed.Scope is { } scope ? $", {Of(scope)})" : ")"),
+            + (keyed.Fingerprint is { } fingerprint ? $", {Of(keyed.Scope)}, {Of(fingerprint)})"
+                : keyed.Scope is { } scope ? $", {Of(scope)})" : ")"),
         Enum named => Name(named),
         NetworkFaults faults => Changes(faults, NetworkFaults.None),
         DiskFaults faults => Changes(faults, DiskFaults.None),

@@ -98,6 +98,8 @@ public static class StatusJson
                 ["held_messages"] = status.Actions.HeldMessages,
                 ["failed_messages"] = status.Actions.FailedMessages,
                 ["outbox_full"] = status.Actions.IsOutboxFull,
+                ["outbox_half_full"] = status.Actions.IsOutboxHalfFull,
+                ["needed_key_bytes"] = status.Actions.NeededKeyBytes,
                 ["changes"] = status.Actions.Changes,
             },
             ["machine"] = new JsonObject

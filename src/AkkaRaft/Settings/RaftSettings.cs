@@ -182,8 +182,12 @@ public sealed class RaftSettings
     /// <inheritdoc cref="IdempotencyRetention" />
     public RaftSettings WithIdempotencyRetention(TimeSpan value) => With(SettingKeys.IdempotencyRetention, value);
 
-    /// <summary>The bytes of idempotency keys and results at which new keys are refused. Default 256 MiB.</summary>
-    public long IdempotencyMaxBytes => Get(SettingKeys.IdempotencyMaxBytes);
+    /// <summary>
+    /// The bytes of idempotency keys and results at which new keys are refused. The default, which 0 selects, is
+    /// 256 MiB for tables in memory and 16 GiB for tables on disk.
+    /// </summary>
+    public long IdempotencyMaxBytes => Get(SettingKeys.IdempotencyMaxBytes) is not 0 and var given ? given
+        : TableStore == RaftTableStore.Disk ? 16L << 30 : 256L << 20;
 
     /// <inheritdoc cref="IdempotencyMaxBytes" />
     public RaftSettings WithIdempotencyMaxBytes(long value) => With(SettingKeys.IdempotencyMaxBytes, value);

@@ -46,7 +46,7 @@ internal static class SettingKeys
     public static readonly SettingKey<bool> AcceptChangedReplay = Switch("accept-changed-replay");
 
     public static readonly SettingKey<TimeSpan> IdempotencyRetention = Age("idempotency.retention");
-    public static readonly SettingKey<long> IdempotencyMaxBytes = LongBytes("idempotency.max-bytes", min: 1);
+    public static readonly SettingKey<long> IdempotencyMaxBytes = LongBytes("idempotency.max-bytes", min: 0);
 
     public static readonly SettingKey<int> OutboxMaxMessages = Count("outbox.max-messages", min: 1);
     public static readonly SettingKey<long> OutboxMaxBytes = LongBytes("outbox.max-bytes", min: 1);

@@ -142,6 +142,7 @@ public sealed class ActionTests : IDisposable
         (await Log(group, 1)).ShouldBe(["first failed: System.IO.IOException: refused"]);
         await group.Propose(new Mail("bob", "other"));
         await Log(group, 2);
+        (await group.GetStatus()).Actions.Findings().Last().Verdict.ShouldContain("half full");
         await group.Propose(new Mail("ann", "third"));
 
         (await Should.ThrowAsync<OverloadedException>(group.Propose(new Mail("cy", "full")))).Message

@@ -104,7 +104,9 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
         property.GetValue(copy).ShouldBe(value);
         copy.ValueOf(SettingKeys.All.Single(setting => setting.Name == name)).ShouldBe(value);
         property.GetValue(original).ShouldBe(before);
-        foreach (var rest in Properties.Where(other => other.Name != name))
+        // The default space for idempotency keys depends on the store.
+        var dependent = name == nameof(RaftSettings.TableStore) ? nameof(RaftSettings.IdempotencyMaxBytes) : null;
+        foreach (var rest in Properties.Where(other => other.Name != name && other.Name != dependent))
             rest.GetValue(copy).ShouldBe(rest.GetValue(original), rest.Name);
     }
 

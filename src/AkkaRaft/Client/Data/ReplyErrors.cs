@@ -10,7 +10,10 @@ internal static class ReplyErrors
             ClientOutcome.Overloaded => new OverloadedException(
                 Text("It is overloaded. Definitely not applied. Retry later."), reply.RetryAfter),
             ClientOutcome.Rejected when reply.IsDenied => Denied(from, reply.Error),
-            ClientOutcome.Rejected when KnowsNoKeys(operation, reply) => new CommandNotAgreedException(
+            ClientOutcome.Rejected when Lacks(KeyedPayload.FingerprintId, operation, reply) =>
+                new CommandNotAgreedException($"Node \"{from}\" runs a release of AkkaRaft without fingerprints. This "
+                    + "attempt was definitely not applied. Retry with the same key when the nodes are upgraded."),
+            ClientOutcome.Rejected when Lacks(KeyedPayload.Id, operation, reply) => new CommandNotAgreedException(
                 $"Node \"{from}\" runs a release of AkkaRaft without idempotency keys. The command was definitely not "
                 + "applied. Retry when all nodes are upgraded and run a TransactionalStateMachine."),
             ClientOutcome.Rejected when operation.IsCommand => new CommandRejectedException(
@@ -41,9 +44,9 @@ internal static class ReplyErrors
         $"{ClientErrors.Quoted(from, why ?? "Access is denied.")} Nothing was changed. Use a certificate with that "
         + "role (docs/security.md).");
 
-    // A release before 0.4 says only that it has no serializer with the id that marks a key.
-    static bool KnowsNoKeys(CommandOrQuery operation, ClientReply reply) => operation.HasKey
-        && reply.Error?.Contains($"serializer of id {KeyedPayload.Id}", StringComparison.Ordinal) == true;
+    // An older release says only that it has no serializer with the id that marks a key or a fingerprint.
+    static bool Lacks(int id, CommandOrQuery operation, ClientReply reply) => operation.HasKey
+        && reply.Error?.Contains($"serializer of id {id}", StringComparison.Ordinal) == true;
 
     public static RaftException HandlerThrew(CommandFailure failure, LogIndex index)
     {

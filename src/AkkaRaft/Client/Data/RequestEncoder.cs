@@ -18,9 +18,9 @@ internal sealed class RequestEncoder(IPayloadCodec codec, RaftClientSettings set
         if (isCommand && body is IdempotentCommand keyed)
         {
             // A group that stores keys has the newest format, and any other rejects the command without reading it.
-            var (key, command) = (keyed.Digest(), Serialize(isCommand, body = keyed.Command, Formats.Newest,
-                KeyedPayload.Overhead));
-            payload = new EncodedRequest(new KeyedPayload(key, command.Newest).ToPayload());
+            var command = Serialize(isCommand, body = keyed.Command, Formats.Newest,
+                KeyedPayload.Overhead(keyed.Fingerprint is not null));
+            payload = new EncodedRequest(keyed.Wrap(command.Newest));
         }
         else payload = Serialize(isCommand, body, format, reserved: 0);
 

@@ -21,7 +21,8 @@ internal static class NodesDiagnosis
                 .Where(own => own.Cause != RaftCause.BootstrapRefused
                     || noLeader.Findings.All(finding => finding.Cause != own.Cause)),
             .. Diverged(group),
-            .. group.Answers.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions.Findings() ?? [],
+            .. group.Answers.MaxBy(answer => (answer.Status.Actions.NeededKeyBytes, answer.Status.AppliedIndex))
+                ?.Status.Actions.Findings() ?? [],
         ];
         var count = findings.SelectMany(finding => finding.Evidence).Select(fact => fact.Node).Distinct().Count();
         return new RaftAnswer(count switch

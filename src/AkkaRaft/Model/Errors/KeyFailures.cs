@@ -15,8 +15,10 @@ internal static class KeyFailures
         + "keys. Nothing was changed. Switch the state machine to that base class, or send the command without a key.";
 
     public static readonly CommandFailure Reused = new(FailureEffect.RolledBack, ReusedType,
-        "The idempotency key was used before with another command, which was applied. This one was not. Use a new key "
-        + "for each operation, and build a repeat from the same values, without new ids or the current time.");
+        "The first command with this idempotency key was applied. This one differs from it, and was not applied. If "
+        + "it is a retry, the operation is done, and a new key would apply it twice. To get the first result, send the "
+        + "same values. If attempts differ by a new id, time or salt, pass a fingerprint to WithIdempotencyKey. Use a "
+        + "new key only for a different operation.");
 
     public static CommandFailure Full(long maxBytes) => new(FailureEffect.RolledBack, FullType,
         string.Create(CultureInfo.InvariantCulture,

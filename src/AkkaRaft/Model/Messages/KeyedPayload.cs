@@ -12,24 +12,47 @@ internal readonly record struct KeyedPayload(UInt128 Key, Payload Command)
     /// <summary>The serializer id that marks such a payload. Those of real serializers are not negative.</summary>
     public const int Id = -7470;
 
-    /// <summary>The bytes before the command's own: the key and the command's serializer id.</summary>
-    public const int Overhead = KeyBytes + sizeof(int);
+    /// <summary>
+    /// Stands in place of the command's serializer id if a fingerprint comes first. Release 0.4 rejects it.
+    /// </summary>
+    public const int FingerprintId = -7471;
 
     const int KeyBytes = 16;
+    const int ShortHeader = KeyBytes + sizeof(int);
+    const int LongHeader = ShortHeader + sizeof(ulong) + sizeof(int);
+
+    /// <summary>The hash of the fingerprint that the caller has supplied; 0 for none.</summary>
+    public ulong Fingerprint { get; init; }
+
+    /// <summary>The bytes before the command's own. They begin with the key, and end with its serializer id.</summary>
+    public static int Overhead(bool hasFingerprint) => hasFingerprint ? LongHeader : ShortHeader;
 
     public Payload ToPayload()
     {
-        var bytes = new byte[Overhead + Command.Bytes.Length];
+        var header = Overhead(Fingerprint != 0);
+        var bytes = new byte[header + Command.Bytes.Length];
         BinaryPrimitives.WriteUInt128BigEndian(bytes, Key);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(KeyBytes), Command.SerializerId);
-        Command.Bytes.CopyTo(bytes.AsMemory(Overhead));
+        if (Fingerprint != 0)
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(KeyBytes), FingerprintId);
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(ShortHeader), Fingerprint);
+        }
+
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(header - sizeof(int)), Command.SerializerId);
+        Command.Bytes.CopyTo(bytes.AsMemory(header));
         return new Payload(Id, Command.Manifest, bytes);
     }
 
     /// <summary>The key and the command; null for an ordinary payload, and for a corrupt one.</summary>
-    public static KeyedPayload? In(Payload payload) =>
-        payload is { SerializerId: Id, IsIntact: true, Bytes: { Length: >= Overhead } bytes }
-            ? new KeyedPayload(BinaryPrimitives.ReadUInt128BigEndian(bytes.Span), new Payload(
-                BinaryPrimitives.ReadInt32LittleEndian(bytes.Span[KeyBytes..]), payload.Manifest, bytes[Overhead..]))
-            : null;
+    public static KeyedPayload? In(Payload payload)
+    {
+        if (payload is not { SerializerId: Id, IsIntact: true, Bytes.Length: >= ShortHeader }) return null;
+        var bytes = payload.Bytes.Span;
+        var header = Overhead(BinaryPrimitives.ReadInt32LittleEndian(bytes[KeyBytes..]) == FingerprintId);
+        if (bytes.Length < header) return null;
+        var command = new Payload(BinaryPrimitives.ReadInt32LittleEndian(bytes[(header - sizeof(int))..]),
+            payload.Manifest, payload.Bytes[header..]);
+        return new KeyedPayload(BinaryPrimitives.ReadUInt128BigEndian(bytes), command)
+            { Fingerprint = header == LongHeader ? BinaryPrimitives.ReadUInt64LittleEndian(bytes[ShortHeader..]) : 0 };
+    }
 }

@@ -24,6 +24,15 @@ public sealed record RaftActionStatus
     /// <summary>Whether this node, as leader, refuses commands because of the outbox's limits.</summary>
     public bool IsOutboxFull { get; init; }
 
+    /// <summary>Whether the outbox has reached half of one of its limits.</summary>
+    public bool IsOutboxHalfFull { get; init; }
+
+    /// <summary>
+    /// On a leader whose space for idempotency keys is too small for the present rate: the least
+    /// <see cref="RaftSettings.IdempotencyMaxBytes"/> of which they would leave a fifth free. Otherwise 0.
+    /// </summary>
+    public long NeededKeyBytes { get; init; }
+
     /// <summary>The retained changes of all feeds.</summary>
     public long Changes { get; init; }
 
@@ -51,5 +60,15 @@ public sealed record RaftActionStatus
             yield return new RaftFinding(RaftCause.OutboxFull,
                 $"The outbox is full with {OutboxMessages} messages, so commands are refused and timers wait.",
                 "Check the receiver and the leader's log, or raise outbox.max-messages and outbox.max-bytes.", []);
+        else if (IsOutboxHalfFull)
+            yield return new RaftFinding(RaftCause.OutboxFilling,
+                $"The outbox is at least half full with {OutboxMessages} messages. When full, it refuses all commands.",
+                "Check the receiver, and retry or drop failed messages. If messages are sent faster than they are "
+                + "delivered, raise outbox.max-concurrent.", []);
+        if (NeededKeyBytes > 0)
+            yield return new RaftFinding(RaftCause.KeySpaceLow,
+                $"At the present rate, idempotency keys need at least {(NeededKeyBytes >> 20) + 1} MiB, which exceeds "
+                + "idempotency.max-bytes. At that limit, commands with a new key are refused.",
+                "Raise idempotency.max-bytes, shorten idempotency.retention, or return smaller results.", []);
     }
 }

@@ -175,4 +175,10 @@ public enum RaftCause
 
     /// <summary>A node's state machine is stalled, may lack a write (is in doubt), or has another problem.</summary>
     MachineUnhealthy,
+
+    /// <summary>The outbox has reached half of a limit.</summary>
+    OutboxFilling,
+
+    /// <summary>Idempotency keys have nearly filled their space, or will at the present rate.</summary>
+    KeySpaceLow,
 }

@@ -83,7 +83,7 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
             Release = new(RaftReleaseStatus.Current, context.Options.HighestFormat, context.Machine.Version),
             StateCheck = context.Machine.Check,
             Machine = context.Machine.Status,
-            Actions = context.Machine.ActionStatus,
+            Actions = context.Machine.ActionStatus with { NeededKeyBytes = status.Actions.NeededKeyBytes },
             Snapshot = status.Snapshot with { Trouble = retained.SnapshotError },
             Journal = outage.AddTo(status.Journal, now),
             Repair = status.Repair with

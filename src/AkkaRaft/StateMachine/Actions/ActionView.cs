@@ -38,6 +38,7 @@ internal sealed record ActionView(
         HeldMessages = Outbox.Held,
         FailedMessages = Outbox.Failed,
         IsOutboxFull = Outbox.IsFullUnder(settings),
+        IsOutboxHalfFull = Outbox.IsHalfFullUnder(settings),
         Changes = Changes,
     };
 

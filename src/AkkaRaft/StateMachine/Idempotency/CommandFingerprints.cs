@@ -10,26 +10,49 @@ namespace AkkaRaft.StateMachine;
 /// of the types, so after a deployment has changed them, only the type is compared. A false mismatch would be the worse
 /// error: its caller would take a new key, and pay twice.
 /// </remarks>
-internal sealed class CommandFingerprints(IPayloadCodec codec)
+internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState state)
 {
     readonly Dictionary<Type, (ulong[] Names, ulong Contracts)> _types = [];
 
     /// <summary>Call it before the handler runs, which may change the object.</summary>
     /// <exception cref="PayloadUnwritableException">The command cannot be serialized again.</exception>
-    public Proto.CommandFingerprint Of(object command)
+    public Proto.CommandFingerprint Of(object command, KeyedPayload sent, int format)
     {
         var (names, contracts) = Describe(command.GetType());
-        return new()
-            { Names = { names }, Contracts = contracts, Value = XxHash3.HashToUInt64(codec.Canonical(command).Span) };
+        // Before format 7, a leader of release 0.4 may get the repeat, and it computes only the canonical form.
+        var bytes = format < Formats.Integrity ? codec.Canonical(command) : codec.Normalized(command);
+        return new() { Names = { names }, Contracts = contracts, Value = Hash(bytes), Supplied = sent.Fingerprint };
+    }
+
+    /// <exception cref="PayloadUnwritableException">The command cannot be serialized again.</exception>
+    /// <exception cref="PayloadUnreadableException">The command cannot be decoded again.</exception>
+    public bool Match(Proto.CommandFingerprint first, object repeat, KeyedPayload sent)
+    {
+        var (names, contracts) = Describe(repeat.GetType());
+        if (!names.Concat(NamesInOtherAssemblies(repeat.GetType())).Any(first.Names.Contains)) return false;
+        // A caller supplies a fingerprint because the values of its attempts differ. If only one attempt has it, a
+        // deployment came between them, and there is nothing to compare.
+        if (first.Supplied != 0 || sent.Fingerprint != 0)
+            return first.Supplied == sent.Fingerprint || first.Supplied == 0 || sent.Fingerprint == 0;
+        if (first.Contracts != contracts) return true;
+        // The value proves nothing if it changes with each decoding: a member that an older client lacks may start at
+        // random.
+        var value = Hash(codec.Normalized(repeat));
+        return first.Value == value || first.Value == Hash(codec.Canonical(repeat))
+            || Hash(codec.Normalized(codec.Decode(sent.Command))) != value;
     }
 
     // A renamed type has its former names too, so the builds before and after the renaming have one in common. The
-    // value proves nothing if it changes with each decoding: a member that an older client lacks may start at random.
-    public bool Match(Proto.CommandFingerprint first, Proto.CommandFingerprint repeat, Payload sent) =>
-        first.Names.Any(repeat.Names.Contains) && (first.Contracts != repeat.Contracts || first.Value == repeat.Value
-            || Of(codec.Decode(sent)).Value != repeat.Value);
-
+    // names without an assembly do the same for a renamed assembly.
     (ulong[] Names, ulong Contracts) Describe(Type type) => _types.TryGetValue(type, out var known) ? known
-        : _types[type] = ([.. codec.NamesOf(type).Select(name => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(name)))],
+        : _types[type] = ([.. codec.NamesOf(type).Union(codec.NamesOf(type).Select(MovedTypes.BareName)).Select(Hash)],
             ComparableState.ContractsOf(codec, [type], []));
+
+    // A key of release 0.4 has only names with an assembly. The group's agreement remembers what those were.
+    IEnumerable<ulong> NamesInOtherAssemblies(Type type) => (state.Agreed ?? Capabilities.None).Commands
+        .Where(name => MovedTypes.IsAmong(name, codec.NamesOf(type))).Select(Hash);
+
+    static ulong Hash(string name) => Hash(Encoding.UTF8.GetBytes(name));
+
+    static ulong Hash(ReadOnlyMemory<byte> bytes) => XxHash3.HashToUInt64(bytes.Span);
 }

@@ -24,6 +24,15 @@ public class IdempotentCommand
     /// <summary>Whom the key belongs to; null if it is unique in the whole group.</summary>
     public string? Scope { get; }
 
+    /// <summary>What a repeat is compared by; null if it is compared by the command's values.</summary>
+    public string? Fingerprint { get; internal init; }
+
+    /// <summary>Puts the key and the fingerprint before the serialized command.</summary>
+    /// <exception cref="CommandRejectedException">The key is invalid.</exception>
+    internal Payload Wrap(Payload command) => new KeyedPayload(Digest(), command)
+        // The key salts the hash, and the lowest bit keeps it from being 0.
+        { Fingerprint = Fingerprint is null ? 0 : (ulong)HashWithKey(Fingerprint) | 1 }.ToPayload();
+
     /// <summary>
     /// What is sent and stored in place of scope and key. The hash is cryptographic, so that no caller can construct a
     /// key that collides with one of another scope.
@@ -36,8 +45,13 @@ public class IdempotentCommand
             throw new CommandRejectedException($"An idempotency key must have 1 to {MaxKeyLength} characters; this one "
                 + $"{(Key.Length > MaxKeyLength ? $"has {Key.Length}" : "is blank")}. Nothing was sent. Use a new GUID "
                 + "for each operation, or null for no key.") { KeyError = IdempotencyKeyError.Invalid };
+        return HashWithKey(Scope);
+    }
+
+    UInt128 HashWithKey(string? suffix)
+    {
         // The length separates the two. Code units are hashed, since UTF-8 would merge all unpaired surrogates.
-        var text = $"{(char)Key.Length}{Key}{Scope}";
+        var text = $"{(char)Key.Length}{Key}{suffix}";
         var bytes = new byte[sizeof(char) * text.Length];
         for (var i = 0; i < text.Length; i++)
             BinaryPrimitives.WriteUInt16LittleEndian(bytes.AsSpan(sizeof(char) * i), text[i]);
@@ -56,27 +70,45 @@ public static class IdempotentCommands
     /// <remarks>
     /// <para>The group remembers the key for <c>akka.raft.idempotency.retention</c>, by default 24 hours. A command
     /// that failed or was refused leaves no key, so its repeat runs again.</para>
-    /// <para>A repeat must equal the first command: build it without new ids or the current time. Otherwise it fails
-    /// with <see cref="CommandRejectedException"/>, whose <see cref="CommandRejectedException.KeyError"/> is set.
-    /// </para>
+    /// <para>A repeat must equal the first command: build it without new ids or the current time, or supply a
+    /// fingerprint. Otherwise it fails with <see cref="CommandRejectedException"/>, whose
+    /// <see cref="CommandRejectedException.KeyError"/> is set.</para>
     /// </remarks>
     /// <param name="command">The command.</param>
     /// <param name="key">1 to 255 characters that identify the operation, such as a GUID; null for no key.</param>
     /// <param name="scope">Whom the key belongs to, such as a user's id. Each scope has its own keys.</param>
     /// <returns>What to propose in place of the command.</returns>
-    public static object WithIdempotencyKey(this object command, string? key, string? scope = null)
-    {
-        ArgumentNullException.ThrowIfNull(command);
-        return key is null ? command : new IdempotentCommand(command, key, scope);
-    }
+    public static object WithIdempotencyKey(this object command, string? key, string? scope = null) =>
+        command.WithIdempotencyKey(key, scope, fingerprint: null);
 
     /// <inheritdoc cref="WithIdempotencyKey(object, string?, string?)" />
     /// <typeparam name="TResult">The type of the command's result.</typeparam>
     public static IRaftCommand<TResult> WithIdempotencyKey<TResult>(this IRaftCommand<TResult> command, string? key,
-        string? scope = null)
+        string? scope = null) => command.WithIdempotencyKey(key, scope, fingerprint: null);
+
+    /// <summary>
+    /// Like <see cref="WithIdempotencyKey(object, string?, string?)"/>, for a command whose values differ between
+    /// attempts, such as by a new password salt. A repeat must have the same type and fingerprint.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="key">1 to 255 characters that identify the operation, such as a GUID; null for no key.</param>
+    /// <param name="scope">Whom the key belongs to, such as a user's id; null if it is unique in the group.</param>
+    /// <param name="fingerprint">Any text that is equal in all attempts, such as the new user's email address. Only its
+    /// hash is sent. With null, the command's values are compared.</param>
+    /// <returns>What to propose in place of the command.</returns>
+    public static object WithIdempotencyKey(this object command, string? key, string? scope, string? fingerprint)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return key is null ? command : new Typed<TResult>(command, key, scope);
+        return key is null ? command : new IdempotentCommand(command, key, scope) { Fingerprint = fingerprint };
+    }
+
+    /// <inheritdoc cref="WithIdempotencyKey(object, string?, string?, string?)" />
+    /// <typeparam name="TResult">The type of the command's result.</typeparam>
+    public static IRaftCommand<TResult> WithIdempotencyKey<TResult>(this IRaftCommand<TResult> command, string? key,
+        string? scope, string? fingerprint)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return key is null ? command : new Typed<TResult>(command, key, scope) { Fingerprint = fingerprint };
     }
 
     sealed class Typed<TResult>(object command, string key, string? scope)

@@ -11,6 +11,11 @@ namespace AkkaRaft.StateMachine;
 /// tables, so staging, rollback, snapshots, flushes, backups and state checks include them. Only a leader's evaluation
 /// reads them, and its writes join the command's transaction.
 /// </summary>
+/// <remarks>
+/// From format 7 on a key has the time of its command, so the leader's present retention decides when it expires. A
+/// legacy key, of format 6, has only the time at which it expires. Its age is unknown, but it is older than any entry
+/// of format 7. So the time of one such entry is stored, and legacy keys expire one retention after that at the latest.
+/// </remarks>
 internal sealed class KeyTables(TableStore store)
 {
     const string Keys = "~idempotency-keys";
@@ -18,6 +23,14 @@ internal sealed class KeyTables(TableStore store)
 
     static readonly KeyType KeyOfKeys = new(typeof(Guid));
     static readonly KeyType KeyOfExpiry = new(typeof((long, Guid)));
+
+    // Each kind of key has its own range of the index, in which it expires in order: see PositionOf.
+    static readonly byte[] FirstLegacy = [.. KeyOfExpiry.Encode((0L, Guid.Empty))];
+    static readonly KeyRange Dated = KeyRange.All with { To = FirstLegacy };
+    static readonly KeyRange Legacy = KeyRange.All with { From = FirstLegacy };
+
+    /// <summary>The row with the time before which all legacy keys were stored. It is not in the index.</summary>
+    static readonly UInt128 LegacyEnd = UInt128.MaxValue;
 
     readonly StoredTable _keys = store.Named(Keys, KeyOfKeys.Shape);
     readonly StoredTable _byExpiry = store.Named(ByExpiry, KeyOfExpiry.Shape);
@@ -33,37 +46,67 @@ internal sealed class KeyTables(TableStore store)
         store.Declare(ByExpiry, KeyOfExpiry, typeof(ReadOnlyMemory<byte>), initial: null);
     }
 
-    /// <summary>The key's row, even if it has expired; null if there is none.</summary>
-    public Proto.StoredKey? Find(UInt128 key) => _keys.Rows.Find(KeyOfKeys.Encode(IdOf(key))) is { Exists: true } row
-        ? Parser<Proto.StoredKey>.Read(row.Value.Span)
-        : null;
+    /// <summary>The key's row; null if there is none, or if it has expired.</summary>
+    public Proto.StoredKey? FindLive(UInt128 key, TimeSpan now, TimeSpan retention) =>
+        Find(key) is { } stored && !HasExpired(PositionOf(stored), now, retention) ? stored : null;
 
-    /// <summary>Adds a key, or replaces one that has expired.</summary>
-    public void Put(UInt128 key, Proto.StoredKey stored)
+    /// <summary>Adds a key with the time of its command, or replaces one that has expired.</summary>
+    /// <returns>The bytes that the key takes.</returns>
+    public long Put(UInt128 key, Proto.StoredKey stored, LogMoment moment, TimeSpan retention)
     {
-        var id = IdOf(key);
-        if (Find(key) is { } old) Remove(_byExpiry, KeyOfExpiry.Encode((old.Expires, id)));
+        var (id, now) = (IdOf(key), moment.Clock.Ticks);
+        if (moment.Format >= Formats.Integrity) stored.StoredAt = now;
+        else stored.Expires = now + Math.Min(retention.Ticks, long.MaxValue - now);
+        if (Find(key) is { } old) Remove(PositionOf(old), id);
+        var before = Bytes;
         Put(_keys, KeyOfKeys.Encode(id), stored.ToByteArray());
-        Put(_byExpiry, KeyOfExpiry.Encode((stored.Expires, id)), []);
+        Put(_byExpiry, KeyOfExpiry.Encode((PositionOf(stored), id)), []);
+        return Bytes - before;
     }
 
     /// <summary>Removes expired keys, oldest first, while the caller wants more.</summary>
-    /// <param name="now">The group clock.</param>
+    /// <param name="moment">The format and the group clock.</param>
+    /// <param name="retention">The leader's setting.</param>
     /// <param name="wantsMore">Gets the number of keys removed so far.</param>
     /// <returns>Whether no expired key is left.</returns>
-    public bool Evict(TimeSpan now, Func<int, bool> wantsMore)
+    public bool Evict(LogMoment moment, TimeSpan retention, Func<int, bool> wantsMore)
     {
         var removed = 0;
-        foreach (var row in _byExpiry.Rows.Scan(KeyRange.All))
-        {
-            var (expires, id) = ((long, Guid))KeyOfExpiry.Decode(row.Key);
-            if (expires > now.Ticks) break;
-            if (!wantsMore(removed++)) return false;
-            Remove(_byExpiry, row.Key);
-            Remove(_keys, KeyOfKeys.Encode(id));
-        }
+        var isDated = moment.Format >= Formats.Integrity;
+        return EvictIn(Legacy) && (!isDated || EvictIn(Dated));
 
-        return true;
+        bool EvictIn(KeyRange range)
+        {
+            foreach (var row in _byExpiry.Rows.Scan(range))
+            {
+                var (position, id) = ((long, Guid))KeyOfExpiry.Decode(row.Key);
+                if (isDated && position >= 0 && Find(LegacyEnd) is null)
+                    Put(_keys, KeyOfKeys.Encode(IdOf(LegacyEnd)),
+                        new Proto.StoredKey { StoredAt = moment.Clock.Ticks }.ToByteArray());
+                if (!HasExpired(position, moment.Clock, retention)) break;
+                if (!wantsMore(removed++)) return false;
+                Remove(position, id);
+            }
+
+            return true;
+        }
+    }
+
+    // A legacy key is indexed by its expiry, which is positive; any other by its command's time, shifted below zero.
+    static long PositionOf(Proto.StoredKey key) => key.Expires > 0 ? key.Expires : long.MinValue + key.StoredAt;
+
+    bool HasExpired(long position, TimeSpan now, TimeSpan retention) => position < 0
+        ? now.Ticks - (position - long.MinValue) >= retention.Ticks
+        : now.Ticks >= position || now.Ticks - Find(LegacyEnd)?.StoredAt >= retention.Ticks;
+
+    Proto.StoredKey? Find(UInt128 key) => _keys.Rows.Find(KeyOfKeys.Encode(IdOf(key))) is { Exists: true } row
+        ? Parser<Proto.StoredKey>.Read(row.Value.Span)
+        : null;
+
+    void Remove(long position, Guid id)
+    {
+        Remove(_byExpiry, KeyOfExpiry.Encode((position, id)));
+        Remove(_keys, KeyOfKeys.Encode(id));
     }
 
     static Guid IdOf(UInt128 key)

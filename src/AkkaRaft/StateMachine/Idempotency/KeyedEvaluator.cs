@@ -12,13 +12,23 @@ internal sealed record IdempotencyLimits(TimeSpan Retention, long MaxBytes)
         new(settings.IdempotencyRetention, settings.IdempotencyMaxBytes);
 }
 
+/// <summary>What an evaluation has seen of the space for idempotency keys.</summary>
+/// <param name="LiveBytes">The size of all keys; 0 if it is unknown, or if expired ones remain to be evicted.</param>
+/// <param name="AddedBytes">The size of the keys that the evaluation has stored.</param>
+internal readonly record struct KeyUsage(long LiveBytes, long AddedBytes)
+{
+    public KeyUsage Then(KeyUsage next) =>
+        next == default ? this : next with { AddedBytes = AddedBytes + next.AddedBytes };
+}
+
 /// <summary>Evaluates a command that has an idempotency key: answers a repeat, or runs it and stores the key.</summary>
 /// <remarks>
 /// The key is written in the command's own transaction, so a log has both or neither. Every later evaluation sees it,
 /// in the same batch, staged or applied, on any leader. A key is removed only after it has expired: at the byte limit
 /// new keys are refused, because forgetting an old one would silently let its repeat run again.
 /// </remarks>
-internal sealed class KeyedEvaluator(TableStore store, IPayloadCodec codec, CommandEvaluator commands)
+internal sealed class KeyedEvaluator(
+    TableStore store, ReplicatedState state, IPayloadCodec codec, CommandEvaluator commands)
 {
     /// <summary>A larger result is not stored, so that a few commands cannot use up the space of all keys.</summary>
     const int MaxResultBytes = 256 * 1024;
@@ -33,38 +43,41 @@ internal sealed class KeyedEvaluator(TableStore store, IPayloadCodec codec, Comm
     static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
 
     readonly KeyTables _tables = new(store);
-    readonly CommandFingerprints _fingerprints = new(codec);
+    readonly CommandFingerprints _fingerprints = new(codec, state);
     TimeSpan _searchAt;
 
-    /// <summary>The bytes of the keys after the last run; 0 while expired ones remain to be evicted.</summary>
-    public long LiveBytes { get; private set; }
+    /// <summary>Of the last run.</summary>
+    public KeyUsage Usage { get; private set; }
 
     /// <summary>As <see cref="CommandEvaluator.Run(CommandEntry, Candidate, EvaluationRules)"/>.</summary>
     /// <remarks>Evictions are among its writes even if the command fails.</remarks>
-    public HandlerOutcome Run(CommandEntry entry, UInt128 key, Candidate candidate, EvaluationRules rules)
+    public HandlerOutcome Run(CommandEntry entry, KeyedPayload sent, Candidate candidate, EvaluationRules rules)
     {
         var outcome = new HandlerOutcome(TypeNames.CurrentIn(entry.Command.Manifest));
+        var limits = rules.Keys;
+        var known = _tables.FindLive(sent.Key, entry.Moment.Clock, limits.Retention);
+        Usage = default;
         object command;
         Proto.CommandFingerprint fingerprint;
         try
         {
-            fingerprint = _fingerprints.Of(command = candidate.TakeDecoded() ?? codec.Decode(entry.Command));
+            command = candidate.TakeDecoded() ?? codec.Decode(entry.Command);
+            if (known is not null)
+            {
+                return _fingerprints.Match(known.Command, command, sent) ? Repeat(outcome, known)
+                    : outcome with { KeyFailure = KeyFailures.Reused };
+            }
+
+            fingerprint = _fingerprints.Of(command, sent, entry.Moment.Format);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or PayloadUnwritableException)
         {
             return outcome with { Error = cause };
         }
 
-        var (now, limits) = (entry.Moment.Clock, rules.Keys);
-        if (_tables.Find(key) is { } known && known.Expires > now.Ticks)
-        {
-            return _fingerprints.Match(known.Command, fingerprint, entry.Command) ? Repeat(outcome, known)
-                : outcome with { KeyFailure = KeyFailures.Reused };
-        }
-
         _tables.Writes.Clear();
         var mark = store.Undo.Count;
-        var hasOnlyLiveKeys = Evict(now, limits);
+        var hasOnlyLiveKeys = Evict(entry.Moment, limits);
         outcome = _tables.Bytes >= limits.MaxBytes
             ? outcome with { KeyFailure = KeyFailures.Full(limits.MaxBytes) }
             : commands.Run(entry, new Candidate(candidate.Proposal, command), rules);
@@ -75,10 +88,10 @@ internal sealed class KeyedEvaluator(TableStore store, IPayloadCodec codec, Comm
             return outcome;
         }
 
-        if (outcome is { Error: null, KeyFailure: null })
-            _tables.Put(key, ToStore(entry, fingerprint, outcome.Result, limits.Retention));
+        var added = outcome is not { Error: null, KeyFailure: null } ? 0
+            : _tables.Put(sent.Key, ToStore(entry, fingerprint, outcome.Result), entry.Moment, limits.Retention);
         commands.Writes.AddRange(_tables.Writes);
-        LiveBytes = hasOnlyLiveKeys ? _tables.Bytes : 0;
+        Usage = new KeyUsage(hasOnlyLiveKeys ? _tables.Bytes : 0, added);
         return outcome;
     }
 
@@ -88,10 +101,9 @@ internal sealed class KeyedEvaluator(TableStore store, IPayloadCodec codec, Comm
         Result = known.Result is { } result ? EntryFormat.Read(result, "result") : null,
     };
 
-    static Proto.StoredKey ToStore(CommandEntry entry, Proto.CommandFingerprint command, Payload? result,
-        TimeSpan retention) => new()
+    static Proto.StoredKey ToStore(CommandEntry entry, Proto.CommandFingerprint command, Payload? result) =>
+        new()
         {
-            Expires = entry.Moment.Clock.Ticks + Math.Min(retention.Ticks, long.MaxValue - entry.Moment.Clock.Ticks),
             Index = entry.Index.Value,
             Command = command,
             Result = result?.Size <= MaxResultBytes ? EntryFormat.Write(result) : null,
@@ -99,10 +111,11 @@ internal sealed class KeyedEvaluator(TableStore store, IPayloadCodec codec, Comm
         };
 
     /// <returns>False if it is known that expired keys remain.</returns>
-    bool Evict(TimeSpan now, IdempotencyLimits limits)
+    bool Evict(LogMoment moment, IdempotencyLimits limits)
     {
+        var now = moment.Clock;
         if (now < _searchAt && _tables.Bytes < limits.MaxBytes) return true;
-        var isDone = _tables.Evict(now, evicted =>
+        var isDone = _tables.Evict(moment, limits.Retention, evicted =>
             evicted < (_tables.Bytes < limits.MaxBytes ? MaxEvictions : MaxEvictionsForSpace));
         // Not after evictions: they may be rolled back, and the next run must then repeat them.
         if (_tables.Writes.Count == 0) _searchAt = now + SearchInterval;

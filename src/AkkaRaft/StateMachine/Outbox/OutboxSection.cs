@@ -118,4 +118,7 @@ internal sealed record OutboxView(RowTree.Frozen Rows, long Held, long Failed, l
 {
     public bool IsFullUnder(RaftSettings settings) =>
         Rows.Count >= settings.OutboxMaxMessages || Rows.Bytes >= settings.OutboxMaxBytes;
+
+    public bool IsHalfFullUnder(RaftSettings settings) =>
+        2 * Rows.Count >= settings.OutboxMaxMessages || 2 * Rows.Bytes >= settings.OutboxMaxBytes;
 }

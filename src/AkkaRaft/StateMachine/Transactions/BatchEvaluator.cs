@@ -35,7 +35,7 @@ internal sealed class BatchEvaluator
     {
         (_tables, _state, _start, _commands) = (machine.Tables!, state, start, commands);
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
-        _keyed = new KeyedEvaluator(_tables, start.Codec, commands);
+        _keyed = new KeyedEvaluator(_tables, state, start.Codec, commands);
         _tables.FindMutableValues();
     }
 
@@ -163,9 +163,9 @@ internal sealed class BatchEvaluator
         var keyed = KeyedPayload.In(command);
         var entry = new CommandEntry(id, basis.Time, keyed?.Command ?? command)
             { Moment = basis.Moment, Stamp = proposal.Stamp };
-        var outcome = keyed is { Key: var key } ? _keyed.Run(entry, key, candidate, rules)
+        var outcome = keyed is { } sent ? _keyed.Run(entry, sent, candidate, rules)
             : _commands.Run(entry, candidate, rules);
-        if (keyed is not null) output.KeyBytes = _keyed.LiveBytes;
+        if (keyed is not null) output.Keys = output.Keys.Then(_keyed.Usage);
         // A withheld run must be committed before the next handler runs, which may end the process too.
         output.IsBarrier |= outcome.Withheld == Withholding.FatalRun;
         // The hang was reported after this was proposed. The timer stays due, and the message is delivered again.

@@ -59,8 +59,7 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
 
     public ImmutableList<FailedEvaluation> Failures { get; set; } = [];
 
-    /// <summary>The bytes of the idempotency keys that have not expired; 0 unless a command has shown them.</summary>
-    public long KeyBytes { get; set; }
+    public KeyUsage Keys { get; set; }
 }
 
 /// <summary>A transaction that records a failure.</summary>

@@ -1,5 +1,6 @@
 using Akka.Event;
 using AkkaRaft.Settings;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
@@ -10,19 +11,28 @@ internal sealed class KeySpaceWarning(NodeContext context)
 
     readonly Throttle _warnings = new(TimeSpan.FromMinutes(10));
     readonly Throttle _errors = new(TimeSpan.FromMinutes(1));
+    readonly KeySpaceForecast _forecast = new(context.Settings.IdempotencyRetention);
 
-    /// <param name="bytes">Of the keys that have not expired; 0 if unknown.</param>
-    public void Check(long bytes)
+    /// <inheritdoc cref="RaftActionStatus.NeededKeyBytes" />
+    long NeededBytes => (long)(_forecast.BytesAt(context.Now.Monotonic) / WarnFrom) is var needed
+        && needed > context.Settings.IdempotencyMaxBytes ? needed : 0;
+
+    public void Check(KeyUsage usage)
     {
-        if (bytes == 0) return;
-        var max = context.Settings.IdempotencyMaxBytes;
-        var isFull = bytes >= max;
-        if (bytes < WarnFrom * max || !(isFull ? _errors : _warnings).TryPass(context.Now.Monotonic)) return;
+        if (usage == default) return;
+        _forecast.Add(usage, context.Now.Monotonic);
+        var (needed, max) = (NeededBytes, context.Settings.IdempotencyMaxBytes);
+        var isFull = usage.LiveBytes >= max;
+        if (needed == 0 || !(isFull ? _errors : _warnings).TryPass(context.Now.Monotonic)) return;
         var text = string.Create(CultureInfo.InvariantCulture,
-            $"node {context.Id}: idempotency keys take {bytes} bytes, and {SettingKeys.IdempotencyMaxBytes} allows "
-            + $"{max}. Commands with a new key {(isFull ? "are" : "will soon be")} refused until older keys expire. "
+            $"node {context.Id}: at the present rate, idempotency keys need at least {needed} bytes, and "
+            + $"{SettingKeys.IdempotencyMaxBytes} allows {max}. Commands with a new key "
+            + $"{(isFull ? "are refused until older keys expire" : "will be refused at that limit")}. "
             + $"Raise the limit, shorten {SettingKeys.IdempotencyRetention}, or return smaller results.");
         if (isFull) context.Log.Error("{0}", text);
         else context.Log.Warning("{0}", text);
     }
+
+    public RaftStatus AddTo(RaftStatus status) => status.Role != RaftRole.Leader ? status
+        : status with { Actions = status.Actions with { NeededKeyBytes = NeededBytes } };
 }

@@ -86,9 +86,11 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         }
 
         foreach (var failed in evaluated.Failures) Report(failed);
-        _keySpace.Check(evaluated.KeyBytes);
+        _keySpace.Check(evaluated.Keys);
         return true;
     }
+
+    public RaftStatus AddTo(RaftStatus status) => _keySpace.AddTo(status);
 
     public void OnLeadershipLost(string why)
     {

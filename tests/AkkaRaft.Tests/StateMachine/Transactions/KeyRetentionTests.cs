@@ -1,0 +1,107 @@
+using AkkaRaft.Tests.Serialization;
+
+namespace AkkaRaft.Tests.StateMachine.Transactions;
+
+public sealed class KeyRetentionTests : CodecTest
+{
+    static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    BareLeader _leader = null!;
+    Payload _command = null!;
+    int _runs;
+
+    [Fact]
+    public void A_shorter_retention_frees_the_space_of_older_keys_at_once_and_keeps_the_younger_ones()
+    {
+        Start(Formats.Newest);
+        for (var key = 1; key <= 3; key++) Run(key);
+        _leader.GroupClock = 2 * Hour;
+        var stored = Fill();
+
+        Retain(Hour);
+
+        Run(100).ShouldBe(stored + 1);
+        Run(4).ShouldBe(4);
+    }
+
+    [Fact]
+    public void A_longer_retention_applies_to_the_stored_keys()
+    {
+        Start(Formats.Newest);
+        Run(1);
+
+        Retain(TimeSpan.MaxValue);
+        _leader.GroupClock = 25 * Hour;
+
+        (Run(2), Run(1)).ShouldBe((2, 1));
+    }
+
+    [Fact]
+    public void Keys_of_format_6_last_for_a_shorter_retention_from_the_switch_and_no_longer()
+    {
+        Start(Formats.Containment);
+        var stored = Fill();
+        _leader.Format = Formats.Newest;
+        Retain(Hour);
+        Run(100).ShouldBeNull();
+
+        _leader.GroupClock = Hour - TimeSpan.FromTicks(1);
+        (Run(100), Run(1)).ShouldBe((null, 1));
+
+        _leader.GroupClock = Hour;
+        Run(100).ShouldBe(stored + 1);
+    }
+
+    [Theory, InlineData(Formats.Containment), InlineData(Formats.Newest)]
+    public void Keys_of_format_6_expire_at_their_own_time(int formatThen)
+    {
+        Start(Formats.Containment);
+        var stored = Fill();
+        (_leader.Format, _leader.GroupClock) = (formatThen, 23 * Hour);
+        (Run(100), Run(1)).ShouldBe((null, 1));
+
+        _leader.GroupClock = 24 * Hour;
+
+        (Run(1), Run(2), Run(1)).ShouldBe((stored + 1, stored + 2, stored + 1));
+    }
+
+    [Fact]
+    public void Tables_on_disk_have_a_larger_default_limit()
+    {
+        var onDisk = RaftSettings.Default.WithTableStore(RaftTableStore.Disk);
+
+        RaftSettings.Default.IdempotencyMaxBytes.ShouldBe(256L << 20);
+        onDisk.IdempotencyMaxBytes.ShouldBe(16L << 30);
+        onDisk.WithIdempotencyMaxBytes(256L << 20).IdempotencyMaxBytes.ShouldBe(256L << 20);
+    }
+
+    [Fact]
+    public void The_forecast_follows_a_steady_rate_and_ends_with_it()
+    {
+        var forecast = new AkkaRaft.Node.KeySpaceForecast(24 * Hour);
+
+        for (var second = 0; second < 1000; second++)
+            forecast.Add(new KeyUsage(LiveBytes: 100 * second, AddedBytes: 100), TimeSpan.FromSeconds(second));
+
+        forecast.BytesAt(TimeSpan.FromSeconds(1000)).ShouldBe(100 * 86_400);
+        forecast.BytesAt(TimeSpan.FromSeconds(1600)).ShouldBe(0);
+    }
+
+    void Start(int format)
+    {
+        _leader = new BareLeader(new PayloadTypes(ActorSystem), format: format);
+        _command = _leader.Encode(_leader.Handler(_ => ++_runs));
+        Retain(24 * Hour);
+    }
+
+    void Retain(TimeSpan retention) => _leader.Rules = _leader.Rules with { Keys = new(retention, MaxBytes: 1000) };
+
+    int Fill() => Enumerable.Range(1, 50).First(key => Run(key) is null) - 1;
+
+    /// <returns>The number of the run that answers for the key; null if the key is refused.</returns>
+    int? Run(int key)
+    {
+        _leader.Evaluate(new Proposal(1, new KeyedPayload((UInt128)key, _command).ToPayload()));
+        return (int?)_leader.Decode(_leader.Commit().Single());
+    }
+}
