@@ -5,14 +5,15 @@ namespace AkkaRaft.Node;
 /// <summary>The proposals of a transactional group's leader, until they are evaluated and appended.</summary>
 /// <remarks>
 /// Those of clients and the node's own each keep their order. They take turns in a batch, so that slow commands do not
-/// starve timers, deliveries and state checks, nor those the commands. The opening of a session counts as the node's
-/// own, because a client can send no command before it, and so could not even learn of an overload.
+/// starve timers, deliveries and state checks, nor those the commands. The opening of a session goes before both,
+/// because a client can send no command without its session, and so could not even learn of an overload.
 /// </remarks>
 internal sealed class WaitingProposals(long maxBytes)
 {
     /// <summary>More than the state machine evaluates in the time of one batch.</summary>
     const int MaxOffered = 4096;
 
+    readonly Queue<Waiting> _openings = [];
     readonly Queue<Waiting> _own = [];
     readonly Queue<Waiting> _ofClients = [];
     long _bytes;
@@ -22,7 +23,7 @@ internal sealed class WaitingProposals(long maxBytes)
     /// <summary>Whether proposals must wait here: the group is transactional, or its leader has proposed so.</summary>
     public bool IsInUse { get; set; }
 
-    public int Count => _own.Count + _ofClients.Count;
+    public int Count => _openings.Count + _own.Count + _ofClients.Count;
 
     public void Add(Proposal proposal, IProposer? proposer)
     {
@@ -34,7 +35,7 @@ internal sealed class WaitingProposals(long maxBytes)
         }
 
         var request = proposer?.RequestOf(id);
-        (id < 0 || proposal.Session is OpenSession ? _own : _ofClients)
+        (id < 0 ? _own : proposal.Session is OpenSession ? _openings : _ofClients)
             .Enqueue(new Waiting(proposal, proposer, request?.TakeDecoded()) { Claim = request });
         _bytes += size;
         if (proposal.Agreement is not null) _agreements++;
@@ -45,6 +46,7 @@ internal sealed class WaitingProposals(long maxBytes)
     {
         SkipWithdrawn();
         List<Candidate> offered = new(Math.Min(Count, MaxOffered + 1));
+        offered.AddRange(_openings);
         var (own, ofClients) = (_own.GetEnumerator(), _ofClients.GetEnumerator());
         // A command may have been admitted only because an agreement precedes it.
         var (hasOwn, hasClients) = (true, _agreements == 0);
@@ -89,6 +91,7 @@ internal sealed class WaitingProposals(long maxBytes)
     public void RefuseAll(RequestRefusal reason)
     {
         List<Waiting> refused = [];
+        while (_openings.Count > 0) refused.Add(Dequeue(_openings));
         while (Count > 0) refused.Add(Dequeue(_own.Count > 0 ? _own : _ofClients));
         foreach (var each in refused) each.Proposer?.OnRefused(each.Proposal.ProposalId, reason);
     }
@@ -108,7 +111,8 @@ internal sealed class WaitingProposals(long maxBytes)
     Queue<Waiting> QueueOf(long proposalId)
     {
         SkipWithdrawn();
-        return _own.TryPeek(out var next) && next.Proposal.ProposalId == proposalId ? _own : _ofClients;
+        if (proposalId < 0) return _own;
+        return _openings.TryPeek(out var next) && next.Proposal.ProposalId == proposalId ? _openings : _ofClients;
     }
 
     void SkipWithdrawn()

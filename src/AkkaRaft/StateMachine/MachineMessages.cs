@@ -73,6 +73,9 @@ internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult)
     /// <summary>The command, if the node has decoded it already. From now on it belongs to the machine.</summary>
     public object? Decoded { get; init; }
 
+    /// <summary>Set if the node wants to know how long the entry takes.</summary>
+    public WorkClaim? Timed { get; init; }
+
     /// <summary>The command's failure, if a later committed entry records one.</summary>
     public CommandFailure? Recorded { get; init; }
 

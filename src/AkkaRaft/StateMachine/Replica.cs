@@ -25,7 +25,7 @@ internal sealed class Replica
         Entries = new EntryApplier(machine, scope, state, start.Codec, actions)
         {
             Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck, Disk = Disk,
-            Activity = start.Activity,
+            Activity = start.Activity, Time = start.Time,
         };
         _evaluator = new(() => new BatchEvaluator(machine, state, start,
             new CommandEvaluator(machine, scope, state, start, actions)));

@@ -16,6 +16,9 @@ internal class WorkClaim
     /// <summary>When the caller has left, on the node's monotonic clock. The work never begins after that.</summary>
     public TimeSpan ExpiresAt { get; protected init; } = TimeSpan.MaxValue;
 
+    /// <summary>How long a deterministic machine took to apply the command. It is set before the result.</summary>
+    public TimeSpan ApplyTime { get; set; }
+
     public bool IsWithdrawn => Volatile.Read(ref _state) == Withdrawn;
 
     public TimeSpan? BeganAt => Volatile.Read(ref _state) is > Withdrawn and var at ? new TimeSpan(at) : null;

@@ -74,6 +74,46 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void A_new_client_gets_its_session_ahead_of_slow_timers()
+    {
+        using var cluster = Slow(isTransactional: true);
+        cluster.SendUntilDone(new SetTimers(20 * Capacity));
+        cluster.RunFor(4.Seconds());
+
+        var first = cluster.Propose(new Increase(2), client: 2);
+        cluster.RunUntil(first.Ended);
+
+        first.Result!.Error.ShouldBeNull();
+    }
+
+    [Theory, InlineData(true, 600, 1000), InlineData(false, 600, 1000), InlineData(false, 20, 200)]
+    public void Callers_are_served_although_their_timeout_is_short(bool isTransactional, int handler, int timeout)
+    {
+        using var cluster = Slow(isTransactional);
+        cluster.SlowHandlers(handler.Milliseconds(), 1.Seconds(), 600.Seconds());
+        var writes = new OpenLoad(cluster, raft => raft.Propose(new Increase(1), timeout.Milliseconds()));
+
+        OpenLoad.Offer(cluster, 100 * handler.Milliseconds(), (writes, 10_000.0 / handler));
+
+        writes.Answered.ShouldBeGreaterThan(70);
+    }
+
+    [Fact]
+    public void A_leadership_transfer_under_overload_leaves_few_outcomes_unknown()
+    {
+        using var cluster = Slow(isTransactional: true);
+        var writes = Writes(cluster);
+        writes.Begin(10 * Capacity);
+        cluster.RunFor(2500.Milliseconds());
+
+        cluster.TransferLeadership(client: 2);
+        writes.Drain();
+
+        writes.OtherErrors.Count().ShouldBeLessThan(3);
+        Total(cluster).ShouldBeInRange(writes.Answered, writes.Answered + writes.OtherErrors.Count());
+    }
+
+    [Fact]
     public void Callers_that_cancel_long_before_their_timeout_are_served_too()
     {
         using var cluster = Slow(isTransactional: true);
@@ -114,13 +154,13 @@ public sealed class OverloadTests
         reports.Answered.ShouldBeGreaterThan(Seconds * 4 / 10);
     }
 
-    [Fact]
-    public void A_flood_of_one_query_does_not_starve_another()
+    [Theory, InlineData(10), InlineData(200)]
+    public void A_flood_of_one_query_does_not_starve_another(int perSecond)
     {
         using var cluster = Slow(isTransactional: true);
         var others = new OpenLoad(cluster, raft => raft.Query<long>(new Read()));
 
-        OpenLoad.Offer(cluster, Seconds.Seconds(), (Reports(cluster, ReadFrom.Leader), 10), (others, 0.2));
+        OpenLoad.Offer(cluster, Seconds.Seconds(), (Reports(cluster, ReadFrom.Leader), perSecond), (others, 0.2));
 
         others.Answered.ShouldBe(others.Ended.Count);
     }

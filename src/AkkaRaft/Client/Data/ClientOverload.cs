@@ -6,7 +6,7 @@ namespace AkkaRaft.Client;
 /// be sent with almost no time left, and end with an unknown outcome. So once calls are refused as overload, a command
 /// waits only briefly for room in its session.
 /// </remarks>
-internal sealed class ClientOverload(OperationTable table, ClientRouter router)
+internal sealed class ClientOverload(RaftClientSettings settings, OperationTable table, ClientRouter router)
 {
     /// <summary>How long an overload is assumed to last after a refusal.</summary>
     static readonly TimeSpan LastsFor = TimeSpan.FromSeconds(1);
@@ -21,16 +21,23 @@ internal sealed class ClientOverload(OperationTable table, ClientRouter router)
 
     public void OnAnswered(CommandOrQuery call) => PatienceOf(call)?.OnAnswered();
 
-    public void OnFailed(CommandOrQuery call, Exception error, TimeSpan now)
+    // Calls that are canceled during a failover show no overload.
+    public void OnCanceled(CommandOrQuery call, TimeSpan now)
     {
-        PatienceOf(call)?.OnFailed(call, error, now);
-        if (error is OverloadedException && call.IsCommand && call.AnswerBy != TimeSpan.MaxValue)
+        if (call.From != ReadFrom.Leader || HasLiveLeader(now)) PatienceOf(call)?.OnCanceled(now - call.BeganAt, now);
+    }
+
+    /// <summary>The call was refused because too much waits before it.</summary>
+    public void OnRefused(CommandOrQuery call, TimeSpan now)
+    {
+        PatienceOf(call)?.OnOverloaded(now);
+        if (call.IsCommand && call.AnswerBy != TimeSpan.MaxValue)
             _refused = (call.AnswerBy - call.BeganAt, now + LastsFor);
     }
 
     /// <summary>Whether a call is unsent only because a live leader is still working on earlier ones.</summary>
     public bool IsBehindOthers(CommandOrQuery call, TimeSpan now) => call is { Attempt: null, MayBeApplied: false }
-        && router.View.Leader is not null && router.Search.IsResponsive(now) && table.HasInFlightOf(call.IsCommand);
+        && HasLiveLeader(now) && table.HasInFlightOf(call.IsCommand);
 
     /// <summary>Whether a waiting call should be refused instead of sent.</summary>
     public bool IsLate(CommandOrQuery call, bool isSessionFull, TimeSpan now)
@@ -40,6 +47,10 @@ internal sealed class ClientOverload(OperationTable table, ClientRouter router)
         return now - call.BeganAt >= time && IsBehindOthers(call, now);
     }
 
+    bool HasLiveLeader(TimeSpan now) => router.View.Leader is not null && router.Search.IsResponsive(now);
+
+    // A caller who asks for a longer timeout, such as an import with a shutdown token, means to wait.
     CallerPatience? PatienceOf(CommandOrQuery call) =>
-        !call.CanBeCanceled ? null : call.IsCommand ? _ofCommands : _ofQueries;
+        !call.CanBeCanceled || call.Timeout > settings.RequestTimeout || call.Deadline == TimeSpan.MaxValue ? null
+        : call.IsCommand ? _ofCommands : _ofQueries;
 }

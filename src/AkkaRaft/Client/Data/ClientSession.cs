@@ -135,6 +135,9 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
                 return true;
             case ClientOutcome.Overloaded when operation.MayBeApplied:
                 return !IsLastRefusal(operation, reply);   // otherwise it is retried, as if the reply was lost
+            case ClientOutcome.NotLeader when IsLastRefusal(operation, reply):
+                operation.MayBeApplied = false;
+                return false;
             case ClientOutcome.Rejected or ClientOutcome.NotAgreed when operation.MayBeApplied:
                 fail(operation, ReplyErrors.RetryRejected(from, reply.Error));
                 return true;

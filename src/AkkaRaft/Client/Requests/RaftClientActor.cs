@@ -41,7 +41,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _router = new ClientRouter(settings, open, resolve, Bundler.Of(Context.System), Self);
         _session = new ClientSession(settings, open, _table, _router, Fail, ScheduleFlush);
         _nodeReads = new NodeReads(settings, _table, _router);
-        _overload = new ClientOverload(_table, _router);
+        _overload = new ClientOverload(settings, _table, _router);
         _metrics = new OperationMetrics(settings, open);
     }
 
@@ -228,7 +228,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         if (operation is CommandOrQuery call)
         {
             if (error is null) _overload.OnAnswered(call);
-            else _overload.OnFailed(call, error, _open.Now);
+            else if (error == OperationMetrics.Canceled) _overload.OnCanceled(call, _open.Now);
         }
 
         _open.Release(operation);
@@ -272,7 +272,11 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         var waiting = _table.Waiting(commands);
         if (waiting.Count == 0 || session?.EnsureOpen(now) == false) return;
         while (waiting.Oldest is { } late && _overload.IsLate(late, session?.IsFull == true, now))
+        {
+            _overload.OnRefused(late, now);
             Fail(late, ClientErrors.WaitedTooLong());
+        }
+
         while (waiting.Count > 0 && MaySendBatch(commands, now))
         {
             var batch = ClientBatch.Take(waiting.Values, commands, session, _table, _settings, _open.Format, now);
@@ -353,6 +357,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         if (reply.Outcome != ClientOutcome.Ok)
         {
+            if (reply.Outcome == ClientOutcome.Overloaded) _overload.OnRefused(operation, _open.Now);
             Fail(operation, ReplyErrors.Of(operation, reply, from));
             return;
         }

@@ -178,7 +178,7 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
     /// <summary>Whether the request was rejected because the client's certificate does not allow it.</summary>
     public bool IsDenied { get; init; }
 
-    /// <summary>If overloaded: the copies of the request that the node has received, and will never append.</summary>
+    /// <summary>In a refusal: the copies of the request that the node has received, and will never append.</summary>
     public RequestCopies Refused { get; init; }
 }
 

@@ -8,7 +8,7 @@ namespace AkkaRaft.StateMachine;
 /// <summary>
 /// Applies committed entries. For a command it deduplicates, decodes, runs the handler and encodes its result; of a
 /// transaction it stores the writes. Like <see cref="RaftCore"/> it takes inputs and returns values, and knows no
-/// actor, clock or disk.
+/// actor or disk.
 /// </summary>
 /// <remarks>
 /// The methods that run for each command are optimized at their first call, here and in what they use: the replay of a
@@ -30,6 +30,9 @@ internal sealed class EntryApplier(
 
     public DiskTables? Disk { get; init; }
 
+    /// <summary>Only measures entries; no state depends on it.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public required MachineActivity Activity { get; init; }
 
     public RecentWrites Writes { get; } = new();
@@ -42,7 +45,13 @@ internal sealed class EntryApplier(
         if (entries is [.., { WantsResult: true }]) _output.Results.Capacity = entries.Count;
         try
         {
-            for (var i = 0; i < entries.Count; i++) Apply(entries[i]);
+            for (var i = 0; i < entries.Count; i++)
+            {
+                var entry = entries[i];
+                var began = entry.Timed is null ? 0 : Time.GetTimestamp();
+                Apply(entry);
+                entry.Timed?.ApplyTime = Time.GetElapsedTime(began);
+            }
         }
         catch (Exception fault) when (fault is StateMachineFailedException or ReplayRequiredException)
         {

@@ -21,6 +21,9 @@ internal sealed class BatchEvaluator
 
     static readonly TimeSpan MaxBatchTime = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>Such a batch is applied before the next one runs, or its callers would wait for both.</summary>
+    static readonly TimeSpan SlowBatchTime = TimeSpan.FromMilliseconds(100);
+
     readonly TableStore _tables;
     readonly ReplicatedState _state;
     readonly StartMachine _start;
@@ -94,8 +97,8 @@ internal sealed class BatchEvaluator
                 output.IsBarrier = proposal is { Agreement: not null } or { Note: ActionOrder };
             }
 
-            output.IsBarrier |= bytes >= MaxBatchBytes;
             now = _start.Time.GetElapsedTime(0);
+            output.IsBarrier |= bytes >= MaxBatchBytes || now - began >= SlowBatchTime;
             if (output.IsBarrier || output.Deferred is not null || now - began >= MaxBatchTime) break;
         }
 

@@ -116,8 +116,9 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             else if (reads.Count - connections.Delayed >= _settings.MaxPendingReads
                 || !connections.MayDelay(connection))
                 replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
-            else if (CostOf(decoded, _queryCosts) is var cost && reads.ShedderOf(cost, connection)
-                .ExcessiveWait(new Deadline(_now, request.AnswerWithin), cost) is { } wait)
+            else if (CostOf(decoded, _queryCosts) is var cost
+                && reads.ShedderOf(cost, connections.MustDelay(connection, decoded.Value.GetType()))
+                    .ExcessiveWait(new Deadline(_now, request.AnswerWithin), cost) is { } wait)
                 replies.RefuseLate(client, request, wait, isQuery: true);
             else if (FitsBuffer(client, request.RequestId, isQuery: true))
                 reads.Add(Pending(request, client, decoded, cost, batch.HighestFormat, batch.Options));

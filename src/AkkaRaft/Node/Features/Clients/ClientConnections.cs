@@ -65,11 +65,19 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
 
     public bool MayDelay(ClientConnection connection) => connection.Delayed.Count < maxDelayed - Delayed;
 
+    /// <summary>
+    /// Whether a query must wait for memory. Slow queries of one type can fill a connection's share with their
+    /// reservations. Other types then get a little more, so that they still have their turns.
+    /// </summary>
+    public bool MustDelay(ClientConnection connection, Type query) => connection.Delayed.TryPeek(out var first)
+        ? first.Query.GetType() == query || largestAnswer + (BytesOf(connection) * 3 / 4) > maxBytes - _inFlightBytes
+        : !HasRoomForAnswer(connection);
+
     /// <returns>False if the query is delayed.</returns>
     public bool ReserveOrDelay(ClientConnection connection, RunQuery query)
     {
         if (connection.IsLocal) return true;
-        if (connection.Delayed.Count == 0 && HasRoomForAnswer(connection))
+        if (!MustDelay(connection, query.Query.GetType()))
         {
             Count(connection, 1);
             return true;

@@ -70,11 +70,10 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
     /// <summary>For a request that was admitted, but never reached the log or the state machine.</summary>
     public void Refuse(PendingRequest request, RequestRefusal reason)
     {
-        if (reason == RequestRefusal.NotLeader)
-            Fail(request, ClientOutcome.NotLeader, $"Node {context.Id} does not lead. The request was not appended.");
-        else if (reason == RequestRefusal.Transferring)
-            Fail(request, ClientOutcome.NotLeader,
-                $"Node {context.Id} is transferring leadership. The request was not appended.");
+        var why = reason == RequestRefusal.NotLeader ? "does not lead" : "is transferring leadership";
+        if (reason is RequestRefusal.NotLeader or RequestRefusal.Transferring)
+            Fail(request, new ClientReply(request.RequestId, ClientOutcome.NotLeader, LogIndex.Zero, null,
+                $"Node {context.Id} {why}. The request was not appended.") { Refused = request.Copies });
         else
             Fail(request, Overloaded(request.RequestId, request.Copies, request.IsQuery, AtLimit(request.IsQuery
                 ? SettingKeys.MaxPendingReads

@@ -36,9 +36,9 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     }
 
     /// <summary>The shedder of the queue that a query of this type would join.</summary>
-    public LoadShedder ShedderOf(RequestCost type, ClientConnection connection)
+    public LoadShedder ShedderOf(RequestCost type, bool isDelayed)
     {
-        if (connection.Delayed.Count > 0) return OfDelayed;
+        if (isDelayed) return OfDelayed;
         if (!_shedders.TryGetValue(type, out var shedder)) _shedders.Add(type, shedder = new LoadShedder(RefuseLate));
         return shedder;
     }
@@ -181,9 +181,8 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         var now = node.State.Now.Monotonic;
         if (!query.HasReservation)
         {
-            var connection = connections.Of(query.Client);
-            query.HasReservation = connections.ReserveOrDelay(connection, run);
-            var shedder = ShedderOf(query.Cost!, connection);
+            query.HasReservation = connections.ReserveOrDelay(connections.Of(query.Client), run);
+            var shedder = ShedderOf(query.Cost!, isDelayed: !query.HasReservation);
             if (shedder.IsIdle) _busyShedders.Add(shedder);
             shedder.Add(query, now);
         }

@@ -31,7 +31,9 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     public long BufferedBytes { get; private set; }
 
     /// <summary>The most writes that a flush would propose now.</summary>
-    public int NextBatchCount => _window.IsFull ? _batch.Count : Buffered;
+    public int NextBatchCount => NextFitsWindow ? Buffered : _batch.Count;
+
+    bool NextFitsWindow => _admitted.TryPeek(out var next) && _window.HasRoomFor(next.Request);
 
     public LoadShedder Shedder => field ??= new LoadShedder(late =>
     {
@@ -54,7 +56,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     public void FillBatch(bool isFinal)
     {
         var now = context.Monotonic;
-        while (!(isFinal && _window.IsFull) && _admitted.TryDequeue(out var next))
+        while ((!isFinal || NextFitsWindow) && _admitted.TryDequeue(out var next))
         {
             BufferedBytes -= next.Bytes;
             if (isFinal ? !next.Request.TryBegin(now) : next.Request.IsWithdrawn) continue;
@@ -143,7 +145,8 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         for (var i = 0; i < entries.Length; i++)
         {
             var request = _appended.GetValueOrDefault(committed[i].Id);
-            entries[i] = new CommittedEntry(committed[i], request is not null) { Decoded = request?.Decoded.Value };
+            entries[i] = new CommittedEntry(committed[i], request is not null)
+                { Decoded = request?.Decoded.Value, Timed = request?.WindowShare > TimeSpan.Zero ? request : null };
         }
 
         return entries;
@@ -157,10 +160,9 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         foreach (var result in results)
         {
             if (!_appended.Remove(result.Entry, out var request)) continue;
+            if (request.WindowShare > TimeSpan.Zero) request.Cost?.OnApplied(applied.UpTo, request.ApplyTime);
             _window.Leave(request);
             request.Cost?.OnAnswered(request.BeganAt, now);
-            // The result of a handler that threw is released with a later batch.
-            if (result.Failure is null) request.Cost?.ApplyTime = applied.TimePerEntry;
             var index = result.AppliedAt ?? result.Entry.Index;
             if (SessionReplies.Refusal(result) is { } refusal)
                 replies.Fail(request, refusal.Outcome, refusal.Error, result.Entry.Index);

@@ -12,7 +12,9 @@ internal sealed class ApplyWindow
 
     TimeSpan _used;
 
-    public bool IsFull => _used >= Size;
+    /// <summary>Whether the command may enter. Those before it must leave it most of its caller's time.</summary>
+    public bool HasRoomFor(PendingRequest command) =>
+        _used < Size && (!command.Deadline.IsSet || 4 * _used.Ticks <= command.Deadline.Within.Ticks);
 
     /// <summary>How many entries fill a window if each takes this time; at least one.</summary>
     public static int EntriesOf(TimeSpan each) => (int)Math.Max(1, Size.Ticks / Math.Max(1, each.Ticks));

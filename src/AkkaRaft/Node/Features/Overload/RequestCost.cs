@@ -4,6 +4,7 @@ namespace AkkaRaft.Node;
 internal sealed class RequestCost
 {
     readonly TimeSpan[] _samples = new TimeSpan[8];
+    (LogIndex Batch, int Count, TimeSpan Time) _applied;
     int _next;
     TimeSpan _sampledAt = TimeSpan.MinValue;
 
@@ -14,7 +15,14 @@ internal sealed class RequestCost
     public TimeSpan Latency { get; private set; }
 
     /// <summary>The time in which a deterministic machine applies such a command; a guess until it has.</summary>
-    public TimeSpan ApplyTime { get; set; } = TimeSpan.FromMilliseconds(4);
+    public TimeSpan ApplyTime { get; private set; } = TimeSpan.FromMilliseconds(16);
+
+    /// <summary>Averages the commands of the latest batch that had any.</summary>
+    public void OnApplied(LogIndex batch, TimeSpan time)
+    {
+        _applied = _applied.Batch == batch ? (batch, _applied.Count + 1, _applied.Time + time) : (batch, 1, time);
+        ApplyTime = new TimeSpan(Math.Max(1, _applied.Time.Ticks / _applied.Count));
+    }
 
     public void OnAnswered(TimeSpan? beganAt, TimeSpan now)
     {
