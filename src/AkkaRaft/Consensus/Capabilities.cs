@@ -23,7 +23,15 @@ internal sealed record Capabilities
     /// <summary>Whether that version runs its handlers on the leader.</summary>
     public bool IsTransactional { get; init; }
 
-    public int Size => Commands.Sum(SizeOf) + Members.Sum(type => SizeOf(type.Key) + type.Value.Sum(SizeOf))
+    /// <summary>
+    /// Only in agreements, from format 7 on: for each table, the key shapes and enum members that leaders have
+    /// declared (<c>DeclaredKeys</c>). A leader records them without waiting for the other members to declare them.
+    /// </summary>
+    public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> TableKeys { get; init; } =
+        ImmutableSortedDictionary.Create<string, ImmutableSortedSet<string>>(StringComparer.Ordinal);
+
+    public int Size => Commands.Sum(SizeOf)
+        + Members.Concat(TableKeys).Sum(type => SizeOf(type.Key) + type.Value.Sum(SizeOf))
         + sizeof(int) + (IsTransactional ? 2 : 0);
 
     /// <summary>The union of both. The newer description of a type replaces the older one.</summary>
@@ -31,6 +39,8 @@ internal sealed record Capabilities
     {
         Commands = Commands.Union(gained.Commands),
         Members = Members.SetItems(gained.Members),
+        TableKeys = TableKeys.SetItems(gained.TableKeys
+            .Select(table => KeyValuePair.Create(table.Key, KeysOf(table.Key).Union(table.Value)))),
         Version = Math.Max(Version, gained.Version),
         IsTransactional = IsTransactional || gained.IsTransactional,
     };
@@ -52,9 +62,12 @@ internal sealed record Capabilities
 
     public ImmutableSortedSet<string> MembersOf(string type) => Members.GetValueOrDefault(type) ?? None.Commands;
 
+    public ImmutableSortedSet<string> KeysOf(string table) => TableKeys.GetValueOrDefault(table) ?? None.Commands;
+
     public bool Equals(Capabilities? other) =>
         other is not null && Version == other.Version && Commands.SetEquals(other.Commands)
-        && IsWithin(other) && other.IsWithin(this);
+        && IsWithin(other) && other.IsWithin(this) && TableKeys.Count == other.TableKeys.Count
+        && TableKeys.All(table => other.KeysOf(table.Key).SetEquals(table.Value));
 
     // The members that both have, and the constraints of either.
     static ImmutableSortedSet<string> Common(ImmutableSortedSet<string> one, ImmutableSortedSet<string> other) =>

@@ -39,6 +39,9 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     /// <inheritdoc cref="MachineDefinition.TransactionsSince" />
     public int? TransactionsSince { get; init; }
 
+    /// <summary>The keys of the declared tables and cells.</summary>
+    public IReadOnlyList<DeclaredKeys> Tables { get; init; } = [];
+
     public bool HasChecksum { get; init; }
 
     public ActionDeclarations Actions { get; init; } = new();
@@ -94,6 +97,9 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     public bool IsTransactional { get; init; }
 
     public Capabilities? Agreed { get; init; }
+
+    /// <summary>Null unless the state is in tables.</summary>
+    public KeyReview? Keys { get; init; }
 
     public RaftStateCheckStatus Check { get; init; } = RaftStateCheckStatus.None;
 

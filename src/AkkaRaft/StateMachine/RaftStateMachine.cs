@@ -306,6 +306,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             HasDeadlines = Replicated.Sessions.Count > 0 || Replicated.Timers.View.NeedsClock,
             Actions = Replicated.View,
             Check = Replicated.Checks.Status,
+            Keys = (Replica.Form as TableStore)?.Keys.Review,
             StateBytes = Replica.Form?.Bytes,
             HasShrunk = Replica.Disk?.HasShrunk == true,
             Output = output,

@@ -58,6 +58,8 @@ internal static class StoredEntries
         OpenSessionEntry open => ("session", new { opens = $"{open.Session}" }),
         KeepSessionEntry { Closes: true } close => ("session", new { closes = $"{close.Session}" }),
         KeepSessionEntry keep => ("session", new { keeps = $"{keep.Session}" }),
+        AgreementEntry { Gained: { Commands.IsEmpty: true, TableKeys: { IsEmpty: false } keys } } =>
+            ("agreement", new { keys }),
         AgreementEntry { Gained: { IsTransactional: true } gained } =>
             ("agreement", new { version = gained.Version, commands = gained.Commands, transactional = true }),
         AgreementEntry { Gained: var gained } =>

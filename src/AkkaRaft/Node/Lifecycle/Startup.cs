@@ -237,9 +237,20 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         var commands = new StoredCommands(_machine!, codec);
         var toApply = (int)Math.Max(0, applied - _recovered!.Base.Index);
         _obsolete = commands.LastObsolete(EntryList.Of(_recovered.Entries, ..toApply), _agreed);
-        if (commands.WhyNot(EntryList.Of(_recovered.Entries, toApply..), _agreed) is { } why)
+        var entries = EntryList.Of(_recovered.Entries, toApply..);
+        if ((commands.WhyNot(entries, _agreed) ?? WhyNotTheseKeys(entries)) is { } why)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,
                 $"Node \"{settings.NodeId}\" refuses to start: {why}. Nothing was changed, and no data is lost.");
+    }
+
+    string? WhyNotTheseKeys(EntryList entries)
+    {
+        if (_machine!.Tables.Count == 0) return null;
+        var keys = new StoredKeys(_machine.Tables, entries, _agreed);
+        // A node that joins has no data either, but its group may have had these tables for years.
+        var isNewGroup = _term!.Term == Term.Zero && !_identity!.FirstConfiguration.Members.IsEmpty;
+        return keys.WhyChanged(isTransactional: _machine.TransactionsSince is not null)
+            ?? (settings.MaxFormat >= Formats.Integrity ? keys.WhyNotCreated(isNewGroup) : null);
     }
 
     static StartupStep Once(ref bool asked, StartupStep step)

@@ -314,6 +314,8 @@ internal static class EntryFormat
         Commands = { capabilities.Commands.Select(WireChecks.Manifest) },
         Inside = { capabilities.Members.Select(type => new Proto.TypeMembers
             { Name = WireChecks.Manifest(type.Key), Members = { type.Value } }) },
+        TableKeys = { capabilities.TableKeys.Select(table => new Proto.TypeMembers
+            { Name = table.Key, Members = { table.Value } }) },
         Version = (uint)capabilities.Version,
         IsTransactional = capabilities.IsTransactional,
     };
@@ -323,6 +325,8 @@ internal static class EntryFormat
         Commands = Capabilities.None.Commands.Union(capabilities.Commands.Select(WireChecks.Manifest)),
         Members = Capabilities.None.Members.SetItems(capabilities.Inside.Select(type => KeyValuePair.Create(
             WireChecks.Manifest(type.Name), ImmutableSortedSet.CreateRange(StringComparer.Ordinal, type.Members)))),
+        TableKeys = Capabilities.None.TableKeys.SetItems(capabilities.TableKeys.Select(table =>
+            KeyValuePair.Create(table.Name, table.Members.ToImmutableSortedSet(StringComparer.Ordinal)))),
         Version = capabilities.Version is > 0 and <= int.MaxValue
             ? (int)capabilities.Version
             : throw WireChecks.Bad($"there is no version {capabilities.Version} of a state machine"),

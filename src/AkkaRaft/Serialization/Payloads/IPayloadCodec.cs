@@ -76,6 +76,9 @@ internal interface IPayloadCodec
     /// <exception cref="PayloadUnwritableException">The format cannot hold the object.</exception>
     Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue) => payload;
 
+    /// <summary>The renames and removals that the application has declared.</summary>
+    TypeChanges Changes => TypeChanges.InSourceOnly;
+
     /// <summary>The names that the type has in payloads: the current one, then the former ones.</summary>
     IEnumerable<string> NamesOf(Type type) => [TypeNames.Of(type)];
 

@@ -24,6 +24,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     /// <summary>Decides whether the node may start with a serializer that is unsafe for the given reason.</summary>
     public Predicate<string>? ToleratesUnsafe { get; init; }
 
+    public TypeChanges Changes => _process.Changes;
+
     PayloadTypes Own => _own.Value;
 
     // The bytes must follow the contracts that ShapesOf describes, even if a converter was registered after the start.

@@ -203,6 +203,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         return isConverted ? members.Add(Converter.Shape) : members;
     }
 
+    public TypeChanges Changes => types.Contracts.Changes;
+
     public IEnumerable<string> NamesOf(Type type) =>
         types.Contracts.Changes.FormerNames(type).Prepend(TypeNames.Of(type));
 

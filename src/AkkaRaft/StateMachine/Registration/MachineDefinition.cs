@@ -77,7 +77,11 @@ internal sealed class MachineDefinition(Type type)
             Version = Versions.Newest,
         };
         List<string?> errors = [.. _states.Values.Select(state => state.Open(codec, started.Types)), WhyInvalidForm()];
-        return started with { WhyNoSnapshots = errors.Find(why => why is not null) };
+        return started with
+        {
+            WhyNoSnapshots = errors.Find(why => why is not null),
+            Tables = [.. Tables?.All.Select(table => table.Keys!) ?? []],
+        };
     }
 
     string? WhyInvalidForm() => _states.Keys switch

@@ -19,8 +19,8 @@ public sealed class Cell<T>
     /// </summary>
     public T Value
     {
-        get => _stored.Rows.Find([]) is { Exists: true } row ? _store.Decode<T>(_stored, row) : Initial;
-        set => _store.Put(_stored, [], value);
+        get => _store.Usable(_stored).Rows.Find([]) is { Exists: true } row ? _store.Decode<T>(_stored, row) : Initial;
+        set => _store.Put(_store.Usable(_stored), [], value);
     }
 
     // A copy: a handler that changed the object itself would change this node alone.

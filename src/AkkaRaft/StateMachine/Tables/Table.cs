@@ -12,6 +12,7 @@ namespace AkkaRaft;
 /// Rows are held serialized, so a change is stored only when it is written back:
 /// <c>orders[id] = orders[id] with { IsPaid = true }</c>. Within a command of a
 /// <see cref="TransactionalStateMachine"/>, a key always gives the same object; elsewhere each read gives a new one.
+/// A command keeps these objects for its first 64 MiB of rows, and fails if it reads a later row twice.
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>
@@ -91,7 +92,7 @@ public sealed class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDic
 
     bool TryRead(Row row, [MaybeNullWhen(false)] out TValue value)
     {
-        value = row.Exists ? ValueOf(row) : default;
+        value = row.Exists ? Store.Decode<TValue>(Stored, row) : default;
         return row.Exists;
     }
 

@@ -8,7 +8,11 @@ using static AkkaRaft.Storage.KeyRange;
 namespace AkkaRaft;
 
 /// <summary>Rows of a table in the order of their keys. The methods narrow it, and can be chained.</summary>
-/// <remarks>An enumeration gives the rows of the moment at which it began, so a handler may write meanwhile.</remarks>
+/// <remarks>
+/// A scan gives the rows of the moment at which it began, so a handler may write meanwhile. But a command of a
+/// <see cref="TransactionalStateMachine"/> fails if its scan reads the value of a row that the command has changed
+/// since then. Call <c>ToList()</c> first for the old values, or scan <see cref="Keys"/> and look up the new ones.
+/// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>
 public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> where TKey : notnull
@@ -38,7 +42,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     private protected TableStore Store { get; }
 
-    private protected StoredTable Stored { get; }
+    private protected StoredTable Stored { get => Store.Usable(field); }
 
     private protected KeyType KeyType { get; }
 
@@ -117,7 +121,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private protected TValue ValueOf(Row row) => Store.Decode<TValue>(Stored, row);
+    TValue ValueOf(Row row) => Store.DecodeScanned<TValue>(Stored, row);
 
     // Adds a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.
     static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);

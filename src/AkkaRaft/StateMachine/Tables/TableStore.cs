@@ -11,9 +11,6 @@ namespace AkkaRaft.StateMachine;
 /// <param name="since">The version of the machine from which its state is in tables.</param>
 internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int since) : IUserState
 {
-    /// <summary>The key shape of a cell, whose only row has an empty key.</summary>
-    const string NoKey = "()";
-
     readonly SortedDictionary<string, StoredTable> _tables = new(StringComparer.Ordinal);
 
     IPayloadCodec? _codec;
@@ -38,6 +35,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// <summary>In a transactional group: what this build lacks to use a row of the last restored snapshot.</summary>
     public BuildGap? RestoredGap { get; private set; }
 
+    public KeyCatalog Keys => field ??= new KeyCatalog(state, _tables.Values);
+
     public StoredValues Values => _values ??= new StoredValues(Codec, scope, state);
 
     IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
@@ -50,8 +49,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, 200, nameof(name));
-        var table = new StoredTable(name, keys?.Shape ?? NoKey)
-            { ValueType = valueType, Initial = initial, DeclaredEnums = keys is null ? [] : KeyEnums.Of(keys) };
+        var table = new StoredTable(name, keys?.Shape ?? DeclaredKeys.NoKey)
+            { ValueType = valueType, Initial = initial, KeyType = keys };
         return _tables.TryAdd(name, table) ? table : throw new ArgumentException(
             $"The name \"{name}\" is declared twice. Each table and each cell has a name of its own.");
     }
@@ -60,10 +59,14 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public StoredTable Named(string name, string keyShape)
     {
         if (!_tables.TryGetValue(name, out var table)) _tables.Add(name, table = new StoredTable(name, keyShape));
-        return table.KeyShape == keyShape ? table : throw new IncompatibleStateException(
-            $"\"{name}\" is stored with keys of {keyShape}, and declared with {table.KeyShape}. Declare it as before. "
-            + "To change its keys, declare a table of another name too, and copy the rows in a Version step");
+        if (table.KeyShape != keyShape) Keys.Adopt(table, keyShape);
+        return table;
     }
+
+    /// <summary>Returns the table for a handler's use, and throws if this build would misread its keys.</summary>
+    public StoredTable Usable(StoredTable table) => _codec is not null && Keys.ConflictOf(table) is { } why
+        ? throw scope.Poison(new IncompatibleStateException(why))
+        : table;
 
     /// <summary>Finds the tables whose values need one object per key. The codec must know their types.</summary>
     public void FindMutableValues()
@@ -75,6 +78,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public string? Open(IPayloadCodec codec, IEnumerable<Type> types)
     {
         _codec = codec;
+        foreach (var table in _tables.Values) table.Keys = new DeclaredKeys(table.Name, table.KeyType, codec.Changes);
         return null;
     }
 
@@ -82,8 +86,6 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public TValue Decode<TValue>(StoredTable table, Row row)
     {
         var transaction = scope.Transaction;
-        // A scan has the rows of its beginning, and writing such an old value back would lose an update.
-        if (transaction is not null) row = transaction.Latest(table, row);
         if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
         if (transaction?.Objects.Find(table, row) is { } known) return (TValue)known;
         try
@@ -98,6 +100,18 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             throw scope.Poison(Unreadable(table, row, cause));
         }
     }
+
+    /// <summary>Decodes a row of a scan, which has the rows of the moment at which it began.</summary>
+    /// <remarks>
+    /// If the transaction has changed the row since then, either value can be wrong. A loop that shifts rows needs the
+    /// old value, while a loop that writes the old value back loses an update.
+    /// </remarks>
+    public TValue DecodeScanned<TValue>(StoredTable table, Row row) => scope.Transaction?.HasChanged(table, row) != true
+        ? Decode<TValue>(table, row)
+        : throw new InvalidOperationException($"A scan of \"{table.Name}\" has reached a row that the command has "
+            + "changed since the scan began, so it is unclear which value is meant. For the old values, call ToList() "
+            + "before the loop. For the new values, scan Keys, and read each row by its key. The row has the key "
+            + $"{KeyText.Of(row.Key)}.");
 
     /// <summary>A copy of a cell's initial value, which stands for its row.</summary>
     public object CopyOfInitial(StoredTable cell, object initial)
@@ -153,17 +167,24 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public void Drop(string name)
     {
         if (ForUpgrade(name) is { } table) Drop(table);
+        Keys.Forget(name);
     }
 
     public void Rename(string from, string to)
     {
-        if (ForUpgrade(from) is not { } old) return;
+        if (ForUpgrade(from) is { } old) MoveRows(old, to);
+        Drop(from);
+    }
+
+    void MoveRows(StoredTable old, string to)
+    {
         if (_tables.GetValueOrDefault(to) is not { ValueType: not null, Rows.Count: 0 } next
-            || next.KeyShape != old.KeyShape)
-            throw new InvalidOperationException($"\"{from}\" cannot be renamed: \"{to}\" must be declared, be empty, "
-                + $"and have keys of the same type, {old.KeyShape}.");
+            || !next.Keys!.Description.Any(shape => shape == old.KeyShape || Keys.Knows(old, shape)))
+            throw new InvalidOperationException($"\"{old.Name}\" cannot be renamed: \"{to}\" must be declared, be "
+                + $"empty, and have keys of the same type, {old.KeyShape}.");
+        // In a deterministic group, a conflict with the moved record would stop all nodes at the next command.
+        if (state.IsTransactional && old.Rows.Count > 0) Keys.Move(old.Name, to);
         old.ShareRowsWith(next);
-        Drop(old);
     }
 
     public bool Commit()
@@ -225,7 +246,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         var typeOf = declared.ToDictionary(table => table.Name, table => table.ValueType!);
         return new ComparableState(
             ComparableState.ContractsOf(codec, Types,
-                declared.Select(table => $"{table.Name} {table.KeyShape} {TypeNames.Of(table.ValueType!)}")),
+                declared.Select(table => $"{table.Name} {table.Keys!.Shape} {TypeNames.Of(table.ValueType!)}")),
             images.Sum(image => image.Rows.Count),
             images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
                 () => TableImage.ValueOf(row, image.Forms) is var stored && isTransactional && IsSerialized(stored)
@@ -257,17 +278,17 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             throw new InvalidOperationException($"tables are stored from format {Formats.Tables} on, and the group has "
                 + $"format {group.Format}; the leader's status says what the switch waits for");
         if (group.Format < Formats.Containment) return;
+        // After a conflict the rows are another build's, and this build's enums would make a restore refuse that one.
         foreach (var table in _tables.Values.Where(table => table.ValueType is not null))
-            table.SavedEnums = table.DeclaredEnums;
+            table.SavedEnums = group.IsTransactional && Keys.ConflictOf(table) is not null ? [] : table.Keys!.Enums;
     }
 
     StoredTable ToRestore(string name, string keyShape, ImmutableArray<string> enums)
     {
         var table = Named(name, keyShape);
-        if (KeyEnums.Renumbered(enums, table.DeclaredEnums) is { } member)
-            throw new IncompatibleStateException($"the keys of \"{name}\" are stored with the enum member {member}, "
-                + "which has another number now, so its rows would belong to another member. Give each member its "
-                + "old number");
+        if (table.Keys is { } keys && (Keys.Knows(table, keyShape) ? KeyEnums.WhyRenumbered(name, enums, keys.Enums)
+            : keys.WhyNot([keyShape])) is { } why)
+            throw new IncompatibleStateException(why);
         table.SavedEnums = enums;
         return table;
     }

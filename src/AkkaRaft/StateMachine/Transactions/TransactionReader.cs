@@ -60,6 +60,17 @@ internal sealed class TransactionReader(TableStore? tables)
             { Cause = cause, Result = result, Failure = failure, IsSkipped = isSkipped, Repeats = repeats };
     }
 
+    /// <summary>Adds the tables that a transaction writes to the set, without reading the writes.</summary>
+    public void CollectTables(Payload payload, HashSet<(string Name, string KeyShape)> written)
+    {
+        var fields = new MessageFields(payload.Bytes);
+        while (fields.MoveNext() && fields.Tag != TransactionTags.Write)
+        {
+            if (fields.Tag == TransactionTags.Target && ReadTarget(fields.Bytes().Span) is { KeyShape: not "" } table)
+                written.Add((table.Name, table.KeyShape));
+        }
+    }
+
     Target ReadTarget(ReadOnlySpan<byte> bytes)
     {
         var hash = XxHash3.HashToUInt64(bytes);

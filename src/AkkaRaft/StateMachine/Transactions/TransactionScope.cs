@@ -31,7 +31,7 @@ internal sealed class TransactionScope
     public Exception? Unreadable { get; set; }
 
     /// <summary>Set once a limit is exceeded. It counts even if the handler caught it.</summary>
-    public Exception? TooLarge { get; private set; }
+    public Exception? TooLarge { get => field ?? Objects.Exceeded; private set; }
 
     public void Reset()
     {
@@ -53,9 +53,10 @@ internal sealed class TransactionScope
         return decoded.Value;
     }
 
-    /// <summary>The row that this transaction has put at the same key, if any; otherwise the given one.</summary>
-    public Row Latest(StoredTable table, Row row) =>
-        _written.Count > 0 && _written.TryGetValue(new RowKey(table.Rows, row), out var at) ? Writes[at].Row : row;
+    /// <summary>Whether this transaction has put another value at the row's key.</summary>
+    public bool HasChanged(StoredTable table, Row row) =>
+        _written.Count > 0 && _written.TryGetValue(new RowKey(table.Rows, row), out var at)
+        && !Writes[at].Row.Bytes.AsSpan().SequenceEqual(row.Bytes);
 
     /// <summary>Changes a table. A key that is written again needs no second write in the log, and no undo.</summary>
     public void Write(StateWrite write, UndoLog undo)

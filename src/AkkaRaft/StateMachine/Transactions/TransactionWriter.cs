@@ -13,11 +13,11 @@ internal sealed class TransactionWriter
     /// <summary>Bytes of the tag and the length of a field, rounded up.</summary>
     const int FieldOverhead = 8;
 
-    // The serialized targets, by table or feed name, and by serializer.
-    readonly Dictionary<(object Owner, ValueForm? Form), byte[]> _known = [];
+    // The serialized targets, by table or feed name, by key shape, and by serializer.
+    readonly Dictionary<(object Owner, string Shape, ValueForm? Form), byte[]> _known = [];
     readonly List<byte[]> _targets = [];
     readonly List<int> _targetOfWrite = [];
-    (object? Owner, ValueForm? Form, byte[] Bytes) _last = (null, null, []);
+    (object? Owner, string Shape, ValueForm? Form, byte[] Bytes) _last = (null, "", null, []);
 
     public Payload Write(Transaction transaction, string commandType)
     {
@@ -94,18 +94,19 @@ internal sealed class TransactionWriter
     {
         if (((object?)write.Table ?? write.Feed) is not { } owner) return null;
         var form = write.Kind == Proto.WriteKind.Put ? write.Table!.FormOf(write.Row) : null;
-        if (ReferenceEquals(owner, _last.Owner) && form == _last.Form) return _last.Bytes;
-        if (!_known.TryGetValue((owner, form), out var bytes))
+        var shape = write.Table?.KeyShape ?? "";
+        if (ReferenceEquals(owner, _last.Owner) && shape == _last.Shape && form == _last.Form) return _last.Bytes;
+        if (!_known.TryGetValue((owner, shape, form), out var bytes))
         {
-            _known[(owner, form)] = bytes = new Proto.WriteTarget
+            _known[(owner, shape, form)] = bytes = new Proto.WriteTarget
             {
                 Name = write.Table?.Name ?? write.Feed,
-                KeyShape = write.Table?.KeyShape ?? "",
+                KeyShape = shape,
                 Form = form is var (id, manifest) ? new() { Serializer = id, Manifest = manifest } : null,
             }.ToByteArray();
         }
 
-        _last = (owner, form, bytes);
+        _last = (owner, shape, form, bytes);
         return bytes;
     }
 }

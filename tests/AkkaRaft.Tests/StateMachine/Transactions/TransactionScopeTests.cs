@@ -56,38 +56,67 @@ public sealed class TransactionScopeTests : CodecTest
     }
 
     [Fact]
-    public void A_scan_gives_the_value_that_the_command_has_written_meanwhile()
+    public void A_scan_that_reaches_a_rewritten_row_fails_and_its_remedy_works()
     {
-        Run(() => _leader.Texts[1] = _leader.Texts[2] = "old");
+        var texts = _leader.Texts;
+        Run(() => (texts[1], texts[2], texts[3]) = ("a", "b", "c"));
 
-        Run(() =>
+        _leader.Run(() => Shift(texts)).Failure.ShouldNotBeNull().Message.ShouldContain("ToList()");
+
+        Run(() => Shift(texts.ToList()));
+        texts.Values.ShouldBe(["a", "a", "b", "c"]);
+
+        bool Shift(IEnumerable<KeyValuePair<int, string>> rows)
         {
-            foreach (var (key, text) in _leader.Texts)
-            {
-                if (key == 1) _leader.Texts[2] = "new";
-                _leader.Texts[key] = $"{text}!";
-            }
-        });
-
-        _leader.Texts.Values.ShouldBe(["old!", "new!"]);
+            foreach (var (position, text) in rows) texts[position + 1] = text;
+            return true;
+        }
     }
 
     [Fact]
-    public void A_long_scan_keeps_only_the_rows_that_the_handler_holds()
+    public void A_scan_allows_earlier_writes_and_writes_to_rows_whose_values_it_will_not_read() => Run(() =>
     {
+        var texts = _leader.Texts;
+        (texts[1], texts[2]) = ("a", "b");
+        foreach (var (key, text) in texts) texts[key] = $"{text}!";
+        foreach (var key in texts.Keys) texts[2] += key;
+        texts.Values.ShouldBe(["a!", "b!12"]);
+    });
+
+    [Fact]
+    public void A_garbage_collection_loses_no_change_of_a_row_object()
+    {
+        AddPurses(megabytes: 6);
+
         Run(() =>
         {
-            for (var key = 3; key <= 1000; key++) Purses[key] = new Purse { Filler = new string('x', 10_000) };
+            foreach (var purse in Purses.Values) purse.Coins = 7;
+            GC.Collect();
+            foreach (var (key, purse) in Purses) Purses[key] = purse;
         });
+
+        Purses.Values.Count(purse => purse.Coins != 7).ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_scan_of_any_length_has_bounded_memory_and_a_row_that_it_has_let_go_cannot_be_read_again()
+    {
+        AddPurses(megabytes: 70);
 
         Run(() =>
         {
             var seen = Purses.Values.Select(purse => new WeakReference(purse)).ToList();
-            var held = Purses[900];
             GC.Collect();
-            seen.Count(purse => purse.IsAlive).ShouldBeLessThan(500);
-            Purses.Values.ElementAt(899).ShouldBeSameAs(held);
+            seen[^3].IsAlive.ShouldBeFalse();
+            Purses[1].ShouldBeSameAs(seen[0].Target);
         });
+        var caught = _leader.Run(() =>
+        {
+            foreach (var purse in Purses.Values) purse.Coins++;
+            return Record.Exception(() => Purses[Purses.Count - 1]) is null;
+        });
+
+        caught.Failure.ShouldNotBeNull().Message.ShouldContain("more than 64 MiB");
     }
 
     [Fact]
@@ -145,6 +174,12 @@ public sealed class TransactionScopeTests : CodecTest
 
         result.Failure!.Message.ShouldContain("the limit of a transaction");
         _leader.Texts.ShouldBeEmpty();
+    }
+
+    void AddPurses(int megabytes)
+    {
+        var purse = new Purse { Filler = new string('x', 1 << 19) };
+        for (var i = 0; i < 2 * megabytes; i++) Run(() => Purses[Purses.Count + 1] = purse);
     }
 
     void Run(Action handler) => _leader.Run(() =>

@@ -26,6 +26,8 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     public Capabilities Mine => mine.Capabilities;
 
+    public IReadOnlyList<StateMachine.DeclaredKeys> Tables => mine.Machine.Tables;
+
     /// <summary>The agreement as of the last applied entry.</summary>
     public Capabilities? Agreed
     {

@@ -1,3 +1,4 @@
+using Akka.Event;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 
@@ -10,6 +11,8 @@ namespace AkkaRaft.Node;
 internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
     ProposalQueue proposals, TransferRequests transfers, BuildHandover handover) : INodeFeature
 {
+    readonly KeyRecorder _keys = new(context);
+
     public BuildHandover Handover => handover;
 
     /// <summary>From this format on, the log records what the members agree on.</summary>
@@ -21,12 +24,23 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     /// <summary>New commands and versions may use what the next format brings, so the switch comes first.</summary>
     bool AwaitsFormat => FormatSwitch.IsPending(node.State);
 
-    public void Start() => context.Machine.Version = agreement.Mine.Version;
+    public void Start()
+    {
+        context.Machine.Version = agreement.Mine.Version;
+        foreach (var keys in agreement.Tables.Where(keys => keys.OwnEquality is not null))
+            context.Log.Warning("node {0}: {1}.", context.Id, StoredKeys.IgnoredEquality(keys));
+    }
 
     public void OnApplied(EntriesApplied applied)
     {
         (agreement.Agreed, agreement.IsTransactional) = (applied.Agreed, applied.IsTransactional);
-        agreement.OnFormatApplied(node.State.MomentOf(node.State.Applied).Format);
+        _keys.OnApplied(applied.Keys);
+    }
+
+    // A timer may write a new table before the next tick.
+    public void AfterMessage()
+    {
+        if (agreement.Agreed is not null && _keys.IsDue(node.State)) Agree();
     }
 
     public void OnRestored(SnapshotRestored restored) =>
@@ -34,14 +48,17 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
 
     public void OnTick() => Agree();
 
-    /// <summary>On a leader, proposes an agreement if all members have gained a capability.</summary>
+    /// <summary>On a leader, proposes an agreement if all members have gained a capability, or keys are new.</summary>
     public void Agree()
     {
         if (node.State is not { Role: RaftRole.Leader } state) return;
         foreach (var member in agreement.Unannounced(state.Configuration))
             peers.RequestHandshake(member, context.Now.Monotonic, context.Self);
         if (!Agrees || transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
-        if (agreement.ToPropose(state.Configuration, state.Term) is not { } gained) return;
+        var gained = agreement.ToPropose(state.Configuration, state.Term);
+        // The first agreement must list the commands, because from then on the group accepts no others.
+        if ((gained ?? agreement.Agreed) is not null) gained = _keys.AddTo(gained, state);
+        if (gained is null) return;
         proposals.Add(new Proposal { Agreement = gained });
         proposals.Submit();
     }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
@@ -34,7 +35,6 @@ internal sealed class KeyType
         if (_type.IsEnum || Values.Contains(_type))
         {
             Parts = [_type];
-            Shape = (_type.IsEnum ? _type.GetEnumUnderlyingType() : _type).Name;
             return;
         }
 
@@ -49,13 +49,15 @@ internal sealed class KeyType
         _members = [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
             .OrderBy(field => field.MetadataToken).Select(field => (field, new KeyType(field.FieldType, depth + 1)))];
         Parts = [.. _members.SelectMany(member => member.Type.Parts)];
-        // Includes a record's member names. Otherwise swapping two members of the same type would go unnoticed.
-        Shape = $"({string.Join(", ", _members.Select(member =>
-            isTuple ? member.Type.Shape : $"{member.Type.Shape} {member.Field.Name.Split('>')[0].TrimStart('<')}"))})";
+        OwnEquality = isRecord && HasOwnEquals(type) ? type
+            : _members.Select(member => member.Type.OwnEquality).FirstOrDefault(own => own is not null);
     }
 
     /// <summary>Describes the parts; stored with a table. Types of one shape read each other's keys.</summary>
-    public string Shape { get; }
+    public string Shape => field ??= Shapes(TypeChanges.InSourceOnly).First();
+
+    /// <summary>A record in the key that has a handwritten <c>Equals</c>, which a table ignores; or null.</summary>
+    public Type? OwnEquality { get; }
 
     /// <summary>The types of the single values, in order.</summary>
     public IReadOnlyList<Type> Parts { get; }
@@ -77,6 +79,28 @@ internal sealed class KeyType
     /// <summary>Whether keys of this type begin with the parts of the other. All integers are encoded alike.</summary>
     public bool StartsWith(KeyType prefix) => prefix.Parts.Count <= Parts.Count
         && prefix.Parts.Select(Kind).SequenceEqual(Parts.Take(prefix.Parts.Count).Select(Kind));
+
+    /// <summary>The current <see cref="Shape"/>, and then those with former names of members.</summary>
+    public IEnumerable<string> Shapes(TypeChanges changes) => _members is null
+        ? [(_type.IsEnum ? _type.GetEnumUnderlyingType() : _type).Name]
+        : _members.Aggregate<(FieldInfo Field, KeyType Type), IEnumerable<string>>([""], (starts, member) =>
+            from start in starts
+            from shape in member.Type.Shapes(changes)
+            from label in LabelsOf(member.Field, changes)
+            select $"{start}{(start.Length == 0 ? "" : ", ")}{shape}{label}").Select(members => $"({members})");
+
+    // A shape includes a record's member names. Otherwise swapping two members of the same type would go unnoticed.
+    IEnumerable<string> LabelsOf(FieldInfo field, TypeChanges changes)
+    {
+        if (typeof(ITuple).IsAssignableFrom(_type)) return [""];
+        var name = field.Name.Split('>')[0].TrimStart('<');
+        return changes.FormerNames(field, name).Select(former => $" {former.Name}").Prepend($" {name}");
+    }
+
+    // A record's operator is always generated, so it shows whether the compiler has marked generated members at all.
+    static bool HasOwnEquals(Type record) =>
+        record.GetMethod("op_Equality", [record, record])?.IsDefined(typeof(CompilerGeneratedAttribute)) == true
+        && !record.GetMethod(nameof(Equals), [record])!.IsDefined(typeof(CompilerGeneratedAttribute));
 
     static Type Kind(Type part) =>
         Type.GetTypeCode(part) is >= TypeCode.SByte and <= TypeCode.UInt64 ? typeof(long) : part;

@@ -9,11 +9,14 @@ internal sealed class StoredTable(string name, string keyShape)
 
     public string Name => name;
 
-    /// <inheritdoc cref="KeyType.Shape" />
-    public string KeyShape => keyShape;
+    /// <summary>The shape under which the rows were written, which may have former names of members.</summary>
+    public string KeyShape { get; set; } = keyShape;
 
-    /// <summary>The enum members in keys, as this build declares them (<see cref="KeyEnums"/>).</summary>
-    public ImmutableArray<string> DeclaredEnums { get; init; } = [];
+    /// <summary>Null for a cell, and for a table that the machine does not declare.</summary>
+    public KeyType? KeyType { get; init; }
+
+    /// <summary>Set when the machine starts, if it declares the table.</summary>
+    public DeclaredKeys? Keys { get; set; }
 
     /// <summary>The enum members that are written to snapshots.</summary>
     public ImmutableArray<string> SavedEnums { get; set; } = [];
@@ -51,7 +54,7 @@ internal sealed class StoredTable(string name, string keyShape)
 
     /// <inheritdoc cref="TableRows.Freeze" />
     public TableImage Freeze(long version = IRowFile.Latest) =>
-        new(name, keyShape, SavedEnums, _forms, Rows.Freeze(version));
+        new(name, KeyShape, SavedEnums, _forms, Rows.Freeze(version));
 }
 
 /// <summary>A table at one moment; any thread may read it.</summary>

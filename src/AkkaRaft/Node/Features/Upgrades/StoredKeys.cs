@@ -1,0 +1,44 @@
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Checks at startup that this build reads the keys of its tables as the group has stored them.</summary>
+/// <param name="tables">The tables that this build declares.</param>
+/// <param name="entries">The log after the snapshot.</param>
+/// <param name="agreed">The group's agreement as of the snapshot.</param>
+internal sealed class StoredKeys(IReadOnlyList<DeclaredKeys> tables, EntryList entries, Capabilities? agreed)
+{
+    readonly Capabilities _recorded = entries.Landmarks().OfType<AgreementEntry>()
+        .Aggregate(agreed ?? Capabilities.None, (all, entry) => all.With(entry.Gained));
+
+    /// <summary>Explains that a table ignores <see cref="DeclaredKeys.OwnEquality"/>.</summary>
+    public static string IgnoredEquality(DeclaredKeys keys) =>
+        $"the keys of \"{keys.Table}\" contain {keys.OwnEquality}, which has its own Equals. A table compares the "
+        + "members of its keys exactly, so two equal keys can get two rows. Remove that Equals, and normalize the "
+        + "value when the key is created, for example with ToLowerInvariant()";
+
+    /// <summary>An error if this build would misread the keys of a table.</summary>
+    public string? WhyChanged(bool isTransactional)
+    {
+        // Until the group has a record, only its transactions tell the shapes.
+        HashSet<(string Name, string KeyShape)> written = [];
+        if (isTransactional && _recorded.TableKeys.IsEmpty)
+        {
+            var reader = new TransactionReader(tables: null);
+            foreach (var entry in entries)
+            {
+                if (entry is CommandEntry { Command: { SerializerId: Payload.TransactionId, IsIntact: true } payload })
+                    reader.CollectTables(payload, written);
+            }
+        }
+
+        var shapes = written.ToLookup(table => table.Name, table => table.KeyShape);
+        return tables.Select(keys => keys.WhyNot(_recorded.KeysOf(keys.Table).Union(shapes[keys.Table])))
+            .FirstOrDefault(why => why is not null);
+    }
+
+    /// <summary>An error if a table is known to be new, and would ignore the equality of its keys.</summary>
+    public string? WhyNotCreated(bool isNewGroup) => !isNewGroup && _recorded.TableKeys.IsEmpty ? null
+        : tables.Where(keys => keys.OwnEquality is not null && !_recorded.TableKeys.ContainsKey(keys.Table))
+            .Select(IgnoredEquality).FirstOrDefault();
+}
