@@ -98,7 +98,7 @@ internal sealed class SnapshotProducer : UntypedActor, IWithTimers
         }
         catch (Exception cause)
         {
-            parent.Tell(new ContentFailed(cause), self);
+            parent.Tell(new ContentFailed(UserErrors.Capture(cause)), self);
         }
         finally
         {
