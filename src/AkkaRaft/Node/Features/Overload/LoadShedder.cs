@@ -13,7 +13,7 @@ internal sealed class LoadShedder(Action<PendingRequest> refuse)
     /// <summary>Under overload, the share of its longest wait that a request is expected to use at most.</summary>
     const double Headroom = 0.75;
 
-    /// <summary>Deadlines differ, so the whole queue is searched at this interval. Its head is always checked.</summary>
+    /// <summary>Deadlines differ, so the queue is searched at this interval, and its head at each message.</summary>
     static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(25);
 
     readonly Queue<Waiting> _waiting = [];
