@@ -34,6 +34,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     public void OnApplied(EntriesApplied applied)
     {
         (agreement.Agreed, agreement.IsTransactional) = (applied.Agreed, applied.IsTransactional);
+        agreement.OnFormatApplied(node.State.MomentOf(node.State.Applied).Format);
         _keys.OnApplied(applied.Keys);
     }
 
