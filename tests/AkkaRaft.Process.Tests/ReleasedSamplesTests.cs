@@ -59,6 +59,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
     [InlineData("0.2", "Upgrade/Version1", "stock", "deliver 3", "deliver 3: 3 pieces")]
     [InlineData("0.2", "Upgrade/Version2", "stock", "deliver 3", "deliver 3: 3 pieces")]
     [InlineData("0.3", "Seats", "seats", "A1 ann", "A1 belongs to ann, leader 1")]
+    [InlineData("0.4", "Seats", "seats", "A1 ann", "A1 belongs to ann, leader 1")]
     public Task A_console_program_answers(string release, string sample, string name, string line, string answer) =>
         WithFolder(async folder =>
         {
@@ -78,7 +79,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
             await node.Output.WaitFor(answer, said => said == answer, Patience);
         });
 
-    [TheoryWith(Needs.Shell | Needs.History), InlineData("0.2"), InlineData("0.3")]
+    [TheoryWith(Needs.Shell | Needs.History), InlineData("0.2"), InlineData("0.3"), InlineData("0.4")]
     public Task The_order_service_takes_stock_and_shows_its_dashboard(string release) => WithFolder(async folder =>
     {
         await using var service = ChildProcess.Start(new("dotnet",

@@ -17,7 +17,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         await cluster.Start(Patience);
         await using var load = JudgedLoad.Start(cluster);
         await load.MakesProgress();
-        await AKeyIsRefused(cluster);
+        if (release.Format < Release.Of("0.4").Format) await AKeyIsRefused(cluster);
 
         await Become(cluster.Nodes[0], null, load);
         await ThePageShowsBothReleases(cluster, release);
@@ -156,12 +156,12 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         await load.MakesProgress();
     }
 
-    internal static async Task<string> Build(Release release)
+    internal static async Task<string> Build(Release release, string sample = "Hashmap")
     {
-        var folder = RepositoryRoot.PathOf("artifacts", "released", release.Number);
-        var program = Path.Combine(folder, "hashmap.dll");
+        var folder = RepositoryRoot.PathOf("artifacts", "released", release.Number, sample);
+        var program = Path.Combine(folder, $"{sample.ToLowerInvariant()}.dll");
         if (File.Exists(program)) return program;
-        await ReleasedScript.Run("build-hashmap.sh", release.Commit, folder);
+        await ReleasedScript.Run("build-program.sh", release.Commit, sample, folder);
         CompiledAhead.Into(folder);
         return program;
     }

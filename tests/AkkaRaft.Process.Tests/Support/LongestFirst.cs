@@ -9,7 +9,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     [
         nameof(Members.GrowAndShrinkTests), ReadmeUser.Packages, nameof(Deploy.StatefulSetTests),
         nameof(Leases.ClusterLeaseTests), nameof(ReleasesTests), nameof(ReleasedSamplesTests),
-        nameof(MeasuringTests), nameof(LeaderKillTests),
+        nameof(MeasuringTests), nameof(LeaderKillTests), nameof(Transactional.ArchivedUpgradeTests),
     ];
 
     /// <inheritdoc />
