@@ -55,7 +55,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
         (_checkedAt, _steps) = (now, steps);
         UpdateDeaths(now);
         context.Options.Liveness?.Update(context.Machine.Activity, _stalledFor,
-            node.State.Role != RaftRole.Leader && ApplyBacklog.IsFull(node.State));
+            node.State.Role == RaftRole.Leader, ApplyBacklog.IsFull(node.State));
         Report(Condition);
     }
 

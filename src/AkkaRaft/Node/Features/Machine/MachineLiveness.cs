@@ -15,7 +15,7 @@ internal sealed class MachineLiveness(RaftSettings settings)
     /// <summary>A restart repeats some work, so ending it too early would turn a slow run into a crash loop.</summary>
     const int StallsOfRepeatedWork = 10 * StallsUntilHung;
 
-    /// <summary>A liveness probe gets this many times as long to restart the process.</summary>
+    /// <summary>A liveness probe gets this many times as long to restart a hung leader.</summary>
     const int GraceFactor = 5;
 
     readonly TaskCompletionSource<string> _givenUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -27,8 +27,10 @@ internal sealed class MachineLiveness(RaftSettings settings)
     /// <summary>Completes, with the reason, when a host should no longer wait for the handler or a probe.</summary>
     public Task<string> WhenGivenUp => _givenUp.Task;
 
-    public void Update(MachineActivity activity, TimeSpan stalledFor, bool isBacklogFull)
+    public void Update(MachineActivity activity, TimeSpan stalledFor, bool isLeader, bool isBacklogFull)
     {
+        // A long version step may have ended since its stall was measured, so one observation must not stop a host.
+        var wasHung = _whyHung is not null;
         var stalls = stalledFor / settings.StallTimeout;
         var limit = activity.Work switch
         {
@@ -41,6 +43,10 @@ internal sealed class MachineLiveness(RaftSettings settings)
             : _whyHung ?? $"The state machine of node {settings.NodeId} has been stuck in {activity} for more than "
             + $"{Phrase.Time(stalledFor)}. Restart the process, and fix that code. If the code is only slow, raise "
             + $"{settings.PathOf(SettingKeys.StallTimeout)}.";
-        if (why is not null && (isBacklogFull || stalls >= GraceFactor * limit)) _givenUp.TrySetResult(why);
+
+        // Repeated work is slow on all replicas at once, so all hosts would stop, and again after each start.
+        if (!wasHung || why is null || limit != StallsUntilHung) return;
+        // A follower that still stores entries may be needed for the quorum. A node that still leads has no successor.
+        if (isLeader ? stalls >= GraceFactor * limit : isBacklogFull) _givenUp.TrySetResult(why);
     }
 }
