@@ -108,6 +108,27 @@ public sealed class ChangedKeyTests
     }
 
     [Fact]
+    public async Task A_node_joins_a_deterministic_group_after_a_former_name_was_removed()
+    {
+        await using var cluster = new LocalCluster(2, more: "akka.raft.client.request-timeout = 60s");
+        await Use<Id>();
+        await cluster.Stop(1);
+        await Use<RenamedId>();
+        await cluster.Stop(1);
+        await Use<FinalId>();
+
+        var joining = cluster.Start<DeterministicWallet<FinalId>>(2, own => own.WithMembers().WithJoin(true));
+        await cluster.Groups[1].Client.AddMember(RaftMember.Parse($"2={cluster.AddressOf(2)}"), learner: true);
+
+        var applied = (await cluster.Groups[1].GetStatus()).AppliedIndex;
+        await Eventually.Holds("node 2 catches up", async () => (await joining.GetStatus()).AppliedIndex >= applied);
+
+        async Task Use<TKey>() where TKey : notnull =>
+            await cluster.Start<DeterministicWallet<TKey>>(1, own => own.WithMembers(own.Members[0]))
+                .Propose(new AddBallast(1));
+    }
+
+    [Fact]
     public async Task The_name_of_a_dropped_table_is_free_for_other_keys()
     {
         await using var group = new DeployedGroup(1);

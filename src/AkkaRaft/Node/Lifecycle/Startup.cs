@@ -236,7 +236,9 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         if (Codec is not { } codec) return;
         var commands = new StoredCommands(_machine!, codec);
         var toApply = (int)Math.Max(0, applied - _recovered!.Base.Index);
-        _obsolete = commands.LastObsolete(EntryList.Of(_recovered.Entries, ..toApply), _agreed);
+        var covered = EntryList.Of(_recovered.Entries, ..toApply);
+        _obsolete = LogIndex.Max(commands.LastObsolete(covered, _agreed),
+            _isTransactional ? LogIndex.Zero : StoredKeys.LastObsolete(_machine!.Tables, covered));
         var entries = EntryList.Of(_recovered.Entries, toApply..);
         if ((commands.WhyNot(entries, _agreed) ?? WhyNotTheseKeys(entries)) is { } why)
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart,

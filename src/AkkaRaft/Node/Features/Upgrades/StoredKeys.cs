@@ -17,6 +17,18 @@ internal sealed class StoredKeys(IReadOnlyList<DeclaredKeys> tables, EntryList e
         + "members of its keys exactly, so two equal keys can get two rows. Remove that Equals, and normalize the "
         + "value when the key is created, for example with ToLowerInvariant()";
 
+    /// <summary>
+    /// The last entry that records keys, if the log also has a record that this build refuses, such as one from before
+    /// a rename. A new node of a deterministic group would stop at the commands in between, so it needs a snapshot.
+    /// </summary>
+    public static LogIndex LastObsolete(IReadOnlyList<DeclaredKeys> declared, EntryList applied)
+    {
+        var records = applied.Landmarks().OfType<AgreementEntry>().Where(one => !one.Gained.TableKeys.IsEmpty).ToList();
+        return records.Exists(one => declared.Any(keys => keys.WhyNot(one.Gained.KeysOf(keys.Table)) is not null))
+            ? records[^1].Index
+            : LogIndex.Zero;
+    }
+
     /// <summary>An error if this build would misread the keys of a table.</summary>
     public string? WhyChanged(bool isTransactional)
     {
