@@ -102,6 +102,28 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
     }
 
     [Fact]
+    public async Task A_group_of_both_builds_serves_after_its_switch_to_format_7()
+    {
+        await using var cluster = new LocalCluster(3, more: Patient);
+        var old = Start(cluster, 1, typeof(FieldDepot<>), Before);
+        Start(cluster, 2, typeof(FieldDepot<>), Before);
+        cluster.Configure("akka.raft.max-format = 6");
+        await Start(cluster, 3, typeof(FieldDepot<>), Before).WhenReady;
+        await cluster.Lead(1);
+        await old.Propose(New(Before, 1));
+        await cluster.Stop(3);
+
+        cluster.Configure($"akka.raft.max-format = {Formats.Newest}");
+        Start(cluster, 3, typeof(FieldDepot<>), After);
+        await cluster.UsesNewestFormat(1);
+        await Eventually.Holds("the switch is applied",
+            async () => await old.GetStatus() is var status && status.AppliedIndex == status.LastEntry.Index);
+
+        await old.Propose(New(Before, 10));
+        (await old.Query<int>(new HowMany())).ShouldBe(11);
+    }
+
+    [Fact]
     public void A_registered_subtype_stays_agreed_for_a_replay_and_for_snapshots()
     {
         var agreed = new Capabilities { Members = CodecWith(Before).ShapesForPeers([typeof(Article)]) };

@@ -34,7 +34,8 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     public void OnApplied(EntriesApplied applied)
     {
         (agreement.Agreed, agreement.IsTransactional) = (applied.Agreed, applied.IsTransactional);
-        agreement.OnFormatApplied(node.State.MomentOf(node.State.Applied).Format);
+        // The core's applied index does not include this batch yet.
+        agreement.OnFormatApplied(node.State.MomentOf(applied.UpTo).Format);
         _keys.OnApplied(applied.Keys);
     }
 
