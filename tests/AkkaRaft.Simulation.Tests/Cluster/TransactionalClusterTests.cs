@@ -79,11 +79,18 @@ public sealed class TransactionalClusterTests
     {
         using var cluster = Serving();
         cluster.SendUntilDone(new Increase(1));
-        cluster.NetworkFaults = NetworkFaults.None with { Duplication = 1 };
+        var (client, leader) = (cluster.World.ClientAt(1), cluster.AllNodes[cluster.Leader!.Value - 1]);
+        cluster.StallLeaderLinks(400.Milliseconds());
+        var second = cluster.Propose(new Increase(1));
+        cluster.RunFor(50.Milliseconds());
 
-        for (var i = 2L; i <= 10; i++) cluster.SendUntilDone(new Increase(1)).Result!.Output.ShouldBe(i);
+        // After a lost connection the retry has a new request id, so the leader admits it beside the first copy.
+        client.Run(_ => client.Host.System!.EventStream.Publish(
+            new Akka.Remote.DisassociatedEvent(client.Host.Address, leader.Address, inbound: false)));
+        cluster.RunUntil(second.Ended);
         cluster.RunUntil(Converged);
 
+        second.Result!.Output.ShouldBe(2L);
         cluster.Counters.SkippedTransactions.ShouldBePositive();
     }
 

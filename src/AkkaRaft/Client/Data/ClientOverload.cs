@@ -4,7 +4,7 @@ namespace AkkaRaft.Client;
 /// <remarks>
 /// A session has a limit of unanswered commands, and the others wait in the client. Under lasting overload each would
 /// be sent with almost no time left, and end with an unknown outcome. So once calls are refused as overload, a command
-/// waits only briefly for room in its session.
+/// waits only briefly for room in its session, and while the session is full, new commands are refused at once.
 /// </remarks>
 internal sealed class ClientOverload(RaftClientSettings settings, OperationTable table, ClientRouter router)
 {
@@ -33,6 +33,14 @@ internal sealed class ClientOverload(RaftClientSettings settings, OperationTable
         PatienceOf(call)?.OnOverloaded(now);
         if (call.IsCommand && call.AnswerBy != TimeSpan.MaxValue)
             _refused = (call.AnswerBy - call.BeganAt, now + LastsFor);
+    }
+
+    public void Update(OverloadGate gate, ClientSession session, TimeSpan now)
+    {
+        if (_refused == default) return;
+        if (now >= _refused.Until) _refused = default;
+        var isBlocked = session.IsFull && HasLiveLeader(now) && table.HasInFlightOf(commands: true);
+        if (gate.CloseUpTo(isBlocked ? 2 * _refused.Time : TimeSpan.Zero)) _refused.Until = now + LastsFor;
     }
 
     /// <summary>Whether a call is unsent only because a live leader is still working on earlier ones.</summary>

@@ -13,26 +13,30 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
     RaftClientSettings Settings => channel.Settings;
 
     public Task<T> Propose<T>(object command, TimeSpan? timeout, CancellationToken cancellation) =>
-        Refusal<T>(isCommand: true, command, cancellation) ?? Run<T>(command, timeout, cancellation);
+        Refusal<T>(isCommand: true, command, timeout, cancellation) ?? Run<T>(command, timeout, cancellation);
 
     public Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout, CancellationToken cancellation) =>
-        Refusal<RaftResult<T>>(isCommand: true, command, cancellation)
+        Refusal<RaftResult<T>>(isCommand: true, command, timeout, cancellation)
         ?? RunDetailed<T>(command, timeout, cancellation);
 
     public Task Propose(object command, TimeSpan? timeout, CancellationToken cancellation) =>
-        Refusal<object>(isCommand: true, command, cancellation) ?? Run(command, timeout, cancellation);
+        Refusal<object>(isCommand: true, command, timeout, cancellation) ?? Run(command, timeout, cancellation);
 
     public Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation) =>
-        Refusal<T>(isCommand: false, query, cancellation) ?? Ask<T>(query, options, timeout, cancellation);
+        Refusal<T>(isCommand: false, query, timeout, cancellation) ?? Ask<T>(query, options, timeout, cancellation);
 
     public Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout,
-        CancellationToken cancellation) => Refusal<RaftResult<T>>(isCommand: false, query, cancellation)
+        CancellationToken cancellation) => Refusal<RaftResult<T>>(isCommand: false, query, timeout, cancellation)
         ?? AskDetailed<T>(query, options, timeout, cancellation);
 
-    // A full client refuses most calls. Serializing each and throwing would take the CPU that the others need.
-    Task<T>? Refusal<T>(bool isCommand, object? body, CancellationToken cancellation)
+    // Under overload most calls are refused. Serializing each and throwing would take the CPU that the others need.
+    Task<T>? Refusal<T>(bool isCommand, object? body, TimeSpan? timeout, CancellationToken cancellation)
     {
-        if (body is null || cancellation.IsCancellationRequested || channel.Open.WhyFull() is not { } full) return null;
+        if (body is null || cancellation.IsCancellationRequested) return null;
+        var full = isCommand && channel.Open.Overload.Refuses(timeout ?? Settings.RequestTimeout)
+            ? ClientErrors.Backlogged()
+            : channel.Open.WhyFull();
+        if (full is null) return null;
         OperationMetrics.Refused(Settings, isCommand, OperationMetrics.Trace(Settings, isCommand, body), full);
         return Task.FromException<T>(full);
     }

@@ -30,8 +30,9 @@ internal static class ClientErrors
         $"The client is at its limit: akka.raft.client.{key} = {limit}, and {now} are in flight. Nothing was sent. "
         + $"Wait for some to complete, or raise the limit."));
 
-    public static OverloadedException WaitedTooLong() => new("The group is overloaded: the request has waited too "
-        + "long in the client, behind earlier ones. Nothing was done. Retry later, or send fewer requests.");
+    public static OverloadedException Backlogged() => new("The group is overloaded: earlier requests of this client "
+        + "are still waiting, and this one would not get its turn in time. Nothing was done. Retry later, or send "
+        + "fewer requests.");
 
     public static RaftException TooLarge(bool isCommand, Type type, int size, RaftClientSettings settings)
     {

@@ -35,6 +35,8 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
     /// <summary>Whether an operation with a large payload is open.</summary>
     public bool HasLarge => Volatile.Read(ref _largeBytes) > 0;
 
+    public OverloadGate Overload { get; } = new();
+
     /// <summary>Time since the client was created.</summary>
     public TimeSpan Now => time.GetElapsedTime(_origin);
 

@@ -80,6 +80,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         Context.System.EventStream.Unsubscribe(Self);
         ReportBusy(false);
+        _open.Overload.CloseUpTo(TimeSpan.Zero);
         _delivery.Send();
         _session.Close();
         foreach (var operation in _open.Close())
@@ -274,7 +275,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         while (waiting.Oldest is { } late && _overload.IsLate(late, session?.IsFull == true, now))
         {
             _overload.OnRefused(late, now);
-            Fail(late, ClientErrors.WaitedTooLong());
+            Fail(late, ClientErrors.Backlogged());
         }
 
         while (waiting.Count > 0 && MaySendBatch(commands, now))
@@ -476,6 +477,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         if (_nodeReads.OnTime(now)) ScheduleFlush();
         if (_router.MaySendToLeader(now) && _requests.Exists(request => request.MayGoToLeader(now))) ScheduleFlush();
 
+        _overload.Update(_open.Overload, _session, now);
         ReportBusy(_table.HasInFlight);
         SetTimer(now);
     }
@@ -503,7 +505,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         { Node: { } node } when _router.AddressOf(operation) is null => ClientErrors.UnknownNode(node, _settings),
         CommandOrQuery state when state.From != ReadFrom.Leader =>
             _nodeReads.TimeoutError(state, _router.AddressOf(state)),
-        CommandOrQuery state when _overload.IsBehindOthers(state, _open.Now) => ClientErrors.WaitedTooLong(),
+        CommandOrQuery state when _overload.IsBehindOthers(state, _open.Now) => ClientErrors.Backlogged(),
         CommandOrQuery state => ClientErrors.TimedOut(state, View, _settings),
         _ => operation.TimeoutError(_router.AddressOf(operation))
             ?? ClientErrors.NoLeader(operation.Timeout, View, _settings, "Nothing was changed."),
