@@ -21,6 +21,7 @@ internal interface IProposer
 internal sealed class ProposalQueue(ActiveNode node, WaitingProposals waiting) : INodeFeature
 {
     readonly List<Proposal> _unsubmitted = [];
+    readonly Throttle _cleanups = new(TimeSpan.FromSeconds(1));
 
     // The core decides proposals in order, so no lookup is needed. Null if nobody waits for the outcome.
     readonly Queue<(long Id, IProposer? Proposer)> _undecided = [];
@@ -83,7 +84,10 @@ internal sealed class ProposalQueue(ActiveNode node, WaitingProposals waiting) :
         Submit();
     }
 
-    public void OnTick() => waiting.RemoveWithdrawn();
+    public void OnTick()
+    {
+        if (_cleanups.TryPass(node.State.Now.Monotonic)) waiting.RemoveWithdrawn();
+    }
 
     public bool OnEffect(Effect effect)
     {

@@ -10,10 +10,12 @@ internal readonly record struct Deadline(TimeSpan ArrivedAt, TimeSpan Within)
     /// <summary>After this time the request's handler never begins.</summary>
     public TimeSpan ExpiresAt => IsSet ? ArrivedAt + Within : TimeSpan.MaxValue;
 
+    /// <summary>
+    /// How long the request may wait in any case. Otherwise an idle node would refuse a type of request that was once
+    /// too slow, and never learn that it is quick again.
+    /// </summary>
+    public TimeSpan GrantedWait => new(Within.Ticks / 10);
+
     /// <summary>How long a request that takes this time can wait for its turn.</summary>
-    /// <remarks>
-    /// It is at least a tenth of the whole. Otherwise an idle node would refuse a type of request that was once too
-    /// slow, and never learn that it is quick again.
-    /// </remarks>
-    public TimeSpan LongestWait(TimeSpan takes) => new(Math.Max(Within.Ticks - takes.Ticks, Within.Ticks / 10));
+    public TimeSpan LongestWait(TimeSpan takes) => new(Math.Max(Within.Ticks - takes.Ticks, GrantedWait.Ticks));
 }

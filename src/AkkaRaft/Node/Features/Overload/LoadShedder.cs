@@ -16,16 +16,26 @@ internal sealed class LoadShedder(Action<PendingRequest> refuse)
     /// <summary>Deadlines differ, so the queue is searched at this interval, and its head at each message.</summary>
     static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(25);
 
+    static readonly TimeSpan LatestSweep = TimeSpan.FromSeconds(1);
+
     readonly Queue<Waiting> _waiting = [];
     long _served;
     TimeSpan _sweptAt;
+
+    // While the queue is younger than this, no request can have waited too long in it.
+    TimeSpan _sweepFrom;
 
     // The longest wait that has proved too short; zero without an overload.
     TimeSpan _missedWait;
 
     public bool IsIdle => _waiting.Count == 0;
 
-    public void Add(PendingRequest request, TimeSpan now) => _waiting.Enqueue(new Waiting(request, now, _served));
+    public void Add(PendingRequest request, TimeSpan now)
+    {
+        if (IsIdle) _sweepFrom = LatestSweep;
+        if (request.Deadline is { IsSet: true, GrantedWait: var granted } && granted < _sweepFrom) _sweepFrom = granted;
+        _waiting.Enqueue(new Waiting(request, now, _served));
+    }
 
     /// <summary>The wait that a new request would have, if that is too long for it; otherwise null.</summary>
     public TimeSpan? ExcessiveWait(Deadline deadline, RequestCost cost)
@@ -42,7 +52,7 @@ internal sealed class LoadShedder(Action<PendingRequest> refuse)
     public void Shed(TimeSpan now)
     {
         while (_waiting.TryPeek(out var first) && !KeepsWaiting(first, now)) _waiting.Dequeue();
-        if (_waiting.TryPeek(out var oldest) && now - oldest.Since >= SweepInterval && now - _sweptAt >= SweepInterval)
+        if (_waiting.TryPeek(out var oldest) && now - oldest.Since >= _sweepFrom && now - _sweptAt >= SweepInterval)
         {
             _sweptAt = now;
             for (var left = _waiting.Count; left > 0; left--)
