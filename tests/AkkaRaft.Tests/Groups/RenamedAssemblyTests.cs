@@ -65,6 +65,7 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
         group = Start(cluster, 1, typeof(Depot<>), After);
 
         (await Add(After, 3, "a"), await Add(After, 4, "b")).ShouldBe((3, 7));
+        if (format >= Formats.Integrity) await Should.ThrowAsync<CommandRejectedException>(() => Add(After, 9, "a"));
         (await group.Query<int>(new HowMany())).ShouldBe(7);
         (await group.Changes<Article>("feed").FirstAsync()).Value.ShouldBeOfType(After);
         (await group.GetStatus()).Machine.Trouble.ShouldBeNull();

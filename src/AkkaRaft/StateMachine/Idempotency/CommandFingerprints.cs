@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using AkkaRaft.Serialization;
+using AkkaRaft.Serialization.Json;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
@@ -12,15 +13,18 @@ namespace AkkaRaft.StateMachine;
 /// </remarks>
 internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState state)
 {
-    readonly Dictionary<Type, (ulong[] Names, ulong Contracts)> _types = [];
+    readonly Dictionary<Type, (ulong[] Names, ulong Contracts, ulong Bare)> _types = [];
 
     /// <summary>Call it before the handler runs, which may change the object.</summary>
     /// <exception cref="PayloadUnwritableException">The command cannot be serialized again.</exception>
     public Proto.CommandFingerprint Of(object command, KeyedPayload sent, int format)
     {
-        var (names, contracts) = Describe(command.GetType());
+        var (names, contracts, bare) = Describe(command.GetType());
         // Before format 7, a leader of release 0.4 may get the repeat, and it computes only the canonical form.
         var bytes = format < Formats.Integrity ? codec.Canonical(command) : codec.Normalized(command);
+        // JSON can still be compared after an assembly was renamed, unless it names a type, as in "Order, Shop".
+        if (format >= Formats.Integrity && sent.Command.SerializerId == JsonPayloadSerializer.Id
+            && bytes.Span.IndexOf(", "u8) < 0) contracts = bare;
         return new() { Names = { names }, Contracts = contracts, Value = Hash(bytes), Supplied = sent.Fingerprint };
     }
 
@@ -28,13 +32,13 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
     /// <exception cref="PayloadUnreadableException">The command cannot be decoded again.</exception>
     public bool Match(Proto.CommandFingerprint first, object repeat, KeyedPayload sent)
     {
-        var (names, contracts) = Describe(repeat.GetType());
+        var (names, contracts, bare) = Describe(repeat.GetType());
         if (!names.Concat(NamesInOtherAssemblies(repeat.GetType())).Any(first.Names.Contains)) return false;
         // A caller supplies a fingerprint because the values of its attempts differ. If only one attempt has it, a
         // deployment came between them, and there is nothing to compare.
         if (first.Supplied != 0 || sent.Fingerprint != 0)
             return first.Supplied == sent.Fingerprint || first.Supplied == 0 || sent.Fingerprint == 0;
-        if (first.Contracts != contracts) return true;
+        if (first.Contracts != contracts && first.Contracts != bare) return true;
         // The value proves nothing if it changes with each decoding: a member that an older client lacks may start at
         // random.
         var value = Hash(codec.Normalized(repeat));
@@ -44,9 +48,13 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
 
     // A renamed type has its former names too, so the builds before and after the renaming have one in common. The
     // names without an assembly do the same for a renamed assembly.
-    (ulong[] Names, ulong Contracts) Describe(Type type) => _types.TryGetValue(type, out var known) ? known
+    (ulong[] Names, ulong Contracts, ulong Bare) Describe(Type type) => _types.TryGetValue(type, out var known) ? known
         : _types[type] = ([.. codec.NamesOf(type).Union(codec.NamesOf(type).Select(MovedTypes.BareName)).Select(Hash)],
-            ComparableState.ContractsOf(codec, [type], []));
+            ComparableState.ContractsOf(codec, [type], []), ContractsWithoutAssemblies(type));
+
+    ulong ContractsWithoutAssemblies(Type type) => Hash(string.Join('\n', codec.ShapesOf([type])
+        .Select(shape => $"{MovedTypes.BareName(shape.Key)}: {string.Join(' ', shape.Value)}")
+        .Order(StringComparer.Ordinal)));
 
     // A key of release 0.4 has only names with an assembly. The group's agreement remembers what those were.
     IEnumerable<ulong> NamesInOtherAssemblies(Type type) => (state.Agreed ?? Capabilities.None).Commands
