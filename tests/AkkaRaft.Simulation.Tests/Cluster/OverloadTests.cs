@@ -114,7 +114,7 @@ public sealed class OverloadTests
     }
 
     [Fact]
-    public void Callers_that_cancel_long_before_their_timeout_are_served_too()
+    public void Callers_that_cancel_long_before_their_timeout_are_served_and_so_are_patient_ones_afterwards()
     {
         using var cluster = Slow(isTransactional: true);
         var writes = new OpenLoad(cluster, async raft =>
@@ -126,6 +126,25 @@ public sealed class OverloadTests
         OpenLoad.Offer(cluster, Seconds.Seconds(), (writes, 3 * Capacity));
 
         writes.Answered.ShouldBeGreaterThan(Capacity * Seconds * 7 / 10);
+        cluster.RunFor(2.Seconds());
+        using var never = new CancellationTokenSource();
+        var patient = new OpenLoad(cluster, raft => raft.Propose(new Increase(1), cancellationToken: never.Token));
+        patient.Begin(3 * Capacity);
+        patient.Drain();
+        patient.Answered.ShouldBe(3 * Capacity);
+    }
+
+    [Theory, InlineData(4096), InlineData(200), InlineData(40)]
+    public void Of_a_burst_that_is_too_large_as_much_is_served_as_fits(int window)
+    {
+        using var cluster = Slow(isTransactional: true, settings => settings.WithMaxSessionResults(window));
+        var writes = Writes(cluster);
+
+        writes.Begin(12 * Capacity);
+        writes.Drain();
+
+        writes.Answered.ShouldBeGreaterThan(4 * Capacity);
+        writes.OtherErrors.ShouldBeEmpty();
     }
 
     [Theory, InlineData(true), InlineData(false)]

@@ -14,7 +14,9 @@ internal sealed class CallerPatience
     static readonly TimeSpan ShortestSeries = TimeSpan.FromSeconds(1);
 
     static readonly TimeSpan ShortestPatience = TimeSpan.FromMilliseconds(100);
-    static readonly TimeSpan KeptAfterOverload = TimeSpan.FromSeconds(5);
+
+    /// <summary>Short, because the next callers may be more patient than those of the overload.</summary>
+    static readonly TimeSpan KeptAfterOverload = TimeSpan.FromMilliseconds(500);
 
     (TimeSpan Since, int Canceled, int Answered, TimeSpan Waited) _series;
     (TimeSpan Patience, TimeSpan Until) _learned;
@@ -30,7 +32,7 @@ internal sealed class CallerPatience
 
     public void OnOverloaded(TimeSpan now)
     {
-        if (now < _learned.Until) _learned.Until = now + KeptAfterOverload;
+        if (now < _learned.Until) Keep(_learned.Patience, now);
     }
 
     public void OnCanceled(TimeSpan waited, TimeSpan now)
@@ -39,6 +41,10 @@ internal sealed class CallerPatience
         if (_series.Canceled == 0 || now - _canceledAt > ShortestSeries) _series = (now, 0, 0, TimeSpan.Zero);
         (_series.Canceled, _series.Waited, _canceledAt) = (_series.Canceled + 1, _series.Waited + waited, now);
         if (_series.Canceled < FewestCanceled || now - _series.Since < ShortestSeries) return;
-        (_learned, _series) = ((_series.Waited / _series.Canceled, now + KeptAfterOverload), default);
+        Keep(_series.Waited / _series.Canceled, now);
+        _series = default;
     }
+
+    // The next refusal may come only when a call has used up this patience.
+    void Keep(TimeSpan patience, TimeSpan now) => _learned = (patience, now + patience + KeptAfterOverload);
 }
