@@ -14,7 +14,7 @@ public sealed class ChangedKeyTests
 
     enum Extended { Eur, [Formerly("Usd")] Dollar, Jpy }
 
-    enum ExtendedOtherwise { Eur, Dollar, Chf }
+    enum ExtendedOtherwise { Eur, Dollar, Chf, Jpy }
 
     [Theory, InlineData(""), InlineData(OnDisk)]
     public async Task A_renumbered_enum_is_refused_before_the_first_snapshot(string settings)
@@ -23,9 +23,20 @@ public sealed class ChangedKeyTests
         await DepositWithoutSnapshot(await group.Deploy(1, Build(Currency.Usd)));
 
         (await Refusal(group, Build(Inserted.Usd))).ShouldContain("Usd = 1");
-        (await Refusal(group, Build(Replaced.Jpy))).ShouldContain("[Formerly(\"Usd\")]");
 
         (await DepositWith(group, Build(Currency.Usd))).ShouldBe(200);
+    }
+
+    [Fact]
+    public async Task A_new_name_for_an_enum_s_number_is_accepted_with_a_warning()
+    {
+        await using var group = new DeployedGroup(1);
+        await DepositWith(group, Build(Currency.Usd));
+
+        (await DepositWith(group, Build(Replaced.Jpy))).ShouldBe(200);
+
+        await Eventually.Holds("a warning", () => Task.FromResult(
+            group.Warnings.Any(warning => warning.Contains("[Formerly(\"Usd\")]", StringComparison.Ordinal))));
     }
 
     [Fact]

@@ -43,6 +43,10 @@ internal sealed class DeclaredKeys
             return $"\"{Table}\" is stored with keys of {shapes.First()}, and declared with {Shape}. Declare it as "
                 + "before, or mark a renamed member with [Formerly]. To change its keys, even while it is empty, "
                 + "declare a table of another name too, and copy the rows in a Version step";
-        return KeyEnums.WhyRenumbered(Table, members, Enums) ?? KeyEnums.WhyReplaced(Table, members, Enums);
+        return KeyEnums.WhyRenumbered(Table, members, Enums);
     }
+
+    /// <summary>A warning if an enum's number has a new name. That is usually a rename, which is harmless.</summary>
+    public string? WarningFor(IEnumerable<string> stored) =>
+        KeyEnums.WhyReplaced(Table, [.. stored.Where(KeyEnums.IsMember)], Enums);
 }
