@@ -18,7 +18,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(noop.WriteId, noop.Entries[^1].Id)));
         Machine.ExpectMsg<ApplyEntries>().Entries.ShouldAllBe(first => !first.WantsResult);
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, entry.Id)));
-        Machine.ExpectMsg<ApplyEntries>().Entries.ShouldHaveSingleItem()
+        (Machine.ExpectMsg<ApplyEntries>().Entries.ShouldHaveSingleItem() with { Timed = null })
             .ShouldBe(new CommittedEntry(entry, WantsResult: true) { Decoded = "a" });
         Client.HasMessages.ShouldBeFalse();
         Machine.Send(Child("machine"), new EntriesApplied(noop.Entries[^1].Index, []));

@@ -156,8 +156,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         if (!scope.IsRunning)
             throw new InvalidOperationException($"\"{table.Name}\" was written outside a command handler: in a query, "
-                + "a constructor, OnMessage, or after an await. Only commands and Version steps run on all nodes. "
-                + "Nothing was changed. Propose a command that writes it.");
+                + "a constructor, OnMessage, after an await, or on another thread, as in Parallel.ForEach. "
+                + "Nothing was changed. Propose a command that writes it, on its handler's own thread.");
         if (scope.Entry!.Value.Version < since)
             throw new InvalidOperationException($"\"{table.Name}\" was written in version {scope.Entry.Value.Version}, "
                 + $"and the state is in tables since version {since}. Register this handler with since: {since}.");

@@ -63,7 +63,12 @@ internal sealed class ArchivedCluster : IAsyncDisposable
             _runs.Add(backups.Run());
         }
 
-        foreach (var node in nodes) await Cluster.UsesNewestFormat(node);
+        // A group switches to the newest format only when all its members run.
+        var format = nodes.Length == Cluster.Groups[nodes[0]].Settings.Members.Count ? Formats.Newest
+            : Formats.Archive;
+        foreach (var node in nodes)
+            await Eventually.Holds($"format {format}", async () =>
+                (await Cluster.Groups[node].GetStatus()).Upgrade?.Format >= format, TimeSpan.FromMinutes(1));
     }
 
     /// <summary>Waits until the archive can restore all that is committed.</summary>

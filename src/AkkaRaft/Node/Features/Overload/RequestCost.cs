@@ -15,7 +15,7 @@ internal sealed class RequestCost
     public TimeSpan Latency { get; private set; }
 
     /// <summary>The time in which a deterministic machine applies such a command; a guess until it has.</summary>
-    public TimeSpan ApplyTime { get; private set; } = TimeSpan.FromMilliseconds(16);
+    public TimeSpan ApplyTime { get; private set; } = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Averages the commands of the latest batch that had any.</summary>
     public void OnApplied(LogIndex batch, TimeSpan time)
