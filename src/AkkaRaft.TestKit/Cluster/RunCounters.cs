@@ -90,8 +90,8 @@ public sealed record RunCounters
     /// <summary>Runs whose group changed to a newer state machine during the faults.</summary>
     public long VersionsRaised { get; set; }
 
-    /// <summary>Of one run: the formats in which commands were committed before the faults ended.</summary>
-    internal SortedSet<int> FormatsUnderFaults { get; } = [];
+    /// <summary>Of one run: a bit for each format in which commands were committed before the faults ended.</summary>
+    internal int FormatsUnderFaults { get; set; }
 
     /// <summary>Cut links, each direction counted.</summary>
     public long Cuts { get; set; }

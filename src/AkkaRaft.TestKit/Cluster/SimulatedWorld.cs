@@ -234,7 +234,7 @@ internal sealed class SimulatedWorld : IDisposable
             if (state.Log[index] is AgreementEntry { Gained.Version: not 1 } && !AreFaultsOver)
                 Counters.VersionsRaised = 1;
             if (state.Log[index] is CommandEntry command && !AreFaultsOver)
-                Counters.FormatsUnderFaults.Add(command.Moment.Format);
+                Counters.FormatsUnderFaults |= 1 << command.Moment.Format;
             Counters.Count(state.Log[index], History.View.Transactions.Find(state.Log[index]));
             if (state.Log[index] is not ConfigurationEntry change) continue;
             Counters.Reconfigurations++;

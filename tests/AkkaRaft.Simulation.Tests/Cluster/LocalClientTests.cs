@@ -16,7 +16,13 @@ public sealed class LocalClientTests
             var before = cluster.StatusOf(leader)!.CommitIndex;
             cluster.StallStateMachine(leader, 1500.Milliseconds());
 
-            var write = cluster.SendUntilDone(new AddLine("b"));
+            var write = cluster.Propose(new AddLine("b"));
+            cluster.RunFor(1600.Milliseconds());
+            // Only a retry with a new request id, as after a lost connection, is admitted beside its first copy.
+            var host = cluster.AllNodes[leader - 1].Host!;
+            cluster.World.Kernel.RunAs(host, () => host.System!.EventStream.Publish(
+                new Akka.Remote.DisassociatedEvent(host.Address, host.Address, inbound: false)));
+            cluster.RunUntil(write.Ended);
             cluster.RunUntil(Converged);
 
             write.Result!.Output.ShouldBe(2);

@@ -115,7 +115,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         new SeedRunner(Simulate.Defined(Hunts.Of(machine, Hunts.Profiles[nameof(Faults.Upgrades)])), "hunt")
         {
             Ended = run => hasSwitched |= run.Plan.OlderFormat == Formats.Newest - 1
-                && run.Counters.FormatsUnderFaults.SetEquals([Formats.Newest - 1, Formats.Newest]),
+                && run.Counters.FormatsUnderFaults == ((1 << (Formats.Newest - 1)) | (1 << Formats.Newest)),
             MustStop = () => hasSwitched,
             ReplayCommand = seed => Hunt.ReplayCommand(machine, nameof(Faults.Upgrades), seed),
         }.Run(1, ManyRuns);
