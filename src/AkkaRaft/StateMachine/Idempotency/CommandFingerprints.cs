@@ -24,7 +24,8 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
         var bytes = format < Formats.Integrity ? codec.Canonical(command) : codec.Normalized(command);
         // JSON can still be compared after an assembly was renamed, unless it names a type, as in "Order, Shop".
         if (format >= Formats.Integrity && sent.Command.SerializerId == JsonPayloadSerializer.Id
-            && bytes.Span.IndexOf(", "u8) < 0) contracts = bare;
+            && WithoutTypeName(bytes, command) is var members && members.Span.IndexOf(", "u8) < 0)
+            (contracts, bytes) = (bare, members);
         return new() { Names = { names }, Contracts = contracts, Value = Hash(bytes), Supplied = sent.Fingerprint };
     }
 
@@ -41,8 +42,10 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
         if (first.Contracts != contracts && first.Contracts != bare) return true;
         // The value proves nothing if it changes with each decoding: a member that an older client lacks may start at
         // random.
-        var value = Hash(codec.Normalized(repeat));
+        var normalized = codec.Normalized(repeat);
+        var value = Hash(normalized);
         return first.Value == value || first.Value == Hash(codec.Canonical(repeat))
+            || (first.Contracts == bare && first.Value == Hash(WithoutTypeName(normalized, repeat)))
             || Hash(codec.Normalized(codec.Decode(sent.Command))) != value;
     }
 
@@ -51,6 +54,10 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
     (ulong[] Names, ulong Contracts, ulong Bare) Describe(Type type) => _types.TryGetValue(type, out var known) ? known
         : _types[type] = ([.. codec.NamesOf(type).Union(codec.NamesOf(type).Select(MovedTypes.BareName)).Select(Hash)],
             ComparableState.ContractsOf(codec, [type], []), ContractsWithoutAssemblies(type));
+
+    // The canonical form of an application's type is an object whose only property has the name of that type.
+    static ReadOnlyMemory<byte> WithoutTypeName(ReadOnlyMemory<byte> canonical, object command) =>
+        PlainTypes.IsPlain(command.GetType()) ? canonical : canonical[(canonical.Span.IndexOf((byte)':') + 1)..];
 
     ulong ContractsWithoutAssemblies(Type type) => Hash(string.Join('\n', codec.ShapesOf([type])
         .Select(shape => $"{MovedTypes.BareName(shape.Key)}: {string.Join(' ', shape.Value)}")
