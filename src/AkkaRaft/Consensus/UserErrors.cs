@@ -1,12 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Text.Json;
 
 namespace AkkaRaft.Consensus;
 
 /// <summary>Makes the exceptions of an application's code safe to read, to log and to pass to other threads.</summary>
 /// <remarks>
 /// An exception is application code too. Its class may override <c>Message</c>, <c>StackTrace</c> and <c>ToString</c>
-/// with code that throws or reads a table, and its texts and its chain of causes may have any length. So whoever
+/// with code that throws or reads a table, and its texts and its chain of causes may have any length. So code that
 /// catches such an exception calls <see cref="Capture"/> at once, or reads nothing but <see cref="MessageOf"/>.
 /// </remarks>
 internal static class UserErrors
@@ -18,6 +20,10 @@ internal static class UserErrors
 
     static readonly string[] Texts = ["get_Message", "get_StackTrace", nameof(ToString)];
     static readonly ConcurrentDictionary<Type, bool> Overrides = [];
+
+    /// <summary>Copying costs a printed stack trace, which is too much for each malformed request.</summary>
+    static readonly Assembly[] Trusted =
+        [typeof(Exception).Assembly, typeof(JsonException).Assembly, typeof(UserErrors).Assembly];
 
     /// <summary>The message, shortened if it is very long. This never throws.</summary>
     public static string MessageOf(Exception thrown) => Read(() => thrown.Message)
@@ -65,8 +71,7 @@ internal static class UserErrors
     }
 
     static bool HasOwnTexts(Exception thrown) => Overrides.GetOrAdd(thrown.GetType(), static type =>
-        type.GetMethods().Any(method => Texts.Contains(method.Name) && method.Module.Assembly is var assembly
-            && assembly != typeof(Exception).Assembly && assembly != typeof(UserErrors).Assembly));
+        type.GetMethods().Any(method => Texts.Contains(method.Name) && !Trusted.Contains(method.Module.Assembly)));
 
     /// <returns>Null if reading the text throws.</returns>
     [SuppressMessage("Design", "CA1031", Justification = "The first exception is the one to report.")]

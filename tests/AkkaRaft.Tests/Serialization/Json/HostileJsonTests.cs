@@ -146,6 +146,19 @@ public sealed class HostileJsonTests : IDisposable
         read.Left!.Left!.Added.ShouldBe(1);
     }
 
+    /// <summary>The exception has hundreds of stack frames, which must not be printed only to refuse it.</summary>
+    [Fact]
+    public void Syntax_error_in_deeply_nested_data_is_refused_without_a_large_allocation()
+    {
+        var json = string.Concat(Enumerable.Repeat("""[["Depth,Next"],0,""", 99)) + "?";
+        Refused(typeof(Chain), json);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Refused(typeof(Chain), json);
+
+        (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(MaxAllocation / 4);
+    }
+
     [Fact, Trait("Category", "Properties")]
     public void Corrupt_bytes_cause_no_unexpected_exception_or_large_allocation()
     {
