@@ -175,7 +175,7 @@ internal sealed class SimulatedNode : INodeObserver
     }
 
     ActorSystem Boot(SimulatedHost host, NodeSetup node) => host.Boot(node, new SimulatedDiskSetup(Disk),
-        RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(_entropy.Bits),
+        RaftSetup.Simulated(host.Time, _entropy.Bits),
         new StorageSetup { OwnsJournals = !_world.Options.SharedDatabase, DataFolder = DataFolder });
 
     SimulatedDataFolder? DataFolder => _world.HasDataFolders ? Disk.Data : null;

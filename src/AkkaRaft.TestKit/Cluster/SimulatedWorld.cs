@@ -382,7 +382,7 @@ internal sealed class SimulatedWorld : IDisposable
         var host = NewHost(new Address("akka.tcp", HostConfig.SystemName, $"c{number}", 2551), clock);
         Network.Roles!.AddClient(host.Address);
         var entropy = Random.For($"entropy of client host {number}");
-        var system = host.Boot(RaftSetup.Create().WithTimeProvider(host.Time).WithEntropy(entropy.Bits));
+        var system = host.Boot(RaftSetup.Simulated(host.Time, entropy.Bits));
         PayloadTypes.Get(system).Register([.. Options.PayloadTypes,
             .. Settings.PayloadTypeNames.Select(PayloadTypes.TypeNamed)]);
         return host;

@@ -62,7 +62,7 @@ public sealed class RaftClient : IAsyncDisposable
     /// <summary>Reads the group's rows and log entries as JSON, for operators.</summary>
     public RaftInspector Inspector { get; }
 
-    /// <summary>The open clients of this process. Each local node has one.</summary>
+    /// <summary>The open clients of this process, except simulated ones. Each local node has one.</summary>
     internal static IEnumerable<RaftClient> OfThisProcess =>
         Created.Select(client => client.Key).Where(client => client.Channel.IsOpen);
 
@@ -89,7 +89,7 @@ public sealed class RaftClient : IAsyncDisposable
         ClientStartChecks.Check(system, settings);
         RegisteredSerializers.Ensure(system);
         var client = new RaftClient(PayloadCodec.Get(system), new RequestChannel(system, settings, isShared));
-        Created.Add(client, null);
+        if (!RaftSetup.Of(system).IsSimulated) Created.Add(client, null);
         return client;
     }
 

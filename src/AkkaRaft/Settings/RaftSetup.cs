@@ -21,6 +21,9 @@ public sealed class RaftSetup : Setup
     /// <summary>Returns 64 random bits; must be thread-safe. Defaults to the operating system's generator.</summary>
     public Func<ulong> Entropy { get; }
 
+    /// <summary>Whether the system belongs to a simulation, so that no other thread may use it.</summary>
+    internal bool IsSimulated { get; private init; }
+
     /// <summary>The system's clock and the operating system's randomness.</summary>
     public static RaftSetup Create() => new(TimeProvider.System, FromOperatingSystem);
 
@@ -37,6 +40,9 @@ public sealed class RaftSetup : Setup
         ArgumentNullException.ThrowIfNull(value);
         return new RaftSetup(TimeProvider, value);
     }
+
+    internal static RaftSetup Simulated(TimeProvider time, Func<ulong> entropy) =>
+        new(time, entropy) { IsSimulated = true };
 
     /// <summary>What the system was created with, or the defaults.</summary>
     internal static RaftSetup Of(ActorSystem system) => system.Settings.Setup.Get<RaftSetup>().GetOrElse(Create());

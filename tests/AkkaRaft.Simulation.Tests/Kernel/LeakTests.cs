@@ -42,6 +42,19 @@ public sealed class LeakTests
             .ShouldContain("without the network");
     }
 
+    /// <summary>A test of a service often runs beside a simulation, and its dashboard polls these clients.</summary>
+    [Fact]
+    public void A_dashboard_in_the_same_process_finds_no_simulated_client()
+    {
+        using var cluster = new SimulatedCluster(1, new ClusterOptions
+            { StateMachine = () => new LeakingMachine(_ => { }) });
+        cluster.Start();
+        cluster.RunUntil(Conditions.LeaderElected);
+
+        RaftClient.OfThisProcess.Select(client => client.Channel.System.Name)
+            .ShouldNotContain(cluster.World.ClientHosts[0].System!.Name);
+    }
+
     static string Failing(Action<IActorRef> onApply, bool watch, int nodes = 1)
     {
         using var cluster = new SimulatedCluster(1, new ClusterOptions
