@@ -106,7 +106,7 @@ internal sealed class NodeFeatures
             new LeaderEvaluation(context, node, waiting, handover, fatal),
             // AfterMessage and Close: last, because it sends the replies that all others have produced.
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
-                failures, replies, retained.Connections));
+                failures, replies, retained.Connections, Quiescence));
     }
 
     public FeatureSet All { get; } = new();

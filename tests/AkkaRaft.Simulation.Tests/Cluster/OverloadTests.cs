@@ -98,6 +98,26 @@ public sealed class OverloadTests
         writes.Answered.ShouldBeGreaterThan(70);
     }
 
+    /// <summary>A slow query writes no entry, so the group looks idle, and has only one tick per second.</summary>
+    [Theory, InlineData(true), InlineData(false)]
+    public void Impatient_callers_behind_patient_ones_are_refused_in_time_by_an_idle_group(bool areCommands)
+    {
+        using var cluster = Slow(isTransactional: true);
+        cluster.SlowHandlers(4500.Milliseconds(), 4500.Milliseconds(), 600.Seconds());
+        cluster.RunFor(30.Seconds());
+        var (patient, impatient) = (Calls(60.Seconds()), Calls(400.Milliseconds()));
+        patient.Begin(3);
+        cluster.RunFor(100.Milliseconds());
+
+        OpenLoad.Offer(cluster, 8.Seconds(), (impatient, 1.5));
+
+        impatient.Ended.ShouldAllBe(call => call.Error is OverloadedException);
+
+        OpenLoad Calls(TimeSpan timeout) => new(cluster, raft => areCommands ? raft.Propose(new Increase(1), timeout)
+            : raft.Query<long>(new Report(), new ReadOptions { Consistency = ReadConsistency.Local,
+                From = ReadFrom.Leader }, timeout));
+    }
+
     [Fact]
     public void A_leadership_transfer_under_overload_leaves_few_outcomes_unknown()
     {

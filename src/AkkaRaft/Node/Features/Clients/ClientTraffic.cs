@@ -6,8 +6,8 @@ namespace AkkaRaft.Node;
 /// <summary>Receives commands and queries, passes them to the core in batches, and sends the replies.</summary>
 internal sealed class ClientTraffic(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints,
     TransferRequests transfers, GroupUpgrades upgrades, Admission admission, PendingWrites writes, PendingReads reads,
-    FragmentFeed fragments, CommandFailures failures, ClientReplies replies, ClientConnections connections)
-    : INodeFeature
+    FragmentFeed fragments, CommandFailures failures, ClientReplies replies, ClientConnections connections,
+    QuiescenceDriver quiescence) : INodeFeature
 {
     bool _watchesConnections;
     bool _isFlushScheduled;
@@ -25,6 +25,8 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
     public void AfterMessage()
     {
         reads.Advance();
+        // Requests behind a slow handler do not wake an idle group, but must be refused before their deadlines.
+        if (quiescence.IsQuiescent && reads.Count + writes.Count > 0) quiescence.RequestTick();
         ScheduleFlush();
         // If another process has taken over this node's journal, a read could be stale.
         if (context.Options.Claim.IsCurrent) SendReplies(hints.Current);

@@ -12,6 +12,7 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
 
     QuiescentNode? _quiescent;
     bool _isAdvertised;
+    bool _isTickRequested;
 
     public bool IsQuiescent { get; private set; }
 
@@ -49,10 +50,20 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
             peers.IncarnationsOf(Quiescence.AnnouncedTo(state)).Select(peer => peer.Address),
             state.Quiescence.IsQuiescent, context.Now.Monotonic);
         if (IsQuiescent == state.Quiescence.IsQuiescent) return;
-        IsQuiescent = !IsQuiescent;
+        (IsQuiescent, _isTickRequested) = (!IsQuiescent, false);
         if (IsQuiescent) context.Timers.CancelTimer(TickTimer);
         else StartTicks();
     }
+
+    /// <summary>Makes the next tick come after the normal interval, even if the node is quiescent.</summary>
+    public void RequestTick()
+    {
+        if (!IsQuiescent || _isTickRequested) return;
+        _isTickRequested = true;
+        context.Timers.SetTimer(TickTimer, Tick.Instance, context.Settings.TickInterval, repeat: false);
+    }
+
+    public void OnTick() => _isTickRequested = false;
 
     public void Close(string why)
     {
