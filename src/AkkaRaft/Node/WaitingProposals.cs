@@ -97,15 +97,7 @@ internal sealed class WaitingProposals(long maxBytes)
     }
 
     /// <summary>Frees the commands that were refused while they waited, also behind a handler that hangs.</summary>
-    public void RemoveWithdrawn()
-    {
-        if (_ofClients.Count == 0 || !_ofClients.Any(each => each.IsWithdrawn)) return;
-        for (var left = _ofClients.Count; left > 0; left--)
-        {
-            if (_ofClients.Peek().IsWithdrawn) Dequeue(_ofClients);
-            else _ofClients.Enqueue(_ofClients.Dequeue());
-        }
-    }
+    public void RemoveWithdrawn() => _ofClients.RemoveAll(each => each.IsWithdrawn, Release);
 
     /// <summary>The queue at whose head an evaluated proposal must be.</summary>
     Queue<Waiting> QueueOf(long proposalId)
@@ -123,9 +115,14 @@ internal sealed class WaitingProposals(long maxBytes)
     Waiting Dequeue(Queue<Waiting> queue)
     {
         var next = queue.Dequeue();
-        _bytes -= next.Proposal.Command?.Size ?? 0;
-        if (next.Proposal.Agreement is not null) _agreements--;
+        Release(next);
         return next;
+    }
+
+    void Release(Waiting removed)
+    {
+        _bytes -= removed.Proposal.Command?.Size ?? 0;
+        if (removed.Proposal.Agreement is not null) _agreements--;
     }
 
     sealed class Waiting(Proposal proposal, IProposer? proposer, object? decoded) : Candidate(proposal, decoded)

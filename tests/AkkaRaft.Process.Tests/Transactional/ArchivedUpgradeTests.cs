@@ -57,7 +57,8 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
                 (await Patiently.Do("a state check", () => shop.Client.Verify(Patience))).AreAllEqual.ShouldBeTrue();
             }
 
-            await Eventually.Holds($"format {format}", () => shop.StatusOf(3), status => status.Upgrade?.Format == format);
+            await Eventually.Holds($"format {format}", () => shop.StatusOf(3),
+                status => status.Upgrade?.Format == format);
             await Sell(shop);
             await HasAllSales(shop);
         }

@@ -94,8 +94,10 @@ public sealed class LocalCluster : IAsyncDisposable
         return statuses.All(status => status.DurableIndex == statuses.Max(other => other.LastEntry.Index));
     }, patience);
 
-    public Task UsesNewestFormat(int node) => Eventually.Holds("the newest format",
-        async () => (await Groups[node].GetStatus()).Upgrade?.Format == Formats.Newest, TimeSpan.FromMinutes(1));
+    public Task UsesNewestFormat(int node) => ReachesFormat(node, Formats.Newest);
+
+    public Task ReachesFormat(int node, int format) => Eventually.Holds($"format {format}",
+        async () => (await Groups[node].GetStatus()).Upgrade?.Format >= format, TimeSpan.FromMinutes(1));
 
     /// <summary>
     /// Makes the node the leader. One transfer is not enough: the leader refuses a target that it has not heard from

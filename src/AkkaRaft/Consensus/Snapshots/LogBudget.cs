@@ -118,7 +118,7 @@ internal sealed class LogBudget(NodeState node)
 
     public void OnWritten(long bytes)
     {
-        // Otherwise the machine would stand still until the snapshot has made up for the time that it hung.
+        // Otherwise the machine would stall until the snapshot has made up for the time that it hung.
         if (HasWaitedTooLong) (_excused, _waitingSince) = (_excused + Math.Max(0, -Unused), null);
         _written = bytes;
     }

@@ -66,9 +66,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         // A group switches to the newest format only when all its members run.
         var format = nodes.Length == Cluster.Groups[nodes[0]].Settings.Members.Count ? Formats.Newest
             : Formats.Archive;
-        foreach (var node in nodes)
-            await Eventually.Holds($"format {format}", async () =>
-                (await Cluster.Groups[node].GetStatus()).Upgrade?.Format >= format, TimeSpan.FromMinutes(1));
+        foreach (var node in nodes) await Cluster.ReachesFormat(node, format);
     }
 
     /// <summary>Waits until the archive can restore all that is committed.</summary>

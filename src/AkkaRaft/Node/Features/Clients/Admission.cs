@@ -74,7 +74,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals, copies: copy);
         else if (writes.BufferedBytes + bytes > _settings.MaxPendingProposalBytes)
             replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes, copies: copy);
-        else if (writes.Shedder.ExcessiveWait(new Deadline(_now, request.AnswerWithin), cost) is { } wait)
+        else if (writes.Shedder.ExcessiveWait(DeadlineOf(request), cost) is { } wait)
             replies.RefuseLate(client, request, wait, isQuery: false);
         else if (FitsBuffer(client, request.RequestId))
             writes.Add(Pending(request, client, decoded, cost, batch.HighestFormat, terms: null),
@@ -118,7 +118,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
                 replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
             else if (CostOf(decoded, _queryCosts) is var cost
                 && reads.ShedderOf(cost, connections.MustDelay(connection, decoded.Value.GetType()))
-                    .ExcessiveWait(new Deadline(_now, request.AnswerWithin), cost) is { } wait)
+                    .ExcessiveWait(DeadlineOf(request), cost) is { } wait)
                 replies.RefuseLate(client, request, wait, isQuery: true);
             else if (FitsBuffer(client, request.RequestId, isQuery: true))
                 reads.Add(Pending(request, client, decoded, cost, batch.HighestFormat, batch.Options));
@@ -141,10 +141,12 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             HighestFormat = format,
             Options = terms,
             Trace = context.Traced.Arrived(request.Trace),
-            Deadline = new Deadline(_now, request.AnswerWithin),
+            Deadline = DeadlineOf(request),
             Cost = cost,
             Copies = RequestCopies.Of(request.Retry),
         };
+
+    Deadline DeadlineOf(ClientRequest request) => new(_now, request.AnswerWithin);
 
     static RequestCost CostOf(DecodedPayload request, Dictionary<Type, RequestCost> costs) =>
         CollectionsMarshal.GetValueRefOrAddDefault(costs, request.Value.GetType(), out _) ??= new RequestCost();

@@ -192,10 +192,16 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
     void RefuseLate(PendingRequest query)
     {
-        if (!_pending.Remove(query.Id)) return;
-        if (query.HasReservation) connections.Release(connections.Of(query.Client));
+        if (!Remove(query)) return;
         _mayResume = true;
         replies.RefuseLate(query, context.Monotonic);
+    }
+
+    bool Remove(PendingRequest query)
+    {
+        if (!_pending.Remove(query.Id)) return false;
+        if (query.HasReservation) connections.Release(connections.Of(query.Client));
+        return true;
     }
 
     void OnRefused(ReadRefused refused)
@@ -208,8 +214,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             return;
         }
 
-        _pending.Remove(query.Id);
-        if (query.HasReservation) connections.Release(connections.Of(query.Client));
+        Remove(query);
         if (refused.Reason is RequestRefusal.NotLeader or RequestRefusal.Overloaded)
         {
             replies.Refuse(query, refused.Reason);

@@ -14,6 +14,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     readonly Queue<(Proposal Proposal, PendingRequest Request, long Bytes)> _admitted = [];
     readonly List<Proposal> _batch = [];
     readonly ApplyWindow _window = new();
+    readonly Throttle _cleanups = new(TimeSpan.FromMilliseconds(100));
     readonly Dictionary<long, PendingRequest> _unappended = replies.NewBacklog<long>();
 
     // By index and term: another leader may commit another entry at the same index (B51).
@@ -70,15 +71,11 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         if (!Shedder.IsIdle) Shedder.Shed(context.Monotonic);
     }
 
-    // Withdrawn commands must not count against the limits while the queue stands still.
+    // Withdrawn commands must not count against the limits while the queue is stalled.
     public void OnTick()
     {
-        for (var left = _admitted.Count; left > 0; left--)
-        {
-            var next = _admitted.Dequeue();
-            if (next.Request.IsWithdrawn) BufferedBytes -= next.Bytes;
-            else _admitted.Enqueue(next);
-        }
+        if (_admitted.Count > 0 && _cleanups.TryPass(context.Monotonic))
+            _admitted.RemoveAll(each => each.Request.IsWithdrawn, each => BufferedBytes -= each.Bytes);
     }
 
     /// <summary>Re-encodes the batch's commands so that all members can read them, and refuses the rest.</summary>

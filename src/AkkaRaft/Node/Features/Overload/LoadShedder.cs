@@ -55,17 +55,14 @@ internal sealed class LoadShedder(Action<PendingRequest> refuse)
         if (_waiting.TryPeek(out var oldest) && now - oldest.Since >= _sweepFrom && now - _sweptAt >= SweepInterval)
         {
             _sweptAt = now;
-            for (var left = _waiting.Count; left > 0; left--)
-            {
-                if (_waiting.Dequeue() is var next && KeepsWaiting(next, now)) _waiting.Enqueue(next);
-            }
+            _waiting.RemoveAll(each => !KeepsWaiting(each, _sweptAt));
         }
 
         if (_missedWait > TimeSpan.Zero && (_waiting.Count == 0 || Forecast(now) < _missedWait / 4))
             _missedWait = TimeSpan.Zero;
     }
 
-    // A queue that stands still has no pace. It may move again at any moment, or its requests may go to a new leader.
+    // A stalled queue has no pace. It may move again at any moment, or its requests may go to a new leader.
     TimeSpan? Forecast(TimeSpan now) => _waiting.TryPeek(out var oldest) && _served > oldest.ServedBefore
         ? (now - oldest.Since) * ((double)_waiting.Count / (_served - oldest.ServedBefore))
         : null;
