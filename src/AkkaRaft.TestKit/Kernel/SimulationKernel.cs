@@ -9,6 +9,12 @@ internal sealed class SimulationKernel
     const int MinStepCost = 10;     // 1 us, in ticks of 100 ns
     const int MaxStepCost = 200;    // 20 us
 
+    /// <summary>
+    /// How long ready jobs may run beyond a time limit, in ticks. Hosts that are never idle would otherwise keep a
+    /// script from its next step, which may be the one that ends the fault.
+    /// </summary>
+    const long MaxOverrun = TimeSpan.TicksPerSecond;
+
     readonly PriorityQueue<SimulationEvent, (long At, ulong Key, long Sequence)> _events = new();
     readonly List<Job> _ready = [];
     readonly SimulationRandom _choice;
@@ -92,9 +98,10 @@ internal sealed class SimulationKernel
         else _ready.Add(new Job(host, key, run));
     }
 
-    /// <returns>False if there is nothing to do up to <paramref name="until"/>.</returns>
+    /// <returns>False if there is nothing to do up to <paramref name="until"/>, or if it is long past.</returns>
     public bool Step(TimeSpan until)
     {
+        if (_now - MaxOverrun > until.Ticks) return false;
         while (true)
         {
             if (_events.TryPeek(out var next, out var order) && order.At <= _now)
