@@ -58,11 +58,14 @@ public sealed class OperatorTests
         (await Bash.Run(folder, Manual.Commands("erase")[2])).ExitCode.ShouldBe(1);
         foreach (var id in nodes.Keys.OrderBy(id => id == leader).ToList())
         {
+            var before = (await Group.NodeOf(nodes[id]).GetStatus()).LastEntry.Index;
             await nodes[id].Terminate();
             Directory.Delete(Path.Combine(folder, $"{id}"), recursive: true);
             nodes[id] = group.Node(id);
+            // The snapshot that the node gets first still lists its predecessor as a voter. And until the promotion is
+            // committed, the loss of the next disk could cost the majority.
             await Eventually.Holds($"node {id} votes again", async () => await Group.NodeOf(nodes[id]).GetStatus()
-                is { Configuration: { } members, AppliedIndex.Value: > 0 }
+                is { Configuration: { IsCommitted: true, IsJoint: false } members } && members.Index > before
                 && members.Voters.Count() == 3 && members.Voters.Any(voter => voter.Id.Value == $"{id}"));
         }
 
