@@ -65,7 +65,8 @@ public sealed class OperatorTests
             // The snapshot that the node gets first still lists its predecessor as a voter. And until the promotion is
             // committed, the loss of the next disk could cost the majority.
             await Eventually.Holds($"node {id} votes again", async () => await Group.NodeOf(nodes[id]).GetStatus()
-                is { Configuration: { IsCommitted: true, IsJoint: false } members } && members.Index > before
+                is { Configuration: { IsCommitted: true, IsJoint: false } members, AppliedIndex.Value: > 0 }
+                && members.Index > before
                 && members.Voters.Count() == 3 && members.Voters.Any(voter => voter.Id.Value == $"{id}"));
         }
 
