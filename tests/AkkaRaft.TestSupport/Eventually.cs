@@ -19,7 +19,8 @@ internal static class Eventually
             var passed = Stopwatch.GetElapsedTime(started);
             if (passed > limit)
                 throw new TimeoutException(
-                    $"Waited {limit.TotalSeconds:0} s without success for: {what}. The last answer: {answer}");
+                    $"Waited {limit.TotalSeconds:0} s without success for: {what}. The last answer: "
+                    + (answer is IEnumerable<object> items ? string.Join("; ", items) : $"{answer}"));
             await Task.Delay(Math.Clamp((int)passed.TotalMilliseconds / 10, 5, 50));
         }
     }

@@ -43,8 +43,8 @@ public sealed class StackOverflowTests(ITestOutputHelper output) : ClusterTest(o
     static async Task IsNamed(PaymentsCluster cluster, string handler)
     {
         await Eventually.Holds("the status to name it", async () => await Task.WhenAll(PaymentsCluster.Nodes.Select(
-                node => cluster.Client.GetStatus(NodeId.Parse(node), Patience))),
-            all => all.All(one => $"{one.Machine}".Contains($"{Fatal} {handler} (", StringComparison.Ordinal)));
+                async node => $"{(await cluster.Client.GetStatus(NodeId.Parse(node), Patience)).Machine}")),
+            all => all.All(one => one.Contains($"{Fatal} {handler} (", StringComparison.Ordinal)));
         (await cluster.RunTool("status")).ShouldContain($"{Fatal} {handler} (");
         await Eventually.Holds("the log to name it",
             () => cluster.Log.Any(line => line.Contains($"{Fatal} {handler} (", StringComparison.Ordinal)));

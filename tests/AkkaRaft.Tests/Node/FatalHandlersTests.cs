@@ -163,6 +163,18 @@ public sealed class FatalHandlersTests : IDisposable
         _fatal.Withheld.HeldTypes.Contains(Pay).ShouldBe(haveStalled);
     }
 
+    [Theory, InlineData(3, 3), InlineData(2, 4), InlineData(6, 0)]
+    public void Fewer_than_three_fatal_runs_hold_no_type_however_many_leaders_died_in_them(int first, int second)
+    {
+        var death = Seven with { CommandType = Pay };
+
+        _fatal.OnReport(Peer,
+            [.. Enumerable.Repeat(death, first), .. Enumerable.Repeat(death with { Run = 9 }, second)]);
+
+        _fatal.Withheld.HeldTypes.ShouldBeEmpty();
+        _fatal.Problem!.ShouldContain("in one run of the handler of command Pay");
+    }
+
     [Theory, InlineData(10, true), InlineData(11, false)]
     public void A_resume_forgets_only_earlier_deaths_even_if_they_are_reported_again(long resumedAt, bool isHeld)
     {

@@ -122,9 +122,11 @@ internal sealed class FatalHandlers
             .Select(run => run.Key).ToImmutableHashSet();
         var types = all.Select(each => each.Death).Where(death => death.CommandType != 0)
             .GroupBy(death => death.CommandType).ToList();
-        // Single crashes do not count for a type: kills from outside mostly hit the busiest handler.
-        var held = types.FindAll(type => DeathsOfHeldType
-            <= type.Count(death => !death.MayReturn && (death.HasStalled || fatal.Contains(death.Run))));
+        // Single crashes do not count for a type: kills from outside mostly hit the busiest handler. Nor do a run's
+        // deaths beyond two, which only show that the next leader was elected before the dead nodes were back.
+        var held = types.FindAll(type => DeathsOfHeldType <= type
+            .Where(death => !death.MayReturn && (death.HasStalled || fatal.Contains(death.Run)))
+            .GroupBy(death => death.Run).Sum(run => Math.Min(run.Count(), FatalDeaths)));
         var hanging = types.FindAll(type => type.Count(death => death.MayReturn) >= FatalDeaths);
 
         if (runs.Count == 0) _problem = default;
