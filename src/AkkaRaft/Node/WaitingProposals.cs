@@ -76,14 +76,10 @@ internal sealed class WaitingProposals(long maxBytes)
     {
         var queue = QueueOf(candidate.Proposal.ProposalId);
         if (!queue.TryPeek(out var next) || next != candidate) return null;
-        List<Waiting> withdrawn = [Dequeue(queue)];
-        for (var left = queue == _own ? queue.Count : 0; left > 0; left--)
-        {
-            if (queue.Peek().Proposal.Note is TimerFired or DeliveryEnded or AttemptMarked)
-                withdrawn.Add(Dequeue(queue));
-            else queue.Enqueue(queue.Dequeue());
-        }
-
+        List<Waiting> withdrawn = [queue.Dequeue()];
+        if (queue == _own)
+            queue.RemoveAll(each => each.Proposal.Note is TimerFired or DeliveryEnded or AttemptMarked, withdrawn.Add);
+        withdrawn.ForEach(Release);
         return () => withdrawn.ForEach(
             each => each.Proposer?.OnRefused(each.Proposal.ProposalId, RequestRefusal.Transferring));
     }

@@ -26,7 +26,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
     {
         reads.Advance();
         // Requests behind a slow handler do not wake an idle group, but must be refused before their deadlines.
-        if (quiescence.IsQuiescent && reads.Count + writes.Count > 0) quiescence.RequestTick();
+        if (reads.Count + writes.Count > 0) quiescence.RequestTick();
         ScheduleFlush();
         // If another process has taken over this node's journal, a read could be stale.
         if (context.Options.Claim.IsCurrent) SendReplies(hints.Current);
