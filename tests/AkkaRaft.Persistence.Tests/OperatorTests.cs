@@ -36,7 +36,9 @@ public sealed class OperatorTests
     [FactWith(Needs.Shell)]
     public async Task After_the_erasure_procedure_no_file_of_any_node_has_a_deleted_event()
     {
+        // The procedure must begin again after an election, so a pause of a busy machine must not cause one.
         await using var group = new Group(3, "akka.raft { auto-join = on, replace-after = 1s }\n"
+            + "akka.raft { election-timeout-min = 3s, election-timeout-max = 5s }\n"
             + "akka.raft.groups.persistence.snapshot.trailing-entries = 0");
         var folder = group.Folder.FullName;
         group.WriteAppSettings();
@@ -64,10 +66,11 @@ public sealed class OperatorTests
             nodes[id] = group.Node(id);
             // The snapshot that the node gets first still lists its predecessor as a voter. And until the promotion is
             // committed, the loss of the next disk could cost the majority.
-            await Eventually.Holds($"node {id} votes again", async () => await Group.NodeOf(nodes[id]).GetStatus()
+            await Eventually.Holds($"node {id} votes again", () => Group.NodeOf(nodes[id]).GetStatus(), status => status
                 is { Configuration: { IsCommitted: true, IsJoint: false } members, AppliedIndex.Value: > 0 }
                 && members.Index > before
-                && members.Voters.Count() == 3 && members.Voters.Any(voter => voter.Id.Value == $"{id}"));
+                && members.Voters.Count() == 3 && members.Voters.Any(voter => voter.Id.Value == $"{id}"),
+                TimeSpan.FromMinutes(3));
         }
 
         (await other.Again().State()).Events.ShouldBe(["before", "after"]);

@@ -57,10 +57,16 @@ public sealed class OutageTests
         var entities =
             await Eventually.Holds("actors that have written", () => Written(node, 20), all => all.Count == 20);
 
+        var tried = 0;
         using (Group.PauseMachine(node))
         {
-            (await entities[0].TryWrite("b")).ShouldBeOfType<Failed>().Cause.ShouldBeOfType<OutcomeUnknownException>();
-            (await Task.WhenAll(entities.Skip(1).Select(entity => entity.TryWrite("b"))))
+            var before = (await Group.NodeOf(node).GetStatus()).LastEntry.Index;
+            Failed failed;
+            // A write that the node gets to only after its deadline never enters the log.
+            do failed = (await entities[tried++].TryWrite("b")).ShouldBeOfType<Failed>();
+            while ((await Group.NodeOf(node).GetStatus()).LastEntry.Index == before);
+            failed.Cause.ShouldBeOfType<OutcomeUnknownException>();
+            (await Task.WhenAll(entities.Skip(tried).Select(entity => entity.TryWrite("b"))))
                 .ShouldAllBe(one => one is Failed);
         }
 
@@ -68,7 +74,7 @@ public sealed class OutageTests
         await Eventually.Holds("an actor that writes", () => Written(node, 1), all => all.Count == 1,
             TimeSpan.FromSeconds(25));
         var patient = group.Client(Group.Patient);
-        (await new Entity(patient, entities[0].Id).State()).Events.ShouldBe(["a", "b"]);
+        (await new Entity(patient, entities[tried - 1].Id).State()).Events.ShouldBe(["a", "b"]);
     }
 
     [Fact]

@@ -49,13 +49,14 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
     public Task Write_that_a_lone_leader_has_taken_and_cannot_commit_is_unknown() => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
-        await using var session = DriveSession.Start(cluster, 1, timeout: "300ms");
+        await using var session = DriveSession.Start(cluster, 1);
         var warm = await Eventually.Holds("a write", () => session.Send(new DriveRequest(OperationKind.Put, "k", "1")),
             write => write.Answer.IsOk);
         foreach (var follower in cluster.Nodes.Where(n => n.Id != warm.Answer.Leader)) follower.Pause();
 
-        var write = await session.Send(new DriveRequest(OperationKind.Put, "k", "2"));
+        var writing = session.Send(new DriveRequest(OperationKind.Put, "k", "2"));
         var run = await Hashmap.Run("put", "k", "3", "--peers", cluster.Peers, "--timeout", "1s");
+        var write = await writing;
 
         write.Answer.Outcome.ShouldBe("unknown", $"{write}");
         // 3: the leader has noticed already that it is alone.

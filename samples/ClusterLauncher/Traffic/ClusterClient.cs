@@ -49,12 +49,12 @@ internal sealed class ClusterClient : IAsyncDisposable
     public async Task Add(string key, string amount, CancellationToken cancellationToken = default) =>
         ThrowIfRefused(await _client.Propose<Answer>(new Add(key, amount), cancellationToken: cancellationToken));
 
-    /// <summary>A node's own value, once it has applied <paramref name="minIndex"/>.</summary>
+    /// <summary>A node's own value. The node gets a minute to catch up with <paramref name="minIndex"/>.</summary>
     public async Task<string?> GetLocal(string node, string key, LogIndex minIndex)
     {
         var options = new ReadOptions { Consistency = ReadConsistency.Local, From = ReadFrom.Node(NodeId.Parse(node)),
             MinIndex = minIndex };
-        return (await _client.Query<Answer>(new Get(key), options)).Value;
+        return (await _client.Query<Answer>(new Get(key), options, TimeSpan.FromMinutes(1))).Value;
     }
 
     /// <summary>Expecting "null" means: the key is missing.</summary>

@@ -13,8 +13,7 @@ public sealed class HungMachineTests : HostedTest
     {
         var host = await StartHanging(stopsHost: false);
 
-        (await Becomes(host, HealthStatus.Unhealthy)).Entries.Values.Single().Description!
-            .ShouldContain($"the handler of command {typeof(Increase)}");
+        await Becomes(host, HealthStatus.Unhealthy, $"the handler of command {typeof(Increase)}");
 
         _release.SetResult();
         await Becomes(host, HealthStatus.Healthy);
@@ -38,9 +37,10 @@ public sealed class HungMachineTests : HostedTest
         return base.DisposeAsync();
     }
 
-    static Task<HealthReport> Becomes(IHost host, HealthStatus status) => Eventually.Holds($"live is {status}",
-        () => host.Services.GetRequiredService<HealthCheckService>()
-            .CheckHealthAsync(check => check.Tags.Contains("live")), report => report.Status == status);
+    static Task<HealthReport> Becomes(IHost host, HealthStatus status, string reason = "") =>
+        Eventually.Holds($"live is {status} {reason}", () => host.Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(check => check.Tags.Contains("live")), report => report.Status == status
+            && $"{report.Entries.Values.Single().Description}".Contains(reason, StringComparison.Ordinal));
 
     async Task<IHost> StartHanging(bool stopsHost)
     {

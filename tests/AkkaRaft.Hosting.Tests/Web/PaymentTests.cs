@@ -56,7 +56,9 @@ public sealed class PaymentTests : HostedTest
         _gate.Reset();
         _timeout = TimeSpan.FromSeconds(1);
 
-        (await ProblemOf(Post("/pay/10", "a")))
+        // A request that gets no turn in time is refused with 503, and has no effect.
+        (await Eventually.Holds("a payment that has begun", () => ProblemOf(Post("/pay/10", "a")),
+                problem => problem.Status != 503))
             .ShouldBe((504, "The outcome of the request is unknown. Retry it with the same idempotency key."));
         _gate.Set();
         _timeout = HostedApp.Patience;

@@ -23,8 +23,7 @@ internal static class JournalAudit
             await Task.WhenAll(histories.Select((history, writer) => Recover(client, writer, recovery, history)));
 
         // Queries see only the leader's tables. This reads every row of every node.
-        var check = await Patiently.Do("a state check", () => admin.Raft.Verify(3 * ClusterTest.Patience));
-        check.AreAllEqual.ShouldBeTrue($"{check}");
+        await Patiently.ReplicasAreEqual(admin.Raft, 3 * ClusterTest.Patience);
         JournalNode.Failures(cluster).ShouldBeEmpty();
         return stored.Length;
     }

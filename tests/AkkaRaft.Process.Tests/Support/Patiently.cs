@@ -11,6 +11,15 @@ internal static class Patiently
     /// <summary>Linearizable; null if there is no such key.</summary>
     public static Task<string?> Get(ClusterClient client, string key) => Do($"a read of {key}", () => client.Get(key));
 
+    /// <summary>Repeats a state check that has skipped a slow replica. A divergence fails at once.</summary>
+    public static async Task ReplicasAreEqual(RaftClient client, TimeSpan timeout)
+    {
+        var check = await Eventually.Holds("a check of all replicas",
+            () => Do("a state check", () => client.Verify(timeout)),
+            one => one.Divergence is not null || one.Skipped.Count == 0, timeout);
+        check.AreAllEqual.ShouldBeTrue($"{check}");
+    }
+
     public static async Task<T> Do<T>(string what, Func<Task<T>> once)
     {
         var done = await Eventually.Holds(what, async () =>

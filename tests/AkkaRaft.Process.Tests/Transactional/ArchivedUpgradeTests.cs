@@ -54,7 +54,7 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
                 // So each build leads followers of the other, and continues the other's archive.
                 await Patiently.Do("a transfer", () => shop.Client.TransferLeadership(NodeId.Parse($"{node}")));
                 await Sell(shop);
-                (await Patiently.Do("a state check", () => shop.Client.Verify(Patience))).AreAllEqual.ShouldBeTrue();
+                await Patiently.ReplicasAreEqual(shop.Client, Patience);
             }
 
             await Eventually.Holds($"format {format}", () => shop.StatusOf(3),
@@ -66,11 +66,17 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         async Task<RaftArchiveRange> WhenArchived()
         {
             var last = (await Task.WhenAll(shop.Nodes.Select(shop.StatusOf))).Max(status => status.CommitIndex);
-            await Eventually.Holds("a backup", () => Directory.GetFiles(shop.Archive, "*.backup").Length > 0);
-            var archive = await Eventually.Holds($"an archive up to {last}",
-                () => RaftArchive.Open(BackupStore.Open(shop.Archive)),
-                opened => opened.Ranges.Any(range => range.Last >= last));
-            return archive.Ranges.ShouldHaveSingleItem("a gap would have begun another range");
+            // A backup that meets an election is retried after a minute.
+            await Eventually.Holds("a backup", () => Directory.GetFiles(shop.Archive, "*.backup").Length > 0,
+                2 * Patience);
+            // A backup that is ahead of the uploaded log is a range of its own for a moment. A gap never closes.
+            var ranges = await Eventually.Holds($"an archive without a gap up to {last}",
+                async () => (await RaftArchive.Open(BackupStore.Open(shop.Archive))).Ranges,
+                all => WholeOf(all) is not null);
+            return WholeOf(ranges)!;
+
+            RaftArchiveRange? WholeOf(IReadOnlyList<RaftArchiveRange> all) =>
+                all.FirstOrDefault(range => range.Last >= last && all.All(other => other.First >= range.First));
         }
     }
 

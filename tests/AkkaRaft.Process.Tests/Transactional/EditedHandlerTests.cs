@@ -41,7 +41,7 @@ public sealed class EditedHandlerTests(ITestOutputHelper output) : ClusterTest(o
         _acknowledged.Values.Max(receipt => receipt.FeesSoFar).ShouldBe(_acknowledged.Values.Sum(one => one.Fee));
         foreach (var node in PaymentsCluster.Nodes)
             (await HeldBy(cluster.Client, node)).ShouldBe(_acknowledged.Values.OrderBy(receipt => receipt.Number));
-        (await cluster.Client.Verify(Patience)).AreAllEqual.ShouldBeTrue();
+        await Patiently.ReplicasAreEqual(cluster.Client, Patience);
         await cluster.RunTool("verify");
 
         async Task Roll(string build, decimal fee, Func<string, Task> stop)

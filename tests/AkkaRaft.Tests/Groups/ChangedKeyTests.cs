@@ -77,8 +77,9 @@ public sealed class ChangedKeyTests
     {
         await using var group = new DeployedGroup(2, settings);
         var first = await group.Deploy(1, Build(1));
+        // Node 2 does not campaign by itself, but votes at once if node 1 has to be elected again.
         var second = await group.Deploy(2, Build("1"), change: own => own
-            .WithElectionTimeoutMax(TimeSpan.FromSeconds(90)).WithElectionTimeoutMin(TimeSpan.FromSeconds(60)));
+            .WithElectionTimeoutMax(TimeSpan.FromSeconds(90)).WithElectionPriority(0));
         await first.Propose(new Deposit());
 
         await group.Cluster.Lead(2);

@@ -4,7 +4,8 @@ namespace AkkaRaft.Tests.Groups;
 
 public sealed class FatalRunTests
 {
-    const string ShortStalls = "akka.raft.stall-timeout = 1s";
+    // A leader that is deposed in its handler must report the stall before its successor is elected.
+    const string ShortStalls = "akka.raft { stall-timeout = 1s, election-timeout-min = 3s, election-timeout-max = 5s }";
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -31,8 +32,8 @@ public sealed class FatalRunTests
             failed.ShouldBeOfType<CommandFailedException>().Message.ShouldContain("Two leaders have died or hung");
             _runs.ShouldBe(2);
             (await client.Propose(new Schedule([]), Patience)).ShouldBeTrue();
-            (await TroubleOf(cluster, status => status.Role == RaftRole.Leader))
-                .ShouldContain($"two nodes hang in the handler of command {typeof(Work)}");
+            await Reports(cluster, status => status.Role == RaftRole.Leader,
+                $"two nodes hang in the handler of command {typeof(Work)}");
             return true;
         }
         finally
@@ -50,8 +51,8 @@ public sealed class FatalRunTests
         {
             await client.Propose(new Schedule(["sweep", "sweep too"]), Patience);
 
-            (await TroubleOf(cluster, status => status.Machine.Condition == RaftMachineCondition.Healthy))
-                .ShouldContain($"{typeof(Work)} for the timer \"sweep\"");
+            await Reports(cluster, status => status.Machine.Condition == RaftMachineCondition.Healthy,
+                $"{typeof(Work)} for the timer \"sweep\"");
             await Should.ThrowAsync<CommandFailedException>(() => client.Propose(new Work("other"), Patience));
             _runs.ShouldBe(2, "no timer or command of that type may block the last node");
         }
@@ -85,7 +86,8 @@ public sealed class FatalRunTests
     {
         await using var cluster = new LocalCluster(1);
         var group = Start(cluster, 1, _ => throw new InsufficientMemoryException());
-        await group.Propose(new Schedule([.. Enumerable.Range(0, 2000).Select(number => $"{number}")],
+        // The first timer may stop the node before it has answered.
+        _ = group.Propose(new Schedule([.. Enumerable.Range(0, 2000).Select(number => $"{number}")],
             Repeats: false), Patience);
         for (var stops = 1; stops <= 6; stops++)
         {
@@ -96,8 +98,8 @@ public sealed class FatalRunTests
 
         (await Should.ThrowAsync<CommandFailedException>(() => group.Propose(new Work("new"), Patience)))
             .Message.ShouldContain("akkaraft timers resume --held");
-        (await TroubleOf(cluster, status => status.Actions.HeldTimers == 2000))
-            .ShouldContain($"holds all commands of the same type as in the handler of command {typeof(Work)}");
+        await Reports(cluster, status => status.Actions.HeldTimers == 2000,
+            $"holds all commands of the same type as in the handler of command {typeof(Work)}");
 
         (await group.Client.ResumeTimers(RaftSelection.Held, Patience)).ShouldBe(2000);
         await Eventually.Holds("all firings", () => group.Query(new Done(), timeout: Patience), done => done == 2000);
@@ -156,10 +158,11 @@ public sealed class FatalRunTests
     }
 
     // A status shows the trouble only from the node's next tick on.
-    static Task<string> TroubleOf(LocalCluster cluster, Func<RaftStatus, bool> which) =>
-        Eventually.Holds("the node to report its trouble",
+    static Task<string> Reports(LocalCluster cluster, Func<RaftStatus, bool> which, string trouble) =>
+        Eventually.Holds($"the node to report: {trouble}",
             async () => (await Task.WhenAll(cluster.Groups.Values.Select(group => group.GetStatus())))
-                .FirstOrDefault(which)?.Machine.Trouble ?? "", trouble => trouble.Length > 0);
+                .FirstOrDefault(which)?.Machine.Trouble ?? "",
+            text => text.Contains(trouble, StringComparison.Ordinal));
 
     async Task<RaftClient> StartBlocking(LocalCluster cluster)
     {

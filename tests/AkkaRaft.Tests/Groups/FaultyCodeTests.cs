@@ -90,9 +90,9 @@ public sealed class FaultyCodeTests : IAsyncLifetime, IOutboxHandler<int>
     [Fact]
     public async Task A_timer_whose_handler_gets_no_memory_is_held_and_not_lost()
     {
-        await Start(isTransactional: true, () => _enumerated++ == 0 ? new Run(Place.Result) : Make("memory"));
+        await Start(isTransactional: true, () => Make("memory"));
 
-        await _group.Propose(new Run(Place.Timer), Patience);
+        await _group.Propose(new RunByTimer(), Patience);
 
         await Eventually.Holds("a held timer", () => _group.GetStatus(), status => status.Actions.HeldTimers == 1,
             Patience);
@@ -138,6 +138,8 @@ public sealed class FaultyCodeTests : IAsyncLifetime, IOutboxHandler<int>
 
     public sealed record Run(Place Place);
 
+    public sealed record RunByTimer;
+
     public sealed record Ask;
 
     public sealed record Runs : IRaftQuery<int>;
@@ -177,6 +179,7 @@ public sealed class FaultyCodeTests : IAsyncLifetime, IOutboxHandler<int>
                 if (run.Place == Place.Delivery) deliveries.Send(1);
                 return run.Place == Place.Result ? code() : null;
             });
+            Command((RunByTimer _) => After(TimeSpan.Zero, "timer", new Run(Place.Result)));
             Command((Document _) => { });
             Command((Undecodable _) => { });
             Query((Ask _) => code());

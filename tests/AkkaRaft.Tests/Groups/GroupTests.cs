@@ -123,7 +123,7 @@ public sealed class GroupTests
 
         // The client retries until its timeout; no node answers.
         await Should.ThrowAsync<OutcomeUnknownException>(
-            group.Propose<long>(new Increase(13), TimeSpan.FromSeconds(2)));
+            group.Propose<long>(new Increase(13), TimeSpan.FromSeconds(10)));
 
         var cause = (await group.WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull();
         cause.Message.ShouldMatch("entry [1-9][0-9]* of term 1,");

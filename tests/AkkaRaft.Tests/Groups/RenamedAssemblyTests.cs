@@ -116,9 +116,9 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
 
         cluster.Configure($"akka.raft.max-format = {Formats.Newest}");
         Start(cluster, 3, typeof(FieldDepot<>), After);
-        await cluster.UsesNewestFormat(1);
-        await Eventually.Holds("the switch is applied",
-            async () => await old.GetStatus() is var status && status.AppliedIndex == status.LastEntry.Index);
+        foreach (var group in cluster.Groups.Values)
+            await Eventually.Holds("the switch is applied", () => group.GetStatus(),
+                status => status.Upgrade?.Format == Formats.Newest && status.AppliedIndex == status.LastEntry.Index);
 
         await old.Propose(New(Before, 10));
         (await old.Query<int>(new HowMany())).ShouldBe(11);

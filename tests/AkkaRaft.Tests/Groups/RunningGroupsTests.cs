@@ -89,9 +89,10 @@ public sealed class RunningGroupsTests
     {
         await using var cluster = new LocalCluster(1);
         var group = cluster.Start(1);
-        await Should.ThrowAsync<OutcomeUnknownException>(
-            group.Propose<long>(new Increase(13), TimeSpan.FromSeconds(2)));
+        var fatal = group.Propose<long>(new Increase(13), Patience);
         await group.WhenStopped.WaitAsync(Patience);
+        await group.Client.DisposeAsync();
+        await Should.ThrowAsync<OutcomeUnknownException>(fatal);
 
         var gone = Should.Throw<GroupNotRunningException>(() => Raft.Get(cluster.SystemOf(1)).Group());
 
