@@ -17,7 +17,7 @@ public sealed class DurabilityTests(ITestOutputHelper output) : ClusterTest(outp
         WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
-        await using var session = DriveSession.Start(cluster, 1);
+        await using var session = DriveSession.Start(cluster, 1, timeout: Hashmap.Timeout);
         await Add(session, 1);
 
         var amount = 700_000_000;

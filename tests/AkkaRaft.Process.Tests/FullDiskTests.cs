@@ -39,7 +39,7 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
         WithSmallDisk("unlimited", async (cluster, disk, session, book) =>
         {
             await using var client = Statuses.Client(cluster);
-            await client.Transfer(Small);
+            await client.Raft.TransferLeadership(NodeId.Parse(Small), Patience);
             var small = cluster[Small].Process!.Errors;
             var handing = small.WaitFor("the transfer", line => line.Contains("transfers leadership"), Patience);
 

@@ -16,7 +16,8 @@ public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
             Environment = { ["ORDERS_URL"] = url, ["ORDERS_DATA"] = folder },
         };
         for (var i = 0; i < 3; i++) start.Environment[$"Raft__Members__{i}"] = $"{i + 1}=127.0.0.1:{raft + i}";
-        await using var service = ChildProcess.Start(start);
+        var log = new OutputLog(Path.Combine(folder, "service.log"));
+        await using var service = ChildProcess.Start(start, log, onOutput: log.Add);
         try
         {
             await service.Output.WaitFor("the script to have built it",

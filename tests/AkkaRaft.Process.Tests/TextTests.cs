@@ -27,7 +27,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
 
         foreach (var text in new[] { "-5", "@k", "👩‍🔧 😀" })
             (await Run(cluster, "get", text)).Output.ShouldBe(Json(text));
-        await using var session = DriveSession.Start(cluster, 4);
+        await using var session = DriveSession.Start(cluster, 4, timeout: Hashmap.Timeout);
         var reads = await Task.WhenAll(s_texts.Select(text => session.Send(new DriveRequest(OperationKind.Get, text))));
         foreach (var read in reads)
             ((string?)JsonNode.Parse(read.Answer.Value ?? "null")).ShouldBe(read.Request.Key, $"{read}");

@@ -20,7 +20,7 @@ public sealed partial class TraceFileTests(ITestOutputHelper output) : ClusterTe
             await WithCluster(1, async cluster =>
             {
                 await cluster.Start(Patience);
-                await using var session = DriveSession.Start(cluster, 1);
+                await using var session = DriveSession.Start(cluster, 1, timeout: Hashmap.Timeout);
                 (await session.Send(new DriveRequest(OperationKind.Put, "warm", "1"))).Answer.IsOk.ShouldBeTrue();
                 var node = cluster.Nodes[0];
                 var before = Whole(trace).Count;
