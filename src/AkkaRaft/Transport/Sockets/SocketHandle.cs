@@ -32,6 +32,7 @@ internal sealed class SocketHandle : AssociationHandle
     long _lastProgress;
     bool _isWatched;
     volatile bool _hasReceived;
+    volatile bool _hasWritten;
 
     // Closing: no new frames are accepted, but buffered bytes are still sent. Closed: the socket is disposed.
     volatile bool _closing;
@@ -90,10 +91,17 @@ internal sealed class SocketHandle : AssociationHandle
         + $"{SettingText.Of(Settings.StalledAfter)}.";
 
     /// <summary>Sends a frame. False if the connection is closed or full: Akka.Remote then retries.</summary>
+    /// <remarks>
+    /// The first frame is Akka.Remote's handshake, and always counts as sent. While Akka.Remote retries its handshake,
+    /// it ignores the close of the connection, and holds back the peer's own connections. A peer that stopped just as
+    /// it was dialled would then stay unreachable after its restart, until the handshake times out after 15 s.
+    /// </remarks>
     public override bool Write(ByteString payload)
     {
+        var isHandshake = !_hasWritten;
+        _hasWritten = true;
         _shutdownNotice.Observe(payload);
-        return Write(payload.Span, evenIfFull: false);
+        return Write(payload.Span, evenIfFull: false) || isHandshake;
     }
 
     /// <param name="payload">Becomes one frame.</param>

@@ -16,13 +16,19 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
 
     readonly Lock _writing = new();
     bool _broken;
+    volatile bool _hasWritten;
     ConnectionGuard? _guard;
 
     bool IsFull => WrappedHandle is SocketHandle { IsFull: true };
 
-    // A denied frame counts as sent, or Akka.Remote would retry it.
-    public override bool Write(ByteString payload) =>
-        !IsFull && (_guard!.Outbound(payload) is not { } admitted || Send(admitted));
+    // A denied frame counts as sent, or Akka.Remote would retry it. So does the handshake: see SocketHandle.Write.
+    public override bool Write(ByteString payload)
+    {
+        if (IsFull) return false;
+        var isHandshake = !_hasWritten;
+        _hasWritten = true;
+        return _guard!.Outbound(payload) is not { } admitted || Send(admitted) || isHandshake;
+    }
 
     public void Reply(ByteString frame)
     {
