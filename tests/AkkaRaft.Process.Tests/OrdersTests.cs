@@ -42,8 +42,8 @@ public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
 
             var (order, tooMuch) = (Guid.NewGuid(), Guid.NewGuid());
             using var keyed = new HttpClient { DefaultRequestHeaders = { { "Idempotency-Key", "delivery-1" } } };
-            foreach (var node in new[] { 1, 2 })
-                (await (await keyed.PostAsync($"{url}{node}/stock/apples?quantity=3", null))
+            for (var node = 1; node <= 3; node++)
+                (await (await Patiently.Post(keyed, $"{url}{node}/stock/apples?quantity=3"))
                     .Content.ReadAsStringAsync()).ShouldBe("3");
             foreach (var _ in new[] { "first", "again" })
                 (await http.PutAsJsonAsync($"{url}2/orders/{order}", new { item = "apples", quantity = 2 }))

@@ -91,7 +91,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         using var http = new HttpClient { BaseAddress = new Uri($"http://localhost:{listening.Split(':')[^1]}") };
         await Eventually.Holds("readiness", async () => (await http.GetAsync("/ready")).IsSuccessStatusCode);
 
-        (await http.PostAsync("/stock/apples?quantity=3", null)).IsSuccessStatusCode.ShouldBeTrue();
+        (await Patiently.Post(http, "/stock/apples?quantity=3")).IsSuccessStatusCode.ShouldBeTrue();
 
         (await http.GetStringAsync("/raft")).ShouldContain("<title>");
     });

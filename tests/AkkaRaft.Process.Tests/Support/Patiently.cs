@@ -1,3 +1,4 @@
+using System.Net;
 using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Process.Tests.Support;
@@ -10,6 +11,11 @@ internal static class Patiently
 
     /// <summary>Linearizable; null if there is no such key.</summary>
     public static Task<string?> Get(ClusterClient client, string key) => Do($"a read of {key}", () => client.Get(key));
+
+    /// <summary>For a request that may be repeated. A cold service can need more than its timeout for it.</summary>
+    public static Task<HttpResponseMessage> Post(HttpClient http, string url) =>
+        Eventually.Holds($"an answer to {url}", () => http.PostAsync(url, null),
+            answer => answer.StatusCode is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout));
 
     /// <summary>Repeats a state check that has skipped a slow replica. A divergence fails at once.</summary>
     public static async Task ReplicasAreEqual(RaftClient client, TimeSpan timeout)
