@@ -44,7 +44,7 @@ internal sealed class TestRun(Shell shell, Installer installer)
         else if (await shell.Run("dotnet", ["build", "AkkaRaft.sln", "-c", "Release"]) == 0)
         {
             if (projects.Contains(ProcessTests)) ShareWhatIsCompiledAhead(projects);
-            await RunInTwoLanes(selection);
+            foreach (var phase in PhasesOf(projects)) await RunInTwoLanes(selection, phase);
         }
         else
         {
@@ -107,10 +107,19 @@ internal sealed class TestRun(Shell shell, Installer installer)
         }
     }
 
+    /// <summary>
+    /// The process tests run three clusters at once, which keeps two cores busy. Another project beside them would gain
+    /// little time there, and starve the nodes of both until requests time out.
+    /// </summary>
+    static IEnumerable<string>[] PhasesOf(List<string> projects) =>
+        Environment.ProcessorCount < 4 && projects.Contains(ProcessTests)
+            ? [[ProcessTests, Mutants], projects.Except([ProcessTests])]
+            : [projects.Append(Mutants)];
+
     /// <summary>A free lane takes the next project. A third one would make tests time out on two cores.</summary>
-    Task RunInTwoLanes(TestSelection selection)
+    Task RunInTwoLanes(TestSelection selection, IEnumerable<string> projects)
     {
-        var queue = new ConcurrentQueue<string>(selection.Projects.Append(Mutants).OrderBy(project =>
+        var queue = new ConcurrentQueue<string>(projects.OrderBy(project =>
             Order.TakeWhile(name => !project.Contains(name, StringComparison.Ordinal)).Count()));
         return Task.WhenAll(Lane(), Lane());
 
