@@ -32,7 +32,7 @@ internal sealed class FolderStore(string path) : IBackupStore
         {
             DurableFolder.Create(folder);
             var written = new XxHash3();
-            using (var stream = new FileStream(partial, FileMode.Create, FileAccess.Write, FileShare.None, BufferBytes))
+            using (var stream = PrivateFiles.Create(partial, BufferBytes))
             {
                 await write(new SinkStream((bytes, cancellation) =>
                 {

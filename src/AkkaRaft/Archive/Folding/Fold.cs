@@ -35,7 +35,7 @@ internal sealed class Fold(ActorSystem system, Props? props, IBackupStore store,
             throw new RaftBackupException($"The entries after index {start.Index} need the group's state machine. "
                 + "Nothing was written. Let the service do it: dotnet SERVICE.dll akkaraft fold ... For a group of "
                 + "AkkaRaft.Coordination or AkkaRaft.Persistence, give --machine.", RaftBackupFailure.NotReplayable);
-        var scratch = Directory.CreateDirectory(target.Name + ".scratch");
+        var scratch = PrivateFiles.CreateFolder(target.Name + ".scratch");
         try
         {
             // The target's lock keeps other folds out, so these are the remains of an interrupted one.
@@ -103,7 +103,7 @@ internal sealed class Fold(ActorSystem system, Props? props, IBackupStore store,
             if (source is FileStream local) return BackupFile.Open(local.Name, cancellation);
             var (path, length) = (Path.Combine(scratch, start.Name), start.Header.Snapshot.Length);
             var report = Reporter("downloading the backup", length, cancellation);
-            using (var copy = File.Create(path))
+            using (var copy = PrivateFiles.Create(path))
             {
                 await source.CopyToAsync(new SinkStream((bytes, _) =>
                 {

@@ -62,7 +62,7 @@ internal sealed class ScratchState(string folder) : IDisposable
                 new TableStream(version, PieceBytes).Pieces().ToAsyncEnumerable());
 
         var (path, checksum) = (Path.Combine(folder, "snapshot"), new SnapshotChecksum());
-        using var file = File.Create(path, PieceBytes);
+        using var file = PrivateFiles.Create(path, PieceBytes);
         await foreach (var piece in captured.Content!.WithCancellation(cancellation).ConfigureAwait(false))
         {
             checksum.Append(piece.Span);
