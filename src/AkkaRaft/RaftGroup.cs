@@ -26,6 +26,7 @@ public sealed class RaftGroup
             .WithClusterId(settings.ClusterId)
             .WithGroupId(settings.GroupId)
             .WithSystemName(system.Name)
+            .WithRequestTimeout(settings.RequestTimeout ?? client.RequestTimeout)
             .WithDiscovery(settings.Discovery)
             .WithMaxCommandSize(settings.MaxCommandSize)
             .WithMaxPayloadSize(settings.MaxPayloadSize)

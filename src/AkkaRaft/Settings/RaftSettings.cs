@@ -634,7 +634,13 @@ public sealed class RaftSettings
     /// <summary>The effective value of any setting, which for the node id may be the host name.</summary>
     internal object? ValueOf(SettingKey setting) => setting == SettingKeys.NodeId ? NodeId : _values.All[setting.Index];
 
-    internal RaftSettings With<T>(SettingKey<T> setting, T value) => new(_values.With(setting, value), _misread);
+    internal RaftSettings With<T>(SettingKey<T> setting, T value) =>
+        new(_values.With(setting, value), _misread) { RequestTimeout = RequestTimeout };
+
+    /// <summary>A host's timeout for this group's own client. HOCON has only one for the whole system.</summary>
+    internal TimeSpan? RequestTimeout { get; private init; }
+
+    internal RaftSettings WithRequestTimeout(TimeSpan value) => new(_values, _misread) { RequestTimeout = value };
 
     /// <summary>The full name under which the user sets a key, in HOCON or in the application's options.</summary>
     internal string PathOf(string key) => _values.PathOf(key);
