@@ -30,4 +30,9 @@ internal static class Eventually
 
     public static Task Holds(string what, Func<bool> look, TimeSpan? patience = null) =>
         Holds(what, () => Task.FromResult(look()), patience);
+
+    /// <summary>Repeats a state check that has skipped a slow replica. A divergence is returned at once.</summary>
+    public static Task<RaftStateCheck> ChecksAllReplicas(Func<Task<RaftStateCheck>> verify,
+        TimeSpan? patience = null) =>
+        Holds("a check of all replicas", verify, one => one.Divergence is not null || one.Skipped.Count == 0, patience);
 }

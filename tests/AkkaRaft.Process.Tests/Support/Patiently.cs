@@ -15,14 +15,16 @@ internal static class Patiently
     /// <summary>For a request that may be repeated. A cold service can need more than its timeout for it.</summary>
     public static Task<HttpResponseMessage> Post(HttpClient http, string url) =>
         Eventually.Holds($"an answer to {url}", () => http.PostAsync(url, null),
-            answer => answer.StatusCode is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout));
+            answer => IsFinal(answer.StatusCode));
 
-    /// <summary>Repeats a state check that has skipped a slow replica. A divergence fails at once.</summary>
+    /// <summary>Whether the service has given an answer that a retry would not change.</summary>
+    public static bool IsFinal(HttpStatusCode status) =>
+        status is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout);
+
     public static async Task ReplicasAreEqual(RaftClient client, TimeSpan timeout)
     {
-        var check = await Eventually.Holds("a check of all replicas",
-            () => Do("a state check", () => client.Verify(timeout)),
-            one => one.Divergence is not null || one.Skipped.Count == 0, timeout);
+        var check = await Eventually.ChecksAllReplicas(
+            () => Do("a state check", () => client.Verify(timeout)), timeout);
         check.AreAllEqual.ShouldBeTrue($"{check}");
     }
 

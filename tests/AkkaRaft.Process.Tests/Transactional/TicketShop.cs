@@ -66,7 +66,7 @@ internal sealed class TicketShop(string folder, string cluster, int size) : IAsy
             {
                 return (Status: HttpStatusCode.ServiceUnavailable, Body: down.Message);
             }
-        }, answer => answer.Status is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout));
+        }, answer => Patiently.IsFinal(answer.Status));
 
     public async ValueTask DisposeAsync()
     {

@@ -4,7 +4,7 @@ namespace AkkaRaft.Tests.Groups;
 
 public sealed class FatalRunTests
 {
-    // A leader that is deposed in its handler must report the stall before its successor is elected.
+    // Long election timeouts keep a busy machine from adding leaders that these tests do not count on.
     const string ShortStalls = "akka.raft { stall-timeout = 1s, election-timeout-min = 3s, election-timeout-max = 5s }";
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -35,6 +35,30 @@ public sealed class FatalRunTests
             await Reports(cluster, status => status.Role == RaftRole.Leader,
                 $"two nodes hang in the handler of command {typeof(Work)}");
             return true;
+        }
+        finally
+        {
+            _release.SetResult();
+        }
+    }
+
+    [Fact]
+    public async Task Leaders_that_are_deposed_in_a_handler_report_it_without_waiting_for_the_stall_timeout()
+    {
+        await using var cluster = new LocalCluster(3, more: $"{ShortStalls}\nakka.raft.stall-timeout = 2m");
+        var client = await StartBlocking(cluster);
+        try
+        {
+            await client.Propose(new Schedule(["sweep"]), Patience);
+            var healthy = cluster.Groups.Values.Select(group => group.Settings.NodeId).ToList();
+            foreach (var runs in new[] { 1, 2 })
+            {
+                await Eventually.Holds($"run {runs}", () => Volatile.Read(ref _runs) >= runs);
+                healthy.Remove((await client.FindLeader(Patience)).Node);
+                await client.TransferLeadership(healthy[0], Patience);
+            }
+
+            await Reports(cluster, status => status.Role == RaftRole.Leader, "two nodes hang");
         }
         finally
         {

@@ -61,8 +61,7 @@ public sealed class KeyedCommandTests
         var all = await Task.WhenAll(cluster.Groups.Values.Select(group => PayAll(group.Client)));
         var first = all[0];
         all.ShouldAllBe(results => results.SequenceEqual(first));
-        (await Eventually.Holds("a check of all replicas", () => client.Verify(Patience),
-            check => check.Divergence is not null || check.Skipped.Count == 0)).AreAllEqual.ShouldBeTrue();
+        (await Eventually.ChecksAllReplicas(() => client.Verify(Patience))).AreAllEqual.ShouldBeTrue();
         await client.Backup(cluster.FileNamed("backup"), timeout: Patience);
 
         var leader = int.Parse((await client.FindLeader(Patience)).Node.Value, CultureInfo.InvariantCulture);

@@ -70,6 +70,8 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
     /// <summary>Reports a new condition to the core, and starts a leadership transfer if one is due.</summary>
     public void Update()
     {
+        // A deposed leader does not wait for the stall timeout, because its successor is about to get the same command.
+        if (_stalledFor > TimeSpan.Zero && node.State.Role != RaftRole.Leader) CountDeath();
         // A replay that has failed before will probably fail again. If its node passed for healthy meanwhile, it would
         // take the leadership after every replay, and hold all output as soon as it got to that command.
         var condition = Condition;
@@ -105,7 +107,6 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
     void UpdateDeaths(TimeSpan now)
     {
         if (fatal.WithdrawReturnedRun()) peers.SendHandshakes(now, context.Self);
-        if (_stalledFor >= context.Settings.StallTimeout && node.State.Role != RaftRole.Leader) CountDeath();
         // The handshake that withdraws a death may be lost, and a removed member sends none.
         foreach (var peer in fatal.HangingPeers)
         {
