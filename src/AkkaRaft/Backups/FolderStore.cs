@@ -8,18 +8,24 @@ namespace AkkaRaft.Backups;
 /// A folder as a store. A file is written as NAME.RANDOM.partial, synced, read back, and then renamed. Nodes that share
 /// the folder may write the same name at once.
 /// </summary>
-internal sealed class FolderStore(string path) : IBackupStore
+internal sealed class FolderStore(string path, Func<string[]>? mountPoints = null) : IBackupStore
 {
     const int BufferBytes = 256 * 1024;
+
+    readonly KnownFolders _folders = new(path, mountPoints ?? Environment.GetLogicalDrives);
 
     public string Location => path;
 
     public IAsyncEnumerable<string> List(string prefix, string after, CancellationToken cancellationToken)
     {
         var inner = prefix[..(prefix.LastIndexOf('/') + 1)];
-        return Access(() => NamesIn(Path.Combine(path, inner))).Select(name => inner + name)
+        var names = Access(() => NamesIn(Path.Combine(path, inner)).Select(name => inner + name)
             .Where(name => name.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(name, after) > 0)
-            .Order(StringComparer.Ordinal).ToAsyncEnumerable();
+            .Order(StringComparer.Ordinal).ToList());
+        _folders.RequireMount();
+        // A follower learns of the archive's folder here, and may become the leader while the share is away.
+        foreach (var folder in names.Where(name => name.EndsWith('/'))) _folders.Add(Path.Combine(path, folder));
+        return names.ToAsyncEnumerable();
     }
 
     public async Task Write(string name, Func<Stream, Task> write, CancellationToken cancellationToken)
@@ -30,7 +36,11 @@ internal sealed class FolderStore(string path) : IBackupStore
 #pragma warning restore RS0030
         try
         {
+            if (!Directory.Exists(folder)) _folders.OnMissing(folder);
+            _folders.RequireMount();
             DurableFolder.Create(folder);
+            _folders.Add(path);
+            _folders.Add(folder);
             var written = new XxHash3();
             using (var stream = PrivateFiles.Create(partial, BufferBytes))
             {
@@ -67,16 +77,19 @@ internal sealed class FolderStore(string path) : IBackupStore
             : Task.CompletedTask;
 
     // Not Directory.Exists: it is false for a folder that cannot be accessed, which must not look empty.
-    static List<string> NamesIn(string folder)
+    IEnumerable<string> NamesIn(string folder)
     {
         try
         {
-            return [.. new FileSystemEnumerable<string>(folder,
+            var names = new FileSystemEnumerable<string>(folder,
                 (ref entry) => entry.IsDirectory ? $"{entry.FileName}/" : $"{entry.FileName}",
-                new EnumerationOptions { IgnoreInaccessible = false, AttributesToSkip = 0 })];
+                new EnumerationOptions { IgnoreInaccessible = false, AttributesToSkip = 0 });
+            _folders.Add(folder);
+            return names;
         }
         catch (DirectoryNotFoundException)
         {
+            _folders.OnMissing(folder);
             return [];
         }
     }

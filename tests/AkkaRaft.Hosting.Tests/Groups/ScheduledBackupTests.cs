@@ -67,7 +67,8 @@ public sealed class ScheduledBackupTests : HostedTest
             _time.Advance(TimeSpan.FromHours(1));
             var name = BackupName.Of(new ClusterId(_cluster), new GroupId("g"), _time.GetUtcNow(), new LogIndex(index));
             await plan.Store.Write(name, _ => Task.CompletedTask, default);
-            await Retention.Prune(plan, await BackupName.List(plan.Store, "", default), _time.GetUtcNow(), default);
+            await new Retention(plan, new GroupId("g"), NoLogger.Instance, default)
+                .Prune(await BackupName.List(plan.Store, "", default), _time.GetUtcNow(), chain: null);
         }
 
         Files.Select(file => file.Split('+', '.')[3]).ShouldBe(["200", "300", "3", "600", "700"]);

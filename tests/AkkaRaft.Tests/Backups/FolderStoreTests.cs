@@ -18,6 +18,35 @@ public sealed class FolderStoreTests : IDisposable
     public void An_empty_location_is_refused(string location) =>
         Should.Throw<FormatException>(() => BackupStore.Open(location)).Message.ShouldStartWith("No location");
 
+    [Fact]
+    public async Task An_empty_mount_point_is_not_taken_for_the_store()
+    {
+        string[] mounts = ["/", _folder.FullName];
+        var store = new AkkaRaft.Backups.FolderStore(_folder.FullName, () => mounts);
+        (await BackupName.List(store, "", default)).ShouldBeEmpty();
+
+        mounts = ["/", _folder.FullName[..^1]];
+
+        await Should.ThrowAsync<IOException>(() => BackupName.List(store, "", default));
+        (await Should.ThrowAsync<IOException>(() => store.Write(Name, _ => Task.CompletedTask, default)))
+            .Message.ShouldContain("Mount it again");
+        _folder.GetFiles().ShouldBeEmpty();
+        mounts = ["/", _folder.FullName];
+        await store.Write(Name, _ => Task.CompletedTask, default);
+    }
+
+    [Fact]
+    public async Task A_folder_that_another_node_has_made_is_not_recreated()
+    {
+        var (store, archive) = (Store, _folder.CreateSubdirectory("archive"));
+        await BackupName.List(store, "", default);
+        archive.Delete();
+
+        await Should.ThrowAsync<IOException>(() => store.Write("archive/1", _ => Task.CompletedTask, default));
+        archive.Create();
+        await store.Write("archive/1", _ => Task.CompletedTask, default);
+    }
+
     /// <summary>Nodes that stop together upload the same entries.</summary>
     [Fact]
     public async Task Two_writers_of_one_name_do_not_disturb_each_other()

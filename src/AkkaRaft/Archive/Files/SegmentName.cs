@@ -58,9 +58,12 @@ internal sealed record SegmentName(string Folder, long Last, long First, string 
         return found;
     }
 
-    /// <summary>Whether a file of the folder, which may be an unfinished segment, ends before an index.</summary>
-    public static bool EndsBefore(string folder, string name, long index) =>
-        name.Contains(Ending, StringComparison.Ordinal) && string.CompareOrdinal(name, folder + Padded(index)) < 0;
+    /// <summary>Also accepts the temporary file of an unfinished upload. Null for any other file.</summary>
+    public static SegmentName? ParseUnfinished(string folder, string name) => Parse(folder,
+        name.EndsWith(".partial", StringComparison.Ordinal)
+        && name.IndexOf(Ending, folder.Length, StringComparison.Ordinal) is >= 0 and var end
+            ? name[..(end + Ending.Length)]
+            : name);
 
     public bool Has(long index) => First <= index && index <= Last;
 
@@ -69,8 +72,8 @@ internal sealed record SegmentName(string Folder, long Last, long First, string 
 
     static string Padded(long index) => index.ToString("D16", CultureInfo.InvariantCulture);
 
-    // Null for any other file.
-    static SegmentName? Parse(string folder, string name)
+    /// <summary>Null for any other file.</summary>
+    public static SegmentName? Parse(string folder, string name)
     {
         if (!name.EndsWith(Ending, StringComparison.Ordinal)
             || name[folder.Length..^Ending.Length].Split('+') is not { Length: 7 } parts) return null;

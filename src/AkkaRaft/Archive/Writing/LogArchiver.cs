@@ -15,8 +15,10 @@ namespace AkkaRaft.Archive;
 /// <para>It lists the store first, and then reads its log linearizably. Each listed entry was committed before that
 /// read, so a leader of the same log has it, unless it is compacted. A deposed leader may upload later. Its entries are
 /// committed too, so its segments only overlap.</para>
+/// <para>A leader also leaves its chain if the <see cref="ArchiveAudit"/> finds it damaged. The new chain begins with
+/// the oldest entry in the log, so it often replaces what the store has lost.</para>
 /// </remarks>
-internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup setup, ILoggingAdapter log)
+internal sealed class LogArchiver(IArchivedNode group, BackupPlan plan, RaftSetup setup, ILoggingAdapter log)
 {
     /// <summary>The longest that a failover, or a short outage of the store, should delay the archive.</summary>
     public static readonly TimeSpan MaxLag = TimeSpan.FromMinutes(1);
@@ -30,13 +32,20 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
     long _gaps;
     TimeSpan _timeout = MinTimeout;
     DateTimeOffset? _unarchivedSince;
-    ArchiveChain? _chain;
+    ChainDamage? _damage;
     Tuple<ulong, IReadOnlyList<LogEntry>>? _atStepDown;
+    volatile ArchiveChain? _chain;
     volatile ArchiveChain? _published;
     volatile string? _obstacle;
 
     /// <summary>The chain that this node is writing; null unless it leads, and has uploaded a first page.</summary>
     public ArchiveChain? Chain => _published;
+
+    /// <summary>The same, but also before the first upload, which fails if the store is full.</summary>
+    public ArchiveChain? ChosenChain => _chain;
+
+    /// <summary>Why the latest backup has failed, or cannot be used; null otherwise.</summary>
+    public string? BackupError { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The time since the archive could restore all committed entries. Only a leader has a lag.</summary>
     public TimeSpan Lag => _time.GetElapsedTime(Volatile.Read(ref _completeAt));
@@ -46,10 +55,14 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
 
     /// <summary>Why the archive lags by more than <see cref="MaxLag"/>; null if it does not.</summary>
     public string? Problem => Lag <= MaxLag ? null
-        : $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} cannot restore the last "
-        + $"{Phrase.Time(Lag)}. " + (_obstacle ?? (Chain is { HasBase: false }
-            ? "It waits for a backup."
-            : "The store is too slow, or does not respond."));
+        : $"{Subject} cannot restore the last {Phrase.Time(Lag)}. " + (_obstacle ?? Chain switch
+        {
+            { HasBase: false } chain => $"It waits for a backup. {chain.Trouble ?? BackupError}".TrimEnd(),
+            { Trouble: { } trouble } => trouble,
+            _ => "The store is too slow, or does not respond.",
+        });
+
+    string Subject => $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location}";
 
     [SuppressMessage("Design", "CA1031", Justification = "No failure may end the archiving.")]
     public async Task Run(CancellationToken stop)
@@ -61,6 +74,7 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
             try
             {
                 if (await Upload(stop).NoContext()) continue;
+                if (Problem is { } problem && _errors.TryPass(_time.GetElapsedTime(0))) log.Warning("{0}", problem);
             }
             catch (Exception failure) when (!stop.IsCancellationRequested)
             {
@@ -69,8 +83,8 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
                 if (_time.GetUtcNow() - _unarchivedSince is { } age && age > Lag) Volatile.Write(ref _completeAt,
                     _time.GetTimestamp() - (long)(age.TotalSeconds * _time.TimestampFrequency));
                 if (_errors.TryPass(_time.GetElapsedTime(0)))
-                    log.Error("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} "
-                        + $"has failed, and is retried. The group is not affected. {failure.Message}");
+                    log.Error("{0}",
+                        $"{Subject} has failed, and is retried. The group is not affected. {failure.Message}");
             }
 
             await Task.Delay(plan.SegmentInterval, _time, stop).NoContext();
@@ -105,25 +119,33 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
         }
         catch (Exception failure)
         {
-            log.Warning("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} may "
-                + $"lack the entries after {first}, until the next leader uploads them. {failure.Message}");
+            log.Warning("{0}", $"{Subject} may lack the entries after {first}, until the next leader uploads them. "
+                + failure.Message);
         }
     }
 
     /// <returns>Whether more is waiting.</returns>
     async Task<bool> Upload(CancellationToken stop)
     {
-        var (began, chain) = (_time.GetTimestamp(), _chain);
+        var (began, chain, listedEnd) = (_time.GetTimestamp(), _chain, _chain?.ListedEnd);
         if (await Read(new(chain?.Next ?? LogIndex.Zero, SegmentFile.TargetBytes), stop).NoContext() is not { } page)
         {
-            (_chain, _published, _obstacle) = (null, null, null);
+            (_chain, _published, _obstacle, _damage) = (null, null, null, null);
             Volatile.Write(ref _completeAt, began);
             await UploadRest(stop).NoContext();
             return false;
         }
 
         _unarchivedSince = page.UnarchivedSince;
-        if (chain is null || chain.Term != page.Term || chain.Next < page.First)
+        if (chain is { Damage: { } damage })
+        {
+            _damage = damage;
+            if (chain.Verdict is { } passed) Volatile.Write(ref _completeAt, Math.Min(_completeAt, passed.At));
+        }
+
+        // Listed entries that this node has not committed come from its successor, or from a copy of the cluster.
+        if (chain is null || chain.Term != page.Term || chain.Next < page.First || _damage is not null
+            || listedEnd > page.Committed.Value)
         {
             (_chain, _published) = (null, null);
             return (_chain = await FindChain(stop).NoContext()) is not null;
@@ -133,14 +155,17 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
         {
             await Write(chain.Folder, chain.Id, page.Entries, stop).NoContext();
             // If the log was empty, its backup preceded the first segment, and is no base of it.
-            if (!chain.HasSegments) _chain = chain = new(chain.Folder, chain.Id, chain.Term) { HasSegments = true };
+            if (!chain.HasSegments)
+                _chain = chain = new(chain.Folder, chain.History, chain.Id, chain.Term, chain.Next)
+                    { HasSegments = true };
             chain.Next = last.Index.Next;
             group.OnArchived(last.Index);
         }
 
         (chain.Obsolete, _published, _obstacle) = (page.Obsolete, chain, null);
         if (chain.Next <= page.Committed) return true;
-        if (chain.HasBase) Volatile.Write(ref _completeAt, began);
+        if (chain is { HasBase: true, Verdict: { } verdict } && _time.GetElapsedTime(verdict.At) < 2 * verdict.Pause)
+            Volatile.Write(ref _completeAt, began);
         return false;
     }
 
@@ -172,26 +197,41 @@ internal sealed class LogArchiver(RaftGroup group, BackupPlan plan, RaftSetup se
             return null;
         }
 
-        var folder = FolderOf(own.History);
+        var (folder, isForked) = (FolderOf(own.History), _damage is { IsFork: true });
         await foreach (var (id, last) in ChainEnds(folder, own.First.Value - 1, stop).NoContext())
         {
             if (await Linearizable(last.Index, stop).NoContext() is not { } page) return null;
-            if (!Has(page, last)) continue;
+            var isOwn = Has(page, last);
+            isForked |= !isOwn && last.Index >= page.First;
+            if (!isOwn || _damage is not null) continue;
             group.OnArchived(last.Index);
-            return new ArchiveChain(folder, id, own.Term) { Next = last.Index.Next, HasSegments = true };
+            return new ArchiveChain(folder, own.History, id, own.Term, last.Index)
+                { Next = last.Index.Next, HasSegments = true };
         }
 
-        var chain = new ArchiveChain(folder, $"{(uint)setup.Entropy():x8}", own.Term) { Next = own.First };
-        await foreach (var _ in plan.Store.List(folder, "", stop).NoContext())
+        if (isForked) await ForkMarker.Write(plan.Store, folder, stop).NoContext();
+        var chain = new ArchiveChain(folder, own.History, $"{(uint)setup.Entropy():x8}", own.Term, own.First);
+        if (_damage is not null || own.UnarchivedSince is not null || await HasSegments(folder, stop).NoContext())
         {
             Interlocked.Increment(ref _gaps);
-            log.Warning("{0}", $"The log archive of group \"{group.Settings.GroupId}\" in {plan.Store.Location} has a "
-                + $"gap, and continues at index {own.First} as chain {chain.Id}, from a new backup. The usual cause is "
-                + "a store that failed for longer than the nodes keep their log, or one that they do not share.");
-            break;
+            log.Warning("{0}", $"{Subject} has a gap, and continues at index {own.First} as chain {chain.Id}. "
+                + ((isForked ? ChainDamage.Fork : _damage)?.Reason ?? "The usual cause is a store that failed for "
+                    + "longer than the nodes keep their log, one that was emptied, or one that they do not share.")
+                + " Run akkaraft archive to see which earlier points can be restored.");
         }
 
+        _damage = null;
         return chain;
+    }
+
+    async Task<bool> HasSegments(string folder, CancellationToken stop)
+    {
+        await foreach (var name in plan.Store.List(folder, "", stop).NoContext())
+        {
+            if (SegmentName.Parse(folder, name) is not null) return true;
+        }
+
+        return false;
     }
 
     string FolderOf(ulong history) => SegmentName.FolderOf(group.Settings.ClusterId, group.Settings.GroupId, history);

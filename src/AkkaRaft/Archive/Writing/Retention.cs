@@ -1,25 +1,43 @@
+using Akka.Event;
+
 namespace AkkaRaft.Archive;
 
 /// <summary>Deletes a group's old backups, and the segments that no remaining backup needs.</summary>
-internal static class Retention
+/// <remarks>
+/// A backup with more entries than its successor shows that the cluster has lost data, or was bootstrapped again under
+/// its old name. That backup and all earlier ones may be the only copies, so they are kept, and so is the successor, as
+/// the evidence. Files of another history are kept too, because only an operator can know that they are not needed.
+/// </remarks>
+internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter log, CancellationToken cancellation)
 {
-    /// <summary>
-    /// Deletes all but the newest backups. A backup with more entries than its successor shows that the cluster has
-    /// lost data, or was bootstrapped again under its old name. That backup and all earlier ones may be the only
-    /// copies, so they are kept, and so is the successor, as the evidence.
-    /// </summary>
-    /// <param name="plan">The settings.</param>
-    /// <param name="all">The complete backups, oldest first.</param>
+    /// <summary>After so many failures in a row, the store is taken to refuse all deletions.</summary>
+    const int MaxFailures = 100;
+
+    string Subject => $"Retention of group \"{group}\" in {plan.Store.Location}";
+
+    /// <summary>Deletes what has expired, and unfinished backups. It logs failures, and does not throw them.</summary>
+    /// <param name="files">The group's backups, oldest first.</param>
     /// <param name="horizon">Later ones come from a wrong clock, this or another. They stay, and do not count.</param>
-    /// <param name="cancellation">Ends the work.</param>
-    /// <returns>The newest backup with more entries than its successor, or null.</returns>
-    public static async Task<BackupName?> Prune(BackupPlan plan, List<BackupName> all, DateTimeOffset horizon,
-        CancellationToken cancellation)
+    /// <param name="chain">The leader's chain. With an archive, nothing expires while that is unknown.</param>
+    public async Task Prune(List<BackupName> files, DateTimeOffset horizon, ArchiveChain? chain)
     {
+        await Delete(files.Where(file => file.Index is null && file.Time <= horizon)).NoContext();
+        var all = files.FindAll(file => file.Index is not null);
         var backups = all.FindAll(backup => backup.Time <= horizon);
-        if (plan.ArchiveBytes > 0) await PruneArchive(plan, all, backups, cancellation).NoContext();
-        else await Delete(plan.Store, Unprotected(backups).SkipLast(plan.Keep), cancellation).NoContext();
-        return Fuller(backups) is >= 0 and var fuller ? backups[fuller] : null;
+        try
+        {
+            if (plan.ArchiveBytes == 0) await Delete(Unprotected(backups).SkipLast(plan.Keep)).NoContext();
+            else if (chain is not null) await PruneArchive(all, backups, chain).NoContext();
+        }
+        catch (Exception failure) when (!cancellation.IsCancellationRequested)
+        {
+            log.Error("{0}", $"{Subject} has failed, and is retried with the next backup. {failure.Message}");
+        }
+
+        if (Fuller(backups) is >= 0 and var fuller)
+            log.Warning("{0}", $"The backup {backups[fuller].Name} in {plan.Store.Location} has more entries than a "
+                + $"later one: group \"{group}\" has lost data since, or was bootstrapped again. That backup and "
+                + "earlier ones are not deleted, nor their archived log. Restore it, or move them elsewhere.");
     }
 
     static int Fuller(List<BackupName> backups) => Enumerable.Range(0, Math.Max(0, backups.Count - 1))
@@ -28,48 +46,70 @@ internal static class Retention
     static IEnumerable<BackupName> Unprotected(List<BackupName> backups) =>
         backups.Skip(Fuller(backups) is >= 0 and var fuller ? fuller + 2 : 0);
 
-    // Another history ended with a loss or a forced recovery, and only an operator can know that it is not needed.
-    static async Task PruneArchive(BackupPlan plan, List<BackupName> all, List<BackupName> backups,
-        CancellationToken cancellation)
+    // A backup that a new chain needed does not count, or a few outages would shorten the archive to hours.
+    IEnumerable<BackupName> Expired(IEnumerable<BackupName> backups) =>
+        backups.GroupBy(backup => plan.After(backup.Time)).SkipLast(plan.Keep).SelectMany(period => period);
+
+    async Task PruneArchive(List<BackupName> all, List<BackupName> backups, ArchiveChain chain)
     {
-        if (backups is not [.., var newest]) return;
-        var history = (await BaseBackup.Read(plan.Store, newest.Name, cancellation).NoContext()).History;
+        var (audited, required) = (chain.Verdict?.Base?.Name, chain.RequiredFrom);
+        var folder = await ChainFolder.List(plan.Store, chain, cancellation).NoContext();
+        if (folder.IsShared)
+            log.Warning("{0}", $"{Subject} deletes only the files of its own chain {chain.Id}, because a copy of the "
+                + "cluster may need the others. Give each copy its own Backup:Folder. Once no other chain is needed, "
+                + $"delete {ForkMarker.NameIn(chain.Folder)} if it exists, and the other chains expire as usual.");
         Dictionary<BackupName, long> own = [];
-        foreach (var backup in all)
+        var deletable = Unprotected(backups).ToHashSet();
+        foreach (var name in all)
         {
-            if (await IndexIn(history, plan.Store, backup, cancellation).NoContext() is { } index) own[backup] = index;
+            try
+            {
+                var backup = await BaseBackup.Read(plan.Store, name.Name, cancellation).NoContext();
+                var chains = await folder.ChainsOf(backup, cancellation).NoContext();
+                if (chains.Contains(chain.Id)) own[name] = backup.Index;
+                if (chains.Count > 1) deletable.Remove(name);
+            }
+            catch (Exception unusable) when (unusable is RaftBackupException or UnusableFileException)
+            {
+                // It may come back, as from cold storage, so its segments stay for as long as they normally would.
+                if (!Expired(backups).Contains(name)) required = Math.Min(required, name.Index!.Value);
+                else log.Warning("{0}", $"{Subject} keeps {name.Name}, because it cannot tell whose that backup is. "
+                    + $"Delete it when you no longer need it. {unusable.Message}");
+            }
+            catch (FileNotFoundException)
+            {
+                // The previous leader has just deleted it.
+            }
         }
 
-        // A backup that a new chain needed does not count, or a few outages would shorten the archive to hours.
-        List<BackupName> old = [.. Unprotected([.. backups.Where(own.ContainsKey)])
-            .GroupBy(backup => plan.After(backup.Time)).SkipLast(plan.Keep).SelectMany(period => period)];
+        if (own.Count == 0) return;
+        List<BackupName> old =
+            [.. Expired(Unprotected([.. backups.Where(own.ContainsKey)])).Where(name => name.Name != audited)];
         // The evidence of an earlier history's loss stays too, but without its segments.
-        await Delete(plan.Store, old.Intersect(Unprotected(backups)), cancellation).NoContext();
+        await Delete(old.Where(deletable.Contains)).NoContext();
         var needed = own.Keys.Except(old).Min(backup => own[backup]);
-        var folder = SegmentName.FolderOf(newest.Cluster, newest.Group, history);
-        await foreach (var name in plan.Store.List(folder, "", cancellation).NoContext())
-        {
-            if (!SegmentName.EndsBefore(folder, name, needed)) break;
-            await plan.Store.Delete(name, cancellation).NoContext();
-        }
+        await Delete(folder.OwnFilesBefore(Math.Min(needed, required))).NoContext();
     }
 
-    // Null for a backup of another history, or one that cannot be read: it stays, and has no segments of this one.
-    static async Task<long?> IndexIn(ulong history, IBackupStore store, BackupName name, CancellationToken cancellation)
-    {
-        try
-        {
-            var backup = await BaseBackup.Read(store, name.Name, cancellation).NoContext();
-            return backup.History == history || backup.History == 0 ? backup.Index : null;
-        }
-        catch (Exception unusable) when (unusable is RaftBackupException or FileNotFoundException)
-        {
-            return null;
-        }
-    }
+    Task Delete(IEnumerable<BackupName> backups) => Delete(backups.Select(backup => backup.Name));
 
-    static async Task Delete(IBackupStore store, IEnumerable<BackupName> backups, CancellationToken cancellation)
+    async Task Delete(IEnumerable<string> names)
     {
-        foreach (var backup in backups) await store.Delete(backup.Name, cancellation).NoContext();
+        var (failures, hasLogged) = (0, false);
+        foreach (var name in names.TakeWhile(_ => failures < MaxFailures))
+        {
+            try
+            {
+                await plan.Store.Delete(name, cancellation).NoContext();
+                failures = 0;
+            }
+            catch (Exception failure) when (!cancellation.IsCancellationRequested)
+            {
+                if (!hasLogged)
+                    log.Error("{0}", $"{Subject} could not delete {name}, and perhaps other expired files. Backups "
+                        + $"continue, but the store fills up. Allow the nodes to delete there. {failure.Message}");
+                (failures, hasLogged) = (failures + 1, true);
+            }
+        }
     }
 }

@@ -9,20 +9,21 @@ namespace AkkaRaft.Archive;
 /// store is the only state, so a backup missed during a restart or failover is taken late, and nodes that share a store
 /// take each backup once.
 /// </summary>
-internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSetup setup, ILoggingAdapter log)
+internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, RaftSetup setup, ILoggingAdapter log)
 {
-    /// <summary>A file dated further ahead came from a wrong clock, and must not delay the schedule.</summary>
-    static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(5);
-
     /// <summary>How long a store that hangs may delay the end of the process.</summary>
     static readonly TimeSpan MaxStopDelay = TimeSpan.FromSeconds(3);
-
-    /// <summary>While no backup is due, a listing only updates the metrics, and a cloud charges for each.</summary>
-    const int ChecksPerListing = 12;
 
     readonly TimeProvider _time = setup.TimeProvider;
     readonly DateTimeOffset _started = setup.TimeProvider.GetUtcNow();
     (DateTimeOffset At, DateTimeOffset Due) _listed;
+    NewBackup? _unconfirmed;
+    bool _hasPrunedForArchive;
+
+    public ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSetup setup, ILoggingAdapter log)
+        : this(new ArchivedNode(group), plan, setup, log)
+    {
+    }
 
     /// <summary>Null without a log archive.</summary>
     public LogArchiver? Archiver { get; } = plan.ArchiveBytes > 0 ? new LogArchiver(group, plan, setup, log) : null;
@@ -33,7 +34,8 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSet
         using var stop = new CancellationTokenSource();
         using var metrics = new BackupMetrics(group.Settings, _time, _started)
             { Archive = Archiver is { } archiver ? () => (archiver.Lag, archiver.Gaps) : null };
-        var loops = Task.WhenAll(Loop(metrics, stop.Token), Archiver?.Run(stop.Token) ?? Task.CompletedTask);
+        var loops = Task.WhenAll(Loop(metrics, stop.Token), Archiver is null ? Task.CompletedTask : Task.WhenAll(
+            Archiver.Run(stop.Token), new ArchiveAudit(Archiver, plan, group.Settings, _time).Run(stop.Token)));
         await group.WhenStopped.NoContext();
 #pragma warning disable CA1849 // CancelAsync would leave the caller's scheduler.
         stop.Cancel();
@@ -63,9 +65,7 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSet
             }
             catch (Exception failure) when (!stop.IsCancellationRequested)
             {
-                log.Error("{0}",
-                    $"The scheduled backup of group \"{group.Settings.GroupId}\" to {plan.Store.Location} failed, "
-                    + $"and is retried in a minute. Earlier backups are kept. {failure.Message}");
+                Report($"failed, and is retried in a minute. Earlier backups are kept. {failure.Message}");
             }
 
             await Task.Delay(pause, _time, stop).NoContext();
@@ -77,32 +77,71 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSet
     {
         // Read before the backup begins: the chain then has the backup's last entry, or will get it.
         var (now, chain) = (_time.GetUtcNow(), Archiver?.Chain);
-        if (chain is not { HasBase: false } && now < _listed.Due
-            && (now - _listed.At).Duration() < ChecksPerListing * plan.CheckInterval) return Pause(now);
+        if (_unconfirmed is null && chain is not { NeedsBase: true } && now < _listed.Due
+            && (now - _listed.At).Duration() < plan.ListingInterval) return Pause(now);
 
-        var files = (await List(stop).NoContext()).FindAll(file => file.Time <= now + MaxSkew);
-        var newest = files.LastOrDefault(file => file.Index is not null);
+        var (files, horizon) = (await List(stop).NoContext(), now + BackupPlan.MaxSkew);
+        if (_unconfirmed is { } latest && await Confirm(latest, files, chain, now, stop).NoContext() is { } wait)
+            return wait;
+        // The newest file may be the backup of a copy of this cluster, which must not replace the own one.
+        var newest = chain?.Verdict?.Base is { } audited && chain.Trouble is null
+            && (chain.Candidate ?? audited) == audited && audited.Time <= horizon
+            ? audited
+            : files.LastOrDefault(file => file.Index is not null && file.Time <= horizon);
         _listed = (now, newest is null ? DateTimeOffset.MinValue : plan.After(newest.Time));
         metrics.Set(newest?.Time, newest is null ? _started : _listed.Due);
-        if (chain is { Base: null }) chain.Base = await BaseOf(chain, newest, stop).NoContext();
-        if (now < _listed.Due && chain is not { NeedsBase: true }) return Pause(now);
+        if (now < _listed.Due && chain is not { NeedsBase: true })
+        {
+            // The store may be full, and the operator may have restarted the node with a lower Keep.
+            if (_hasPrunedForArchive || Archiver is not { Problem: not null, ChosenChain: not null }) return Pause(now);
+            _hasPrunedForArchive = true;
+            await Prune(files, now, stop).NoContext();
+            return TimeSpan.Zero;
+        }
+
         // Names have whole seconds, and another history's backup may have the same index: it must not be replaced.
         if (files.Exists(file => file.Index is not null && file.Time.ToUnixTimeSeconds() == now.ToUnixTimeSeconds()))
             return TimeSpan.FromMilliseconds(1000 - now.Millisecond);
-        if ((await group.GetProgress(stop).NoContext()).Status.Role != RaftRole.Leader) return plan.CheckInterval;
+        // A backup that precedes the chain may be no base of it. But an archive that fails must not stop the backups.
+        if ((chain is null && Archiver is { Problem: null }) || !await group.IsLeader(stop).NoContext())
+            return plan.CheckInterval;
 
-        foreach (var remains in files.Where(file => file.Index is null))
-            await plan.Store.Delete(remains.Name, stop).NoContext();
-        var backup = await group.Client.BackupTo(plan.Store, NameOf, stop).NoContext();
+        await Prune(files, now, stop).NoContext();
+        _unconfirmed = new NewBackup(await BackUp(now, stop).NoContext(), chain, plan, _time);
+        return TimeSpan.Zero;
+    }
+
+    async Task<BackupName> BackUp(DateTimeOffset now, CancellationToken stop)
+    {
+        var (cluster, id) = (group.Settings.ClusterId, group.Settings.GroupId);
+        var backup = await group.BackupTo(plan.Store, NameOf, stop).NoContext();
         var last = backup.LastEntry.Index;
         log.Info("group {0}: the scheduled backup {1} in {2} is verified: {3} bytes, up to entry {4}",
-            group.Settings.GroupId, NameOf(last), plan.Store.Location, backup.FileBytes, last);
-        metrics.Set(now, plan.After(now));
-        chain?.Base = last;
-        await Prune(now, stop).NoContext();
-        return TimeSpan.Zero;
+            id, NameOf(last), plan.Store.Location, backup.FileBytes, last);
+        Archiver?.BackupError = null;
+        return new(NameOf(last), cluster, id, DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds()), last.Value);
 
-        string NameOf(LogIndex index) => BackupName.Of(group.Settings.ClusterId, group.Settings.GroupId, now, index);
+        string NameOf(LogIndex index) => BackupName.Of(cluster, id, now, index);
+    }
+
+    /// <returns>The time until the next check; null once the latest backup no longer holds back another.</returns>
+    async Task<TimeSpan?> Confirm(NewBackup backup, List<BackupName> files, ArchiveChain? chain, DateTimeOffset now,
+        CancellationToken stop)
+    {
+        var (outcome, problem) = await backup.Check(files, chain, stop).NoContext();
+        if (problem is not null) Report($"was written as {backup.Name.Name}, but {problem}");
+        var isCurrent = now < plan.After(backup.Name.Time) && backup.Name.Time <= now + BackupPlan.MaxSkew;
+        if (outcome == BackupState.Unconfirmed && isCurrent)
+            return problem is null ? plan.CheckInterval : plan.RetryAfter;
+        _unconfirmed = null;
+        if (outcome == BackupState.Confirmed) await Prune(files, now, stop).NoContext();
+        return problem is not null && isCurrent ? plan.RetryAfter : null;
+    }
+
+    void Report(string what)
+    {
+        Archiver?.BackupError = $"The latest one {what}";
+        log.Error("{0}", $"The scheduled backup of group \"{group.Settings.GroupId}\" to {plan.Store.Location} {what}");
     }
 
     TimeSpan Pause(DateTimeOffset now) =>
@@ -111,21 +150,7 @@ internal sealed class ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSet
     Task<List<BackupName>> List(CancellationToken stop) =>
         BackupName.List(plan.Store, BackupName.PrefixOf(group.Settings.ClusterId, group.Settings.GroupId), stop);
 
-    // The backup's index, if all that the chain has now can be restored from it; otherwise zero.
-    async Task<LogIndex> BaseOf(ArchiveChain chain, BackupName? backup, CancellationToken stop)
-    {
-        if (backup is null) return LogIndex.Zero;
-        var next = chain.Next;
-        return (await ArchiveCatalog.OfBackup(plan.Store, backup, stop).NoContext()).Ranges.Select(one => one.Range)
-            .FirstOrDefault(range => range.Chain == chain.Id && range.Last.Next >= next)?.First ?? LogIndex.Zero;
-    }
-
-    async Task Prune(DateTimeOffset now, CancellationToken stop)
-    {
-        var backups = (await List(stop).NoContext()).FindAll(file => file.Index is not null);
-        if (await Retention.Prune(plan, backups, now + MaxSkew, stop).NoContext() is { } fuller)
-            log.Warning("{0}", $"The backup {fuller.Name} in {plan.Store.Location} has more entries than a later one: "
-                + $"group \"{group.Settings.GroupId}\" has lost data since, or was bootstrapped again. That backup and "
-                + "earlier ones are not deleted, nor their archived log. Restore it, or move them elsewhere.");
-    }
+    Task Prune(List<BackupName> files, DateTimeOffset now, CancellationToken stop) =>
+        new Retention(plan, group.Settings.GroupId, log, stop)
+            .Prune(files, now + BackupPlan.MaxSkew, Archiver?.ChosenChain);
 }

@@ -36,6 +36,9 @@ internal sealed class ArchivedCluster : IAsyncDisposable
     /// <summary>Time that has passed at once, on all clocks.</summary>
     public TimeSpan Skipped { get; set; }
 
+    /// <summary>The warnings and errors of the backups and the archive.</summary>
+    public ConcurrentQueue<string> Logged { get; } = [];
+
     public string Folder => Cluster.FileNamed("backups");
 
     public string Target => Cluster.FileNamed("folded.backup");
@@ -58,7 +61,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
             var system = Cluster.NewSystem(node, ActorSystemSetup.Create(setup));
             var group = Cluster.Groups[node] = Raft.Get(system).StartWith(Props.Create<TMachine>(),
                 RaftSettings.Create(system), new OutboxHandlers(), Plan.ArchiveBytes);
-            var backups = new ScheduledBackups(group, Plan, setup, NoLogger.Instance);
+            var backups = new ScheduledBackups(group, Plan, setup, new RecordingLog(Logged));
             _archivers[node] = backups.Archiver!;
             _runs.Add(backups.Run());
         }
@@ -119,6 +122,21 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         return await SegmentName.List(Store, folder, 0, default);
     }
 
+    /// <summary>Copies the data of node 1, which must be stopped, to a folder.</summary>
+    public void CopyDataTo(string copy)
+    {
+        var data = Cluster.FileNamed("1");
+        foreach (var file in Directory.GetFiles(data, "*", SearchOption.AllDirectories))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(file.Replace(data, copy))!);
+            File.Copy(file, file.Replace(data, copy));
+        }
+    }
+
+    public Task Logs(string text) => Eventually.Holds($"a log line with: {text}",
+        () => Task.FromResult(Logged.Distinct().ToList()),
+        lines => lines.Exists(line => line.Contains(text, StringComparison.Ordinal)));
+
     public Task<RaftArchive> Open() => RaftArchive.Open(BackupStore.Open(Folder));
 
     public async Task<RaftFoldResult> Fold<TMachine>(RaftRestorePoint point, bool acceptsChange = false)
@@ -167,6 +185,20 @@ internal sealed class ArchivedCluster : IAsyncDisposable
         await Cluster.DisposeAsync();
     }
 
+    sealed class RecordingLog(ConcurrentQueue<string> lines) : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    {
+        public override bool IsDebugEnabled => false;
+
+        public override bool IsInfoEnabled => false;
+
+        public override bool IsWarningEnabled => true;
+
+        public override bool IsErrorEnabled => true;
+
+        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
+            lines.Enqueue($"{message}");
+    }
+
     sealed class WrongClock(TimeSpan error, ArchivedCluster of) : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + error + of.Skipped;
@@ -187,18 +219,31 @@ internal sealed class FaultyStore(IBackupStore inner) : IBackupStore
     /// <summary>Gets the name or prefix of each call.</summary>
     public Func<string, CancellationToken, Task>? Fault { get; set; }
 
+    /// <summary>Selects the names that listings omit.</summary>
+    public Predicate<string> Hides { get; set; } = _ => false;
+
+    /// <summary>Selects the names that cannot be deleted.</summary>
+    public Predicate<string> Locks { get; set; } = _ => false;
+
+    /// <summary>Selects the names for which there is no space.</summary>
+    public Predicate<string> IsFullFor { get; set; } = _ => false;
+
     public string Location => inner.Location;
 
     public async IAsyncEnumerable<string> List(string prefix, string after,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await Before(prefix, cancellationToken);
-        await foreach (var name in inner.List(prefix, after, cancellationToken)) yield return name;
+        await foreach (var name in inner.List(prefix, after, cancellationToken))
+        {
+            if (!Hides(name)) yield return name;
+        }
     }
 
     public async Task Write(string name, Func<Stream, Task> write, CancellationToken cancellationToken)
     {
         await Before(name, cancellationToken);
+        if (IsFullFor(name)) throw new IOException("It is full.");
         await inner.Write(name, write, cancellationToken);
     }
 
@@ -211,6 +256,7 @@ internal sealed class FaultyStore(IBackupStore inner) : IBackupStore
     public async Task Delete(string name, CancellationToken cancellationToken)
     {
         await Before(name, cancellationToken);
+        if (Locks(name)) throw new IOException("It is locked.");
         await inner.Delete(name, cancellationToken);
     }
 

@@ -303,11 +303,7 @@ public sealed class ArchivingTests
         await group.Start<Bank>(1);
         await group.OpenAccounts("ann");
         await group.Stop();
-        foreach (var file in Directory.GetFiles(data, "*", SearchOption.AllDirectories))
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(file.Replace(data, copy))!);
-            File.Copy(file, file.Replace(data, copy));
-        }
+        group.CopyDataTo(copy);
 
         await group.Start<Bank>(1);
         var lost = (await group.OpenAccounts("lost"))[0];

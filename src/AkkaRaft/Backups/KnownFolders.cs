@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+
+namespace AkkaRaft.Backups;
+
+/// <summary>
+/// Remembers which folders of a store have existed, and on which mount. If a share is unmounted, its mount point looks
+/// like an empty store. Files that are written there land on the node's own disk, and are hidden once the share is
+/// back. So a folder or mount that has vanished is treated as an outage of the store.
+/// </summary>
+/// <param name="root">The store's folder.</param>
+/// <param name="mountPoints">Lists the system's mount points.</param>
+internal sealed class KnownFolders(string root, Func<string[]> mountPoints)
+{
+    readonly ConcurrentDictionary<string, bool> _seen = [];
+    readonly Lock _lock = new();
+    string _mount = "";
+
+    public void Add(string folder) => _seen[Path.TrimEndingDirectorySeparator(folder)] = true;
+
+    /// <summary>A folder does not exist. That is normal unless it did before.</summary>
+    /// <exception cref="IOException">It or the store's folder has vanished.</exception>
+    public void OnMissing(string folder)
+    {
+        var missing = Path.TrimEndingDirectorySeparator(Directory.Exists(root) ? folder : root);
+        // Look again: another thread may have just created it.
+        if (_seen.ContainsKey(missing) && !Directory.Exists(missing))
+            throw new IOException($"The folder {missing} has vanished, or cannot be accessed. If it is on a share, "
+                + "mount that again. If it was deleted or replaced, create the folder, or restart this node.");
+    }
+
+    /// <exception cref="IOException">The store was on a mount that is gone.</exception>
+    public void RequireMount()
+    {
+        lock (_lock)
+        {
+            var mount = mountPoints().Where(point => $"{root}/".StartsWith($"{point}/", StringComparison.Ordinal))
+                .MaxBy(point => point.Length) ?? "";
+            if (mount.Length < _mount.Length)
+                throw new IOException($"The mount {_mount} has vanished, so files would land on the local disk. Mount "
+                    + "it again. If the local disk is intended, restart this node.");
+            _mount = mount;
+        }
+    }
+}
