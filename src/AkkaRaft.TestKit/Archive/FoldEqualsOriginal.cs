@@ -30,9 +30,9 @@ internal sealed class FoldEqualsOriginal(SimulatedWorld world)
             : null;
     }
 
-    public void Verify(RaftArchive archive)
+    public void Verify(RaftArchive archive, IEnumerable<RaftArchiveRange> ranges)
     {
-        var points = archive.Ranges.SelectMany(range => _samples
+        var points = ranges.SelectMany(range => _samples
                 .Where(one => one.Value is not null && one.Key.History == range.History
                     && range.First.Value <= one.Key.Index && one.Key.Index <= range.Last.Value)
                 .Select(one => (range.Chain, Sample: one.Value!)))

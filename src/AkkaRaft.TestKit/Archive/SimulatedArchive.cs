@@ -21,9 +21,10 @@ internal sealed class SimulatedArchive
         {
             ArchiveBytes = random.Pick(4_000, 40_000, 4_000_000),
             SegmentInterval = random.Pick(150, 500, 2000).Milliseconds(),
-            CheckInterval = 1.Seconds(),
+            CheckInterval = random.Pick(200, 500, 1000).Milliseconds(),
             RetryAfter = 1.Seconds(),
         };
+        Faults = new StoreFaults(world, this);
     }
 
     /// <summary>The settings of nodes that start from now on.</summary>
@@ -33,10 +34,15 @@ internal sealed class SimulatedArchive
 
     public FoldEqualsOriginal Folds { get; }
 
+    public StoreFaults Faults { get; }
+
+    /// <summary>The leader's archiver; null without a leader.</summary>
+    public LogArchiver? Archiver =>
+        _world.Leader is { } number ? _archivers.GetValueOrDefault(_world.NodeAt(number)) : null;
+
     /// <summary>Whether the leader's chain has a base and all committed entries.</summary>
-    public bool IsComplete => _world.Leader is { } number && _archivers.GetValueOrDefault(_world.NodeAt(number))?.Chain
-        is { HasBase: true } chain && chain.Next > _world.Committed
-        && chain.Next > chain.Base && chain.Term == _world.NodeAt(number).View.State!.Term;
+    public bool IsComplete => Archiver?.Chain is { HasBase: true } chain && chain.Next > _world.Committed
+        && chain.Next > chain.Base && chain.Term == _world.NodeAt(_world.Leader!.Value).View.State!.Term;
 
     public void StartOn(SimulatedNode node)
     {
@@ -49,19 +55,30 @@ internal sealed class SimulatedArchive
 
     public RaftArchive Open() => RaftArchive.Open(Plan.Store).GetAwaiter().GetResult();
 
+    /// <summary>What the store lists now; null if that is no backup.</summary>
+    public ArchiveCatalog? Catalog() => BackupName.List(Plan.Store, "", default).GetAwaiter().GetResult()
+        is [_, ..] backups ? ArchiveCatalog.OfGroup(Plan.Store, backups, default).GetAwaiter().GetResult() : null;
+
+    /// <summary>Whether a range, from an index on, has anything that only the copy of the cluster has.</summary>
+    public bool HasEntriesOfCopy(Restorable range, long from) => Faults.Copy is { } copy
+        && range.Bases.Select(backup => (backup.Name, Last: backup.Index))
+            .Concat(range.Run?.Segments.Select(segment => (Name: $"{segment}", segment.Last)) ?? [])
+            .Any(file => file.Last >= from && file.Last > copy.ForkedAfter.Value && copy.Files.Contains(file.Name));
+
     /// <summary>After the faults: the archive must catch up, and what it restores must be what the group had.</summary>
     public void Verify(bool isHealed)
     {
         var hasArchive = _world.Settings.MaxFormat >= Formats.Archive;
         if (isHealed && hasArchive)
         {
-            _world.RunUntil("a complete archive", () => IsComplete);
-            if (!Open().Ranges.Any(range => range.Last == _world.Committed))
-                _world.Fail(FoldEqualsOriginal.Name, $"no range ends at the last committed entry, {_world.Committed}");
+            var health = new HealthyArchiveRestores(_world, this);
+            health.Verify();
+            Faults.InjectLast();
+            health.Verify();
         }
 
-        var hasBackup = BackupName.List(Plan.Store, "", CancellationToken.None).GetAwaiter().GetResult().Count > 0;
-        if (hasArchive && hasBackup) Folds.Verify(Open());
+        if (hasArchive && Catalog() is { } catalog)
+            Folds.Verify(Open(), catalog.Ranges.Where(one => !HasEntriesOfCopy(one, 0)).Select(one => one.Range));
         _world.ThrowIfFailed();
     }
 }

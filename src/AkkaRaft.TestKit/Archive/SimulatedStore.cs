@@ -7,12 +7,13 @@ namespace AkkaRaft.TestKit.Archive;
 /// <summary>
 /// A store that all nodes share. Its calls are slow or fail, and it has outages. A write may take effect although it
 /// fails, or after its process has crashed. A listing is read in pages, between which the files change.
+/// <see cref="StoreFaults"/> also makes it lose files, and list them late.
 /// </summary>
 internal sealed class SimulatedStore(SimulatedWorld world)
 {
     const int PageNames = 16;
 
-    readonly SortedDictionary<string, byte[]> _files = new(StringComparer.Ordinal);
+    readonly SortedDictionary<string, StoredFile> _files = new(StringComparer.Ordinal);
     readonly SimulationRandom _random = world.Random.For("backup store");
 
     /// <summary>The end of the current outage.</summary>
@@ -20,8 +21,33 @@ internal sealed class SimulatedStore(SimulatedWorld world)
 
     public bool HasFaults { get; set; } = true;
 
+    /// <summary>How long listings omit the files that are written from now on.</summary>
+    public TimeSpan ListingDelay { get; set; }
+
+    /// <summary>Whether it confirms writes without storing them.</summary>
+    public bool DiscardsWrites { get; set; }
+
+    /// <summary>Called for each write that takes effect, with the writer.</summary>
+    public Action<SimulatedHost?, string>? OnWritten { get; set; }
+
+    public IReadOnlyList<string> Names => [.. _files.Keys];
+
+    IEnumerable<string> Listed => _files.Where(file => file.Value.ListedAt <= world.Now).Select(file => file.Key);
+
+    public byte[] ContentOf(string name) =>
+        _files.GetValueOrDefault(name)?.Bytes ?? throw new FileNotFoundException(name);
+
+    public void Remove(string name) => _files.Remove(name);
+
     /// <summary>The store as a node's process sees it; for null, without delays and faults.</summary>
     public IBackupStore SeenBy(SimulatedHost? host) => new Client(this, host);
+
+    void Add(SimulatedHost? host, string name, byte[] bytes)
+    {
+        if (DiscardsWrites) return;
+        _files[name] = new StoredFile(bytes, _files.GetValueOrDefault(name)?.ListedAt ?? world.Now + ListingDelay);
+        OnWritten?.Invoke(host, name);
+    }
 
     Task Call(SimulatedHost? host, Action effect, CancellationToken cancellation)
     {
@@ -44,6 +70,8 @@ internal sealed class SimulatedStore(SimulatedWorld world)
         if (fails) throw new IOException("The simulated store has failed.");
     }
 
+    sealed record StoredFile(byte[] Bytes, TimeSpan ListedAt);
+
     sealed class Client(SimulatedStore store, SimulatedHost? host) : IBackupStore
     {
         public string Location => "the simulated store";
@@ -54,7 +82,7 @@ internal sealed class SimulatedStore(SimulatedWorld world)
             for (var hasMore = true; hasMore;)
             {
                 await store.Call(host, () => { }, cancellationToken).NoContext();
-                List<string> page = [.. store._files.Keys
+                List<string> page = [.. store.Listed
                     .Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
                     .Select(name => name.IndexOf('/', prefix.Length) is >= 0 and var end ? name[..(end + 1)] : name)
                     .Where(name => string.CompareOrdinal(name, after) > 0).Distinct().Take(PageNames)];
@@ -68,16 +96,16 @@ internal sealed class SimulatedStore(SimulatedWorld world)
             using var content = new MemoryStream();
             await write(content).NoContext();
             var bytes = content.ToArray();
-            await store.Call(host, () => store._files[name] = bytes, cancellationToken).NoContext();
+            await store.Call(host, () => store.Add(host, name, bytes), cancellationToken).NoContext();
         }
 
         public async Task<Stream> Read(string name, CancellationToken cancellationToken)
         {
             await store.Call(host, () => { }, cancellationToken).NoContext();
-            return new MemoryStream(store._files.GetValueOrDefault(name) ?? throw new FileNotFoundException(name));
+            return new MemoryStream(store.ContentOf(name));
         }
 
         public Task Delete(string name, CancellationToken cancellationToken) =>
-            store.Call(host, () => store._files.Remove(name), cancellationToken);
+            store.Call(host, () => store.Remove(name), cancellationToken);
     }
 }
