@@ -43,19 +43,7 @@ internal sealed class ArchiveCatalog(IBackupStore store)
         var (catalog, (_, cluster, group, _, _)) = (new ArchiveCatalog(store), backups[0]);
         foreach (var backup in backups) await catalog.Add(backup, cancellation).NoContext();
         foreach (var history in await SegmentName.Histories(store, cluster, group, cancellation).NoContext())
-            await catalog.AddSegments(backups[0], history, 0, cancellation).NoContext();
-        await catalog.FindRanges(cancellation).NoContext();
-        return catalog;
-    }
-
-    /// <summary>Reads one backup, and lists only the segments from there on.</summary>
-    public static async Task<ArchiveCatalog> OfBackup(IBackupStore store, BackupName name,
-        CancellationToken cancellation)
-    {
-        var catalog = new ArchiveCatalog(store);
-        await catalog.Add(name, cancellation).NoContext();
-        if (catalog._backups is [var backup])
-            await catalog.AddSegments(name, backup.History, backup.Index, cancellation).NoContext();
+            await catalog.AddSegments(backups[0], history, cancellation).NoContext();
         await catalog.FindRanges(cancellation).NoContext();
         return catalog;
     }
@@ -108,10 +96,10 @@ internal sealed class ArchiveCatalog(IBackupStore store)
         }
     }
 
-    async Task AddSegments(BackupName of, ulong history, long from, CancellationToken cancellation)
+    async Task AddSegments(BackupName of, ulong history, CancellationToken cancellation)
     {
         var folder = SegmentName.FolderOf(of.Cluster, of.Group, history);
-        _segments[history] = await SegmentName.List(store, folder, from, cancellation).NoContext();
+        _segments[history] = await SegmentName.List(store, folder, 0, cancellation).NoContext();
         _ends.AddRange(_segments[history].GroupBy(segment => segment.Chain,
             (chain, all) => (history, chain, all.Max(segment => segment.Last))));
     }
