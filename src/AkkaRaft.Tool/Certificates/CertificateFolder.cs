@@ -2,6 +2,7 @@ using System.Security.AccessControl;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Security.Principal;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.Tool;
 
@@ -65,6 +66,7 @@ internal static class CertificateFolder
             {
                 Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(temporary))!);
                 using var stream = file.IsSecret ? CreateSecret(temporary) : File.Open(temporary, FileMode.CreateNew);
+                if (File.Exists(file.Path)) KeepAccess(file.Path, stream, file.IsSecret);
                 stream.Write(Encoding.UTF8.GetBytes(file.Text));
                 stream.Flush(flushToDisk: true);
             }
@@ -75,6 +77,30 @@ internal static class CertificateFolder
         {
             foreach (var temporary in staged.Where(File.Exists)) File.Delete(temporary);
         }
+    }
+
+    // Root usually renews the files, and the service must still be able to read them. But a key that every user could
+    // read does not pass that on.
+    static void KeepAccess(string replaced, FileStream file, bool isSecret)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            var security = new FileInfo(replaced).GetAccessControl(AccessControlSections.Access);
+            if (!security.AreAccessRulesProtected) return;
+            // Only rules that are marked as changed are written.
+            security.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
+            new FileInfo(file.Name).SetAccessControl(security);
+            return;
+        }
+
+        var mode = File.GetUnixFileMode(replaced);
+        var keepsOwner = FileOwner.Of(replaced)?.TryAssign(file.SafeFileHandle);
+        if (keepsOwner == false)
+            StderrLogger.Say($"The new {replaced} cannot get the owner and group of the old file. Check that the "
+                + "service can read it.");
+        if (isSecret)
+            mode &= UnixFileMode.UserRead | UnixFileMode.UserWrite | (keepsOwner == true ? UnixFileMode.GroupRead : 0);
+        new FilePermissions(mode, Owner: null).ApplyTo(file.SafeFileHandle);
     }
 
     // The permissions are set at creation: whoever opened the file before a later change could still read it.

@@ -57,7 +57,7 @@ internal sealed class BackupFileTarget(string path, bool overwrite, Action<strin
         try
         {
             // Overwrites an interrupted backup; one in progress is locked.
-            return _stream = new FileStream(_partial, FileMode.Create, FileAccess.Write, FileShare.None, BufferBytes);
+            return _stream = PrivateFiles.Create(_partial, BufferBytes);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {

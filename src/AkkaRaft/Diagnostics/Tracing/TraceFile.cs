@@ -28,7 +28,7 @@ internal sealed class TraceFile(SafeFileHandle file, string path, TraceLines lin
     public static TraceFile Open(string path, TimeProvider time, Action<string> report)
     {
         path = System.IO.Path.GetFullPath(path);
-        Directory.CreateDirectory(System.IO.Path.GetDirectoryName(path) ?? path);
+        Storage.PrivateFiles.CreateFolder(System.IO.Path.GetDirectoryName(path) ?? path);
         var file = Hold(path);
         try
         {
@@ -122,8 +122,11 @@ internal sealed class TraceFile(SafeFileHandle file, string path, TraceLines lin
 
     static string Start(string line) => line.Length <= 200 ? line : line[..200] + "...";
 
-    static SafeFileHandle Hold(string path) =>
-        File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+    static SafeFileHandle Hold(string path)
+    {
+        Storage.PrivateFiles.Prepare(path);
+        return File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+    }
 
     static string LastError() => new Win32Exception(Marshal.GetLastPInvokeError()).Message;
 

@@ -43,8 +43,8 @@ internal sealed class HandlerMarker : IDisposable
     public HandlerMarker(string path, long build)
     {
         _path = path;
-        using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite,
-            FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        using var file = Storage.PrivateFiles.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite,
+            FileShare.ReadWrite | FileShare.Delete, bufferBytes: 0);
         var page = new byte[Size];
         file.ReadAtLeast(page, Size, throwOnEndOfStream: false);
         var running = BitConverter.ToInt64(page);

@@ -38,7 +38,7 @@ internal sealed class DiskFolder(string path) : IDiskFolder
     {
         // Synchronously, so that anyone who lists the folder from now on chooses another name.
         DiskFile file = null!;
-        if (Fails(() => file = new DiskFile(PathOf(name), FileMode.CreateNew))) return;
+        if (Fails(() => PrivateFiles.CreateEmpty(PathOf(name))) || Fails(() => file = new(PathOf(name)))) return;
         // On the thread pool, so that no writer waits for it.
         ThreadPool.UnsafeQueueUserWorkItem(_ =>
         {
@@ -54,7 +54,7 @@ internal sealed class DiskFolder(string path) : IDiskFolder
         }
     }
 
-    public IDiskFile Open(string name) => new DiskFile(PathOf(name), FileMode.Open);
+    public IDiskFile Open(string name) => new DiskFile(PathOf(name));
 
     public void Replace(string name, ReadOnlyMemory<byte> content, Action<Exception?> done) =>
         done(FileErrors.Try(() => ReplaceNow(name, content.Span)));
@@ -62,7 +62,7 @@ internal sealed class DiskFolder(string path) : IDiskFolder
     public void Overwrite(string name, ReadOnlyMemory<byte> sector, Action<Exception?> done) =>
         done(FileErrors.Try(() =>
         {
-            using var file = new DiskFile(PathOf(name), FileMode.Open);
+            using var file = new DiskFile(PathOf(name));
             file.Write(sector.Span, 0);
             file.SyncData();
         }));
@@ -97,10 +97,10 @@ internal sealed class DiskFolder(string path) : IDiskFolder
 
     string PathOf(string name) => System.IO.Path.Combine(path, name);
 
-    sealed class DiskFile(string path, FileMode mode) : IDiskFile
+    sealed class DiskFile(string path) : IDiskFile
     {
         readonly SafeFileHandle _handle =
-            File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
 
         public long Length => RandomAccess.GetLength(_handle);
 

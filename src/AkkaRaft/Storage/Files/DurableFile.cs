@@ -45,10 +45,10 @@ internal static class DurableFile
     public static void Replace(string path, ReadOnlySpan<byte> content)
     {
         var unfinished = $"{path}.partial";
-        using (var file = File.OpenHandle(unfinished, FileMode.Create, FileAccess.Write))
+        using (var file = PrivateFiles.Open(unfinished, FileMode.Create, FileAccess.Write, FileShare.Read, 0))
         {
-            RandomAccess.Write(file, content, 0);
-            Sync(file, unfinished);
+            file.Write(content);
+            Sync(file);
         }
 
         DurableRename.Move(unfinished, path, overwrite: true);

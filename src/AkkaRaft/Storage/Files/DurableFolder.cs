@@ -29,7 +29,7 @@ internal static class DurableFolder
 
         foreach (var path in missing)
         {
-            Directory.CreateDirectory(path);
+            PrivateFiles.CreateFolder(path);
             Sync(Path.GetDirectoryName(path)!);
         }
 
@@ -40,7 +40,7 @@ internal static class DurableFolder
     /// <exception cref="IOException">It cannot be made.</exception>
     public static void CreateFile(string path)
     {
-        File.Create(path).Dispose();
+        PrivateFiles.Create(path).Dispose();
         Sync(Path.GetDirectoryName(path)!);
     }
 
@@ -91,5 +91,5 @@ internal static class DurableFolder
     }
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
-    static extern int Open([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
+    internal static extern int Open([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
 }

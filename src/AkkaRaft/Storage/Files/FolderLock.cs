@@ -37,7 +37,8 @@ internal sealed class FolderLock : IDisposable
     static FileStream? TryHold(string path, string folder, out Exception? failure)
     {
         FileStream? held = null;
-        failure = FileErrors.Try(() => held = new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+        failure = FileErrors.Try(() =>
+            held = PrivateFiles.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 0));
         if (failure is null || (failure is IOException error && FileErrors.IsHeld(error))) return held;
         throw new RaftStorageException($"The data folder {folder} cannot be written: {FileErrors.MessageOf(failure)}. "
             + $"Nothing was changed. {FileErrors.Remedy(failure)}", failure);

@@ -102,6 +102,7 @@ internal sealed class SqliteJournalFile(string path, int pageBytes = SqliteJourn
     // Not pooled: has the default settings, and leaves no handle open.
     SqliteConnection OpenUnpooled()
     {
+        PrivateFiles.Prepare(path);
         var connection = new SqliteConnection(new SqliteConnectionStringBuilder(ConnectionString)
             { Pooling = false }.ToString());
         connection.Open();

@@ -86,8 +86,8 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
     sqlite3 Open()
     {
         if (_isClosed) throw new IOException($"{path} is closed, since its node has stopped or has replaced it");
-        if (mode != SqliteOpenMode.ReadWriteCreate && !FileErrors.Exists(path))
-            throw new InvalidDataException($"{path} is gone");
+        if (mode == SqliteOpenMode.ReadWriteCreate) PrivateFiles.Prepare(path);
+        else if (!FileErrors.Exists(path)) throw new InvalidDataException($"{path} is gone");
         var connection = new SqliteConnection(
             new SqliteConnectionStringBuilder { DataSource = path, Mode = mode, Pooling = false }.ToString());
         try
