@@ -16,7 +16,8 @@ public static class RaftHostingExtensions
 {
     /// <summary>Makes <see cref="IRaft{T}"/> a service, for each group that <c>AddAkka</c> declares.</summary>
     /// <remarks>If the process's arguments begin with <c>akkaraft fold</c>, the host runs that command and exits,
-    /// instead of starting its services.</remarks>
+    /// instead of starting its services. If a node refuses to start and the application does not catch the exception,
+    /// the process prints the reason and exits: with code 2 for a wrong setting, otherwise with code 1.</remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Configures how the host shuts down.</param>
     public static IServiceCollection AddRaft(this IServiceCollection services,
@@ -26,7 +27,16 @@ public static class RaftHostingExtensions
         // A second call reuses the options of the first.
         var options = services.Select(service => service.ImplementationInstance).OfType<RaftHostingOptions>()
             .FirstOrDefault() ?? new RaftHostingOptions();
-        configure?.Invoke(options);
+        try
+        {
+            configure?.Invoke(options);
+        }
+        catch (Exception wrong) when (wrong is ArgumentOutOfRangeException or { InnerException: FormatException })
+        {
+            StartFailure.AddWrongSetting(wrong);
+            throw;
+        }
+
         services.TryAddSingleton(options);
         services.TryAddSingleton<NodeFailures>();
         services.AddHealthChecks();
@@ -36,6 +46,7 @@ public static class RaftHostingExtensions
             services.Insert(0, ServiceDescriptor.Singleton<IHostedService, DevelopmentDefaults>());
             if (ServiceCommandLine.Arguments is not null)
                 services.Insert(0, ServiceDescriptor.Singleton<IHostedService, ServiceCommandLine>());
+            services.Insert(0, ServiceDescriptor.Singleton<IHostedService, StartFailure>());
             services.AddSingleton<HostDrain>().AddHostedService(all => all.GetRequiredService<HostDrain>());
         }
 

@@ -45,6 +45,12 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// </summary>
     public string? SystemName { get; set; }
 
+    /// <summary>
+    /// The timeout of this process's requests to the group, unless a call passes its own. The default is
+    /// <c>akka.raft.client.request-timeout</c>, 5 s.
+    /// </summary>
+    public TimeSpan? RequestTimeout { get; set; }
+
     /// <inheritdoc cref="RaftSettings.HeartbeatInterval" />
     public TimeSpan? HeartbeatInterval { get; set; }
 

@@ -19,6 +19,9 @@ public abstract class RaftRemotingOptions
     /// <summary>The port at which the process listens. Default <see cref="Port"/>.</summary>
     public int? BindPort { get; set; }
 
+    /// <summary>Whether host names resolve to IPv6 addresses instead of IPv4 addresses. Default false.</summary>
+    public bool? DnsUseIpv6 { get; set; }
+
     /// <summary>Mutual TLS. It is on as soon as one of its settings has a value.</summary>
     public RaftTlsOptions Tls { get; } = new();
 }

@@ -46,6 +46,8 @@ internal static class OptionKeys
     public const string Port = Tcp + ".public-port";
     public const string BindHost = Tcp + ".hostname";
     public const string BindPort = Tcp + ".port";
+    public const string DnsUseIpv6 = Tcp + ".dns-use-ipv6";
+    public const string RequestTimeout = "request-timeout";
     public const string SystemName = "system-name";
 
     static readonly IReadOnlyList<OptionKey> OfRemoting =
@@ -54,6 +56,7 @@ internal static class OptionKeys
         new(nameof(RaftRemotingOptions.Port), typeof(int), Port, OptionScope.System),
         new(nameof(RaftRemotingOptions.BindHost), typeof(string), BindHost, OptionScope.System),
         new(nameof(RaftRemotingOptions.BindPort), typeof(int), BindPort, OptionScope.System),
+        new(nameof(RaftRemotingOptions.DnsUseIpv6), typeof(bool), DnsUseIpv6, OptionScope.System),
         .. Section<RaftTlsOptions>(nameof(RaftRemotingOptions.Tls), TlsSettings.Section, OptionScope.System),
     ];
 
@@ -62,6 +65,7 @@ internal static class OptionKeys
         .. SettingKeys.All.Select(setting => new OptionKey(setting.Name, setting.Type, setting) { Setting = setting }),
         .. Section<RaftBackupScheduleOptions>(nameof(RaftOptions.Backup), "backup", OptionScope.Host),
         new(nameof(RaftOptions.SystemName), typeof(string), SystemName, OptionScope.Host),
+        new(nameof(RaftOptions.RequestTimeout), typeof(TimeSpan), RequestTimeout, OptionScope.Host),
         .. OfRemoting,
     ];
 

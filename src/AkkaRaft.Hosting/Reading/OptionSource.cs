@@ -31,6 +31,12 @@ internal sealed class OptionSource(IReadOnlyList<OptionKey> keys, Func<string, s
     /// <summary>The user's name for an option.</summary>
     public string PathOf(OptionKey option) => pathOf(option.Name);
 
+    /// <summary>If an error begins with the HOCON key of an option that is set, names that option instead.</summary>
+    public string WithOptionName(string error) =>
+        _given.Find(option => error.StartsWith($"{option.Key} ", StringComparison.Ordinal)) is { } named
+            ? PathOf(named) + error[named.Key.Length..]
+            : error;
+
     /// <summary>Reads an instance of <see cref="RaftOptions"/> or <see cref="RaftClientOptions"/>.</summary>
     public static OptionSource Of(object options, IReadOnlyList<OptionKey> keys)
     {

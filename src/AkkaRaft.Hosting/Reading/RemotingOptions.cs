@@ -68,8 +68,14 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
                 yield return $"{shown}: it must be a port, from {(node is null ? 0 : 1)} to 65535.";
             else if (option.Key is OptionKeys.Host or OptionKeys.BindHost && Uri.CheckHostName(value) == default)
                 yield return $"{shown}: it must be a host name or an IP address, without a port.";
+            else if (option.Key == OptionKeys.DnsUseIpv6 && SwitchOf(value) is null)
+                yield return $"{shown}: it must be true or false.";
+            else if (option.Key == OptionKeys.BindHost && Uri.CheckHostName(value) == UriHostNameType.IPv4
+                && SwitchOf(_given.GetString(OptionKeys.DnsUseIpv6, "")) == true)
+                yield return $"{shown}: it is an IPv4 address, but with {options.PathOf(OptionKeys.DnsUseIpv6)} the "
+                    + "peers connect over IPv6. To listen at all addresses, set it to \"::\".";
             else if (hocon.HasPath(option.Key) && hocon.GetString(option.Key, "") is { Length: > 0 } other
-                && other != value)
+                && (option.Type == typeof(bool) ? SwitchOf(other) != SwitchOf(value) : other != value))
                 yield return $"{shown}: {option.Key} says something else, by HOCON or by the options of another group. "
                     + "Remove one of them.";
         }
@@ -82,6 +88,9 @@ internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSe
                 + $"correct {options.PathOf(SettingKeys.NodeId)}, which defaults to the host name.";
         foreach (var error in TlsErrors()) yield return error;
     }
+
+    static bool? SwitchOf(string text) =>
+        text is "on" or "true" or "yes" ? true : text is "off" or "false" or "no" ? false : null;
 
     IEnumerable<string> TlsErrors()
     {

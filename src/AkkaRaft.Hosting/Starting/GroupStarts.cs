@@ -19,7 +19,7 @@ internal static class GroupStarts
         where TMachine : RaftStateMachine
     {
         var node = new NodeDeclaration(akka, options);
-        var declared = new DeclaredGroup(typeof(TMachine), node.Validate) { Declaration = node };
+        var declared = new DeclaredGroup(typeof(TMachine), node.Validate) { Declaration = node, Options = options };
         NodeChecks.Add(akka, node.Group.Value, declared, Declared.GetOrCreateValue(akka));
         if (BackupSchedule.HasArchive(options)) NodeChecks.AddArchive(akka, declared);
         // The resolver creates a new state machine each time the node restarts it.
@@ -29,7 +29,7 @@ internal static class GroupStarts
     public static AkkaConfigurationBuilder AddClient<T>(AkkaConfigurationBuilder akka, OptionSource options)
     {
         var remoting = RemotingDefaults.AddOptions(akka, options, null);
-        var declared = new DeclaredGroup(typeof(T), (config, _) => ClientSettings(config));
+        var declared = new DeclaredGroup(typeof(T), (config, _) => ClientSettings(config)) { Options = options };
         return Add(akka, declared, (system, _) =>
         {
             var client = RaftClient.CreateShared(system, ClientSettings(system.Settings.Config));
@@ -70,6 +70,7 @@ internal static class GroupStarts
     {
         foreach (var declared in Declared.GetOrCreateValue(akka))
             declared.Validate(RemotingDefaults.HoconOf(akka), services.GetService);
+        if (Declared.GetOrCreateValue(akka) is [{ Options: { } options }, ..]) ProcessCheck.Run(akka, options);
     }
 
     static AkkaConfigurationBuilder Add(AkkaConfigurationBuilder akka, DeclaredGroup declared,

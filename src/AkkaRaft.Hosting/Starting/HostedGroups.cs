@@ -15,6 +15,9 @@ internal sealed class DeclaredGroup(Type type, Action<Config, Func<Type, object?
     /// <summary>Null for a client.</summary>
     public NodeDeclaration? Declaration { get; init; }
 
+    /// <summary>The options with which the application has declared the group.</summary>
+    public Reading.OptionSource? Options { get; init; }
+
     public Task<HostedGroup> WhenStarted => _started.Task;
 
     /// <summary>This process's node. Null for a client, and until the node has started.</summary>

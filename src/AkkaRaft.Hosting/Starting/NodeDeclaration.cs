@@ -89,6 +89,7 @@ internal sealed class NodeDeclaration
             "akka.raft");
         var settings = RaftSettings.Create(system, GroupOfOptions, hocon.With(_options));
         List<string> errors = [.. _options.Errors, .. hocon.Contradictions(_options, byHocon, settings)];
+        settings = WithRequestTimeout(settings, errors);
         if (services(typeof(InMemoryRaft)) is not null)
             return (Checked(SingleNode.InMemory(settings, name ?? "any", address), errors), null);
 
@@ -100,6 +101,16 @@ internal sealed class NodeDeclaration
             errors.Add($"{_options.PathOf(OptionKeys.SystemName)} = {given}: AddAkka calls the system \"{name}\".");
         var backups = BackupSchedule.Read(_options, settings, services, errors);
         return (Checked(settings, errors), backups);
+    }
+
+    RaftSettings WithRequestTimeout(RaftSettings settings, List<string> errors)
+    {
+        var (values, name) = (_options.ValuesOf(OptionScope.Host), _options.PathOf(OptionKeys.RequestTimeout));
+        if (!values.HasPath(OptionKeys.RequestTimeout)) return settings;
+        var client = RaftClientSettings.OfSystem(Config.Empty,
+            new GivenSettings(values, new Dictionary<string, string> { [OptionKeys.RequestTimeout] = name }));
+        errors.AddRange(client.Errors().Where(error => error.StartsWith(name, StringComparison.Ordinal)));
+        return settings.WithRequestTimeout(client.RequestTimeout);
     }
 
     static RaftSettings Checked(RaftSettings settings, List<string> errors)

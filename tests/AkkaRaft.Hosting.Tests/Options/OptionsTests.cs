@@ -29,6 +29,26 @@ public sealed class OptionsTests : HostedTest
     }
 
     [Fact]
+    public async Task A_section_sets_the_request_timeout_and_the_address_family()
+    {
+        var host = await App.Start(With("akka.remote.dot-netty.tcp.dns-use-ipv6 = on",
+            [.. Required, ("RequestTimeout", "00:01:30"), ("DnsUseIpv6", "True")]));
+
+        var client = await host.Services.GetRequiredService<IRaft<Tally>>().GetClient();
+
+        client.Settings.RequestTimeout.ShouldBe(TimeSpan.FromSeconds(90));
+    }
+
+    [Theory]
+    [InlineData("RequestTimeout", "0s", "Raft:RequestTimeout = 0ms")]
+    [InlineData("RequestTimeout", "long", "Raft:RequestTimeout = ")]
+    [InlineData("DnsUseIpv6", "6", "Raft:DnsUseIpv6 = 6: it must be true or false.")]
+    [InlineData("DnsUseIpv6", "true", "Raft:BindHost = 127.0.0.1: it is an IPv4 address")]
+    public async Task An_unusable_timeout_or_address_family_is_refused(string key, string value, string error) =>
+        (await Refused("", [.. Required, ("BindHost", "127.0.0.1"), (key, value)]))
+        .ShouldHaveSingleItem().ShouldStartWith(error);
+
+    [Fact]
     public async Task Errors_name_the_full_path_of_a_key()
     {
         var errors = await Refused("akka.raft.heartbeat-interval = 100ms",
@@ -170,6 +190,9 @@ public sealed class OptionsTests : HostedTest
         await Eventually.Holds("all warnings are told", () => log.Told.Any(line => line.Contains("the last one")));
         log.Told.Count.ShouldBe(1, string.Join('\n', log.Told));
     }
+
+    (string, string)[] Required =>
+        [("NodeId", "1"), ("ClusterId", "story"), ("Members:0", $"1={_address}"), ("DataDir", App.Folder)];
 
     static IConfigurationSection Section(string name, params (string Key, string Value)[] values) =>
         new ConfigurationBuilder()

@@ -19,6 +19,7 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
         await using var pods = await Machines.OfStatefulSet(folder);
         UseSecret(pods, s3);
         (pods.Environment["DrainTime"], pods.Environment["Release"]) = ("00:00:00", "cancels");
+        pods.Environment["Raft__RequestTimeout"] = "1m";
         pods.Start(All);
         await pods.WhenReady(All);
 

@@ -7,7 +7,7 @@ public sealed class QuickstartTests(ITestOutputHelper output) : ClusterTest(outp
     {
         var (page, port) = (new ManualPage("README.md"), FreePorts.InARow(2));
         var command = $"{page["quickstart"].TrimEnd()} -c {ReadmeUser.Configuration} --no-build -- "
-            + $"--urls=http://localhost:{port} --Raft:Port={port + 1} --Raft:DataDir={folder}";
+            + $"--urls=http://localhost:{port} --Raft:Port={port + 1} --Raft:DataDir={folder} --Raft:RequestTimeout=1m";
         await using var service = new WebService(
             new("bash", ["-c", command]) { WorkingDirectory = RepositoryRoot.Folder }, Report);
         await Eventually.Holds("it serves",

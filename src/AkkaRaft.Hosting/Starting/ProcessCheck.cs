@@ -1,0 +1,73 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Hosting;
+using AkkaRaft.Hosting.Reading;
+using AkkaRaft.Storage;
+using AkkaRaft.Transport;
+
+namespace AkkaRaft.Hosting.Starting;
+
+/// <summary>
+/// Tries the settings of the whole process against this machine, before the ActorSystem starts. Akka.Remote would find
+/// the same faults, but it and the host would then log each fault several times, with stack traces.
+/// </summary>
+internal static class ProcessCheck
+{
+    /// <param name="akka">Has the settings.</param>
+    /// <param name="options">Gives the settings their names in the errors.</param>
+    /// <exception cref="RaftSettingsException">Lists the errors.</exception>
+    public static void Run(AkkaConfigurationBuilder akka, OptionSource options)
+    {
+        var hocon = RemotingDefaults.HoconOf(akka);
+        var time = akka.Setups.OfType<RaftSetup>().LastOrDefault()?.TimeProvider ?? TimeProvider.System;
+        GroupStarts.Refuse("The process refuses to start:", AddressErrors(hocon, options),
+            TlsErrors(hocon, time).Select(options.WithOptionName),
+            !OperatingSystem.IsWindows() && FilePermissions.SettingError is { } mode ? [mode] : []);
+    }
+
+    static IEnumerable<string> AddressErrors(Config hocon, OptionSource options)
+    {
+        var host = hocon.GetString(OptionKeys.BindHost, "");
+        // Another transport may have its own kind of address.
+        if (string.IsNullOrWhiteSpace(host) || !hocon.GetString(SocketSettings.TransportKey, "")
+                .Contains(nameof(HostedTransport), StringComparison.Ordinal)) return [];
+        try
+        {
+            // Port 0, because an ActorSystem that the application has created early already holds the real port.
+            var at = SocketAddresses.Resolve(host, 0, name => HostNames.Resolve(name, SocketSettings.FamilyOf(hocon),
+                (_, family) => Dns.GetHostAddressesAsync(name, family))).GetAwaiter().GetResult()[0];
+            using var socket = new Socket(at.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(at);
+            return [];
+        }
+        catch (OtherFamilyException other)
+        {
+            return [$"{other.Message}. That setting is also the option {options.PathOf(OptionKeys.DnsUseIpv6)}."];
+        }
+        catch (SocketException failed)
+        {
+            return [$"It cannot listen at {host}: {failed.Message.TrimEnd('.')}. Correct that address, or set "
+                + $"{options.PathOf(OptionKeys.BindHost)} to an address of this machine."];
+        }
+    }
+
+    static IEnumerable<string> TlsErrors(Config hocon, TimeProvider time)
+    {
+        if (!OpenPortWarning.IsMutual(hocon)) return [];
+        try
+        {
+            var settings = TlsSettings.Create(hocon);
+            var host = hocon.GetString(OptionKeys.Host, "") is { Length: > 0 } named ? named
+                : hocon.GetString(OptionKeys.BindHost, "");
+            var files = CertificateFiles.Open(settings, host, NoLogger.Instance, time);
+            DenyListFile.Open(settings.DenyList, files.Current.Identity, NoLogger.Instance);
+            return [];
+        }
+        catch (RaftSettingsException refused)
+        {
+            return refused.Errors;
+        }
+    }
+}
