@@ -47,8 +47,10 @@ public sealed class RaftArchive
         ArgumentNullException.ThrowIfNull(store);
         return Reading(store, async () =>
         {
+            // On a share, macOS stores the attributes of NAME in ._NAME, which looks like another cluster's backup.
             var all = (await BackupName.List(store, "", cancellationToken).NoContext())
-                .FindAll(file => file.Index is not null);
+                .FindAll(file => file.Index is not null
+                    && (file.Cluster == cluster || !file.Name.StartsWith("._", StringComparison.Ordinal)));
             var backups = all.FindAll(file => file.Cluster == (cluster ?? file.Cluster)
                 && file.Group == (group ?? file.Group));
             if (backups.DistinctBy(file => (file.Cluster, file.Group)).Count() == 1)
@@ -77,7 +79,15 @@ public sealed class RaftArchive
         DateTimeOffset since = default, bool raw = false,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        var runs = _catalog.RunsOf(chain);
+        await foreach (var entry in Entries(chain, from, since, raw, null, cancellationToken).NoContext())
+            yield return entry;
+    }
+
+    /// <summary>With a callback as for <see cref="SegmentRun.Skipping"/>, it goes on after unusable segments.</summary>
+    internal async IAsyncEnumerable<RaftStoredEntry> Entries(string chain, LogIndex from, DateTimeOffset since,
+        bool raw, Action<SegmentName, string>? onSkipped, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var runs = _catalog.RunsOf(chain).ConvertAll(run => onSkipped is null ? run : run.Skipping(onSkipped));
         foreach (var run in runs)
         {
             var start = run.Segments.FirstOrDefault(segment =>

@@ -30,6 +30,9 @@ public interface IBackupStore
 
     /// <summary>Opens a file, to be read asynchronously and in order.</summary>
     /// <exception cref="FileNotFoundException">There is no such file.</exception>
+    /// <exception cref="IOException">Any other failure. If the store works but refuses this file, for example because
+    /// it is in cold storage, the inner exception is an <see cref="UnauthorizedAccessException"/>. A restore that does
+    /// not need the file then skips it.</exception>
     Task<Stream> Read(string name, CancellationToken cancellationToken);
 
     /// <summary>Deletes a file, if it exists.</summary>

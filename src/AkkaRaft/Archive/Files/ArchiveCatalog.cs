@@ -20,9 +20,9 @@ internal sealed class ArchiveCatalog(IBackupStore store)
     readonly List<BaseBackup> _backups = [];
     readonly Dictionary<ulong, List<SegmentName>> _segments = [];
 
-    // As listed, before any file was excluded: the end of each chain, and the indexes of unreadable backups.
+    // As listed, before any file was excluded: the end of each chain, and the names of the backups.
     readonly List<(ulong History, string Chain, long Last)> _ends = [];
-    readonly List<long> _unreadable = [];
+    readonly List<BackupName> _listed = [];
 
     /// <summary>By the time of their first entries.</summary>
     public IReadOnlyList<Restorable> Ranges { get; private set; } = [];
@@ -36,6 +36,13 @@ internal sealed class ArchiveCatalog(IBackupStore store)
     /// <summary>The segments that were found to be unusable.</summary>
     public List<SegmentName> Excluded { get; } = [];
 
+    /// <summary>The backups that were found to be unusable. Only their names are known.</summary>
+    public IEnumerable<BackupName> UnusableBackups =>
+        _listed.ExceptBy(_backups.Select(backup => backup.Name), listed => listed.Name);
+
+    /// <summary>The histories whose folders the store refuses to list. Their logs may reach any index.</summary>
+    public List<ulong> Unlisted { get; } = [];
+
     /// <summary>Reads all of a group. It has at least one backup.</summary>
     public static async Task<ArchiveCatalog> OfGroup(IBackupStore store, IReadOnlyList<BackupName> backups,
         CancellationToken cancellation)
@@ -43,7 +50,19 @@ internal sealed class ArchiveCatalog(IBackupStore store)
         var (catalog, (_, cluster, group, _, _)) = (new ArchiveCatalog(store), backups[0]);
         foreach (var backup in backups) await catalog.Add(backup, cancellation).NoContext();
         foreach (var history in await SegmentName.Histories(store, cluster, group, cancellation).NoContext())
-            await catalog.AddSegments(backups[0], history, cancellation).NoContext();
+        {
+            try
+            {
+                await catalog.AddSegments(backups[0], history, cancellation).NoContext();
+            }
+            catch (Exception refusal) when (StoredFile.IsRefusal(refusal))
+            {
+                catalog.Unlisted.Add(history);
+                catalog.Problems.Add($"The folder {SegmentName.FolderOf(cluster, group, history)} cannot be listed: "
+                    + $"{refusal.Message.TrimEnd('.')}.");
+            }
+        }
+
         await catalog.FindRanges(cancellation).NoContext();
         return catalog;
     }
@@ -57,7 +76,7 @@ internal sealed class ArchiveCatalog(IBackupStore store)
     /// <summary>The highest index that any file of a history or chain has, by its name; it may be unusable.</summary>
     public long LastIndexOf(ulong history, string? chain) => _ends
         .Where(end => end.History == history && end.Chain == (chain ?? end.Chain)).Select(end => end.Last)
-        .Concat(chain is null ? _unreadable : []).DefaultIfEmpty().Max();
+        .Concat(chain is null ? UnusableBackups.Select(backup => backup.Index ?? 0) : []).DefaultIfEmpty().Max();
 
     /// <summary>Computes the ranges again, without a file.</summary>
     public async Task Exclude(UnusableFileException unusable, CancellationToken cancellation)
@@ -85,6 +104,7 @@ internal sealed class ArchiveCatalog(IBackupStore store)
 
     async Task Add(BackupName backup, CancellationToken cancellation)
     {
+        _listed.Add(backup);
         try
         {
             _backups.Add(await BaseBackup.Read(store, backup.Name, cancellation).NoContext());
@@ -92,7 +112,6 @@ internal sealed class ArchiveCatalog(IBackupStore store)
         catch (Exception unusable) when (unusable is RaftBackupException or FileNotFoundException)
         {
             Problems.Add(unusable.Message);
-            _unreadable.Add(backup.Index ?? 0);
         }
     }
 

@@ -18,11 +18,11 @@ internal sealed record BaseBackup(string Name, BackupHeader Header, ulong Histor
 
     public long Index => Header.Snapshot.Last.Index.Value;
 
-    /// <exception cref="RaftBackupException">It is corrupt, or of a newer format.</exception>
+    /// <exception cref="RaftBackupException">It is corrupt, of a newer format, or refused by the store.</exception>
     /// <exception cref="IOException">The store has failed.</exception>
     public static async Task<BaseBackup> Read(IBackupStore store, string name, CancellationToken cancellation)
     {
-        var file = await store.Read(name, cancellation).NoContext();
+        var file = await Open().NoContext();
         await using var closing = file.NoContext();
         var first = await Next().NoContext();
         using var start = new MemoryStream(first.ToArray());
@@ -43,6 +43,18 @@ internal sealed record BaseBackup(string Name, BackupHeader Header, ulong Histor
         {
             throw new RaftBackupException($"The backup {name} is corrupt: {cause.Message.TrimEnd('.')}.",
                 RaftBackupFailure.Damaged, cause);
+        }
+
+        async Task<Stream> Open()
+        {
+            try
+            {
+                return await StoredFile.Open(store, name, cancellation).NoContext();
+            }
+            catch (UnusableFileException refused)
+            {
+                throw new RaftBackupException(refused.Message, RaftBackupFailure.Unreadable, refused);
+            }
         }
 
         async Task<ReadOnlyMemory<byte>> Next()

@@ -39,13 +39,13 @@ internal static class SegmentFile
         }, cancellation).NoContext();
     }
 
-    /// <exception cref="UnusableFileException">It is missing, corrupt, or of a newer format.</exception>
+    /// <exception cref="UnusableFileException">It is missing, unreadable, corrupt, or of a newer format.</exception>
     /// <exception cref="IOException">The store has failed.</exception>
     public static async Task<LogEntry[]> Read(IBackupStore store, SegmentName name, CancellationToken cancellation)
     {
         try
         {
-            var file = await store.Read($"{name}", cancellation).NoContext();
+            var file = await StoredFile.Open(store, $"{name}", cancellation).NoContext();
             await using var closing = file.NoContext();
             var prefix = new byte[Magic.Length + sizeof(int)];
             await file.ReadExactlyAsync(prefix, cancellation).NoContext();
@@ -92,7 +92,7 @@ internal static class SegmentFile
     }
 }
 
-/// <summary>A file of the archive is missing or corrupt. The message is a whole sentence.</summary>
+/// <summary>A file of the archive is missing, unreadable or corrupt. The message is a whole sentence.</summary>
 internal sealed class UnusableFileException(string name, string message) : Exception(message)
 {
     public string Name => name;

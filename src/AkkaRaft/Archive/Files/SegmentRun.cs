@@ -11,6 +11,7 @@ internal sealed class SegmentRun
     readonly IBackupStore _store;
     readonly List<SegmentName> _segments = [];
     SegmentName _end;
+    Action<SegmentName, string>? _onSkipped;
 
     SegmentRun(IBackupStore store, SegmentName first) => (_store, _end) = (store, first);
 
@@ -42,9 +43,28 @@ internal sealed class SegmentRun
         return runs;
     }
 
+    /// <summary>A view in which an unusable segment has no entries. It is for listings, and never for a fold.</summary>
+    /// <param name="onSkipped">Gets the segment and the reason, perhaps repeatedly and on several threads.</param>
+    public SegmentRun Skipping(Action<SegmentName, string> onSkipped)
+    {
+        var view = new SegmentRun(_store, _end) { _onSkipped = onSkipped };
+        view._segments.AddRange(_segments);
+        return view;
+    }
+
     /// <inheritdoc cref="SegmentFile.Read" path="/exception" />
-    public Task<LogEntry[]> Read(SegmentName segment, CancellationToken cancellation) =>
-        SegmentFile.Read(_store, segment, cancellation);
+    public async Task<LogEntry[]> Read(SegmentName segment, CancellationToken cancellation)
+    {
+        try
+        {
+            return await SegmentFile.Read(_store, segment, cancellation).NoContext();
+        }
+        catch (UnusableFileException unusable) when (_onSkipped is not null)
+        {
+            _onSkipped(segment, unusable.Message);
+            return [];
+        }
+    }
 
     /// <inheritdoc cref="SegmentFile.Read" path="/exception" />
     public async Task<LogEntry> EntryAt(long index, CancellationToken cancellation)
@@ -69,6 +89,8 @@ internal sealed class SegmentRun
                 && unread.TryDequeue(out var next)) ahead.Enqueue((next, ReadInBackground(next, cancellation)));
             var (name, reading) = ahead.Dequeue();
             var entries = await reading.NoContext();
+            if (entries.Length == 0) continue;
+            if (_onSkipped is not null) from = Math.Max(from, name.First);
             if (furthest is var (earlier, known)) RequireSame(earlier, known, name, entries, to);
             if (name.Last < from) continue;
             var count = (int)(Math.Min(name.Last, to) - from + 1);

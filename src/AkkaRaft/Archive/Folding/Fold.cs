@@ -98,7 +98,7 @@ internal sealed class Fold(ActorSystem system, Props? props, IBackupStore store,
     {
         try
         {
-            var source = await store.Read(start.Name, cancellation).NoContext();
+            var source = await StoredFile.Open(store, start.Name, cancellation).NoContext();
             await using var closing = source.NoContext();
             if (source is FileStream local) return BackupFile.Open(local.Name, cancellation);
             var (path, length) = (Path.Combine(scratch, start.Name), start.Header.Snapshot.Length);

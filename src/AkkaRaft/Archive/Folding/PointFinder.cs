@@ -26,6 +26,9 @@ internal sealed class PointFinder(ArchiveCatalog catalog, string subject)
     public async Task<(Restorable Range, long Index)> Find(RaftRestorePoint point, CancellationToken cancellation)
     {
         List<Restorable> ranges = [.. catalog.Ranges.Where(one => one.Range.Chain == (point.Chain ?? one.Range.Chain))];
+        if (catalog.Unlisted.Count > 0 && point.Chain is null)
+            throw Refusal(point, "a folder that cannot be listed may have that point. Grant access to the folder, or "
+                + "name the chain (--chain)");
         if (point.Index is { } index) return AtIndex(point, ranges, index);
         if (point.Time is not { } time) return Latest(point, ranges);
         if (ranges.Count > 0 && Problems.Count == 0 && ranges.TrueForAll(one => one.Range.LastTime < time))
@@ -75,13 +78,19 @@ internal sealed class PointFinder(ArchiveCatalog catalog, string subject)
         if (point.Chain is null
             && (ranges.Exists(other => other != latest
                     && (other.Range.Last >= first || !Precedes(other.History, other.Range.LastTime)))
+                || catalog.UnusableBackups.Any(IsOfOtherLog)
                 || catalog.Runs.Any(other => other.Run.Last <= last.Value
                     ? !Precedes(other.History, other.Run.LastTime)
                     : other.History != latest.History))) throw Refusal(point, SeveralLogs);
+        if (catalog.Unlisted.Contains(latest.History)) throw Refusal(point, "the folder of its log cannot be listed");
         var end = catalog.LastIndexOf(latest.History, point.Chain);
         return end > last.Value
-            ? throw Refusal(point, $"the archive goes on to index {end}, but a file before that is missing or corrupt")
+            ? throw Refusal(point, $"the archive goes on to index {end}, but a file before that is missing, "
+                + "unreadable or corrupt")
             : (latest, last.Value);
+
+        // A backup of the same log has all entries that were committed before the backup began.
+        bool IsOfOtherLog(BackupName backup) => backup.Index < last.Value && backup.Time - time > MaxSkew;
 
         // Before format 5 a backup has no history.
         bool Precedes(ulong history, DateTimeOffset end) => (history == latest.History || history == 0) && end <= time;
