@@ -34,7 +34,7 @@ public sealed class RaftClient : IAsyncDisposable
     /// <summary>The longest timeout: 1 day. <see cref="Timeout.InfiniteTimeSpan"/> is allowed too.</summary>
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(1);
 
-    /// <summary>The default timeout of a backup: 1 hour.</summary>
+    /// <summary>How long a backup without a timeout may go without receiving any data: 1 hour.</summary>
     public static readonly TimeSpan DefaultBackupTimeout = TimeSpan.FromHours(1);
 
     // Weak, because a client need not be disposed of.
@@ -399,8 +399,8 @@ public sealed class RaftClient : IAsyncDisposable
     /// <param name="options">From which node, and whether a file may be overwritten.</param>
     /// <param name="progress">Receives the number of bytes transferred.</param>
     /// <param name="timeout">For the entire backup, including the wait for a leader and for unreachable nodes. After
-    /// <see cref="RaftClientSettings.RequestTimeout"/> without a reply, another node is asked. Default:
-    /// <see cref="DefaultBackupTimeout"/>, but a group that does not answer fails the backup early.</param>
+    /// <see cref="RaftClientSettings.RequestTimeout"/> without a reply, another node is asked. By default, the backup
+    /// fails after <see cref="DefaultBackupTimeout"/> without progress, or early if the group does not answer.</param>
     /// <param name="cancellationToken">Ends the backup; no partial file remains.</param>
     /// <returns>
     /// What was written. The task fails with <see cref="RaftBackupException"/>, or, if no leader answers, with

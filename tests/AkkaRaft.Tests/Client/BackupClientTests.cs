@@ -98,6 +98,36 @@ public sealed class BackupClientTests(ITestOutputHelper output) : ClientTestKit(
         FailureOf<NotLeaderException>(backup).Outcome.ShouldBe(RaftOutcome.NotApplied);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_backup_that_makes_progress_may_take_hours_unless_it_has_a_timeout(bool hasTimeout)
+    {
+        var (writing, written) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var slow = new AkkaRaft.Backups.SinkStream((bytes, _) =>
+            new ValueTask(bytes.Length == 1 && writing.TrySetResult() ? written.Task : Task.CompletedTask));
+        var backup = NewClientOf(leader: 1, term: 7).Backup(slow, timeout: hasTimeout ? TimeSpan.FromHours(1) : null);
+        TellWhoIsThere();
+        Tell(Ready(2, Next<BackupRequest>(2)) with { PieceBytes = 1 }, from: 2);
+        for (var piece = 0; piece < 4; piece++) Tell(Piece(2, Next<BackupChunkRequest>(2)), from: 2);
+        await writing.Task;
+
+        Pass(TimeSpan.FromHours(2));
+        written.SetResult();
+        var next = Next<BackupChunkRequest>(2);
+        Pass(Poll);
+        Tell(Piece(2, next), from: 2);
+
+        await Eventually.Holds("the backup's end", () =>
+        {
+            while (Node(2).HasMessages)
+            {
+                if (Node(2).ReceiveOne() is BackupChunkRequest asked) Tell(Piece(2, asked), from: 2);
+            }
+
+            return backup.IsCompleted;
+        });
+        backup.IsCompletedSuccessfully.ShouldBe(!hasTimeout);
+    }
+
     [Fact]
     public async Task A_backup_with_a_timeout_retries_an_unreachable_node_until_then()
     {

@@ -71,6 +71,7 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
             throw new ResyncFailedException($"A resync needs format {Formats.Tables}, and the group has format "
                 + $"{format}. Nothing was changed. Upgrade all members first.");
         var saved = await Backup(saveTo, new() { From = node }, null, timeout, cancellation).NoContext();
+        if (timeout is null) deadline = channel.DeadlineOf(RaftClient.DefaultBackupTimeout);
         // An unhealthy leader transfers its leadership by itself, if any node can take over.
         if (leader.Node == node && leader.Machine.Condition == RaftMachineCondition.Healthy
             && leader.Configuration!.Members.Any(member => member.Id != node && member.Role == RaftMemberRole.Voter))
@@ -103,7 +104,7 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
             if (sources.Count == 0)
             {
                 if (attempts > 0) await channel.Pause(run.Cancellation).NoContext();
-                var deadline = run.WaitsForNodes ? run.Deadline : channel.StepDeadline(run.Deadline);
+                var deadline = run.HasTimeout ? run.Deadline : channel.StepDeadline(run.Deadline);
                 var leader = await status.GetLeaderStatus(deadline, run.Cancellation).NoContext();
                 sources = Sources(leader, run.Options.From);
             }
@@ -129,7 +130,7 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
             catch (NodeUnreachableException silent)
             {
                 last = silent.Message;
-                if (run.WaitsForNodes) unreachable++;
+                if (run.HasTimeout) unreachable++;
             }
         }
 
@@ -192,6 +193,7 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
                 size = Math.Clamp(channel.Now - askedAt < TargetLatency ? size + 1 : size / 2, Window.Min, Window.Max);
                 if (chunk.IsGone) return null;
                 await writer.Add(chunk.Bytes, run.Cancellation).NoContext();
+                if (!run.HasTimeout) run.Deadline = channel.DeadlineOf(RaftClient.DefaultBackupTimeout);
                 run.Progress?.Report(new RaftBackupProgress(node, writer.Written, snapshot.Length));
             }
 
@@ -220,5 +222,9 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
 
     /// <summary>One call of Backup. It waits for unreachable nodes only if the caller has given a timeout.</summary>
     sealed record Run(RaftBackupOptions Options, IProgress<RaftBackupProgress>? Progress, TimeSpan Deadline,
-        bool WaitsForNodes, CancellationToken Cancellation);
+        bool HasTimeout, CancellationToken Cancellation)
+    {
+        /// <summary>Without a timeout, each chunk postpones it: a large state may take hours on a slow link.</summary>
+        public TimeSpan Deadline { get; set; } = Deadline;
+    }
 }
