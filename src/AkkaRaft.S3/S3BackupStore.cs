@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
-using Amazon.Runtime;
 using Amazon.S3;
-using Amazon.S3.Model;
 using AkkaRaft.Backups;
 
 namespace AkkaRaft.S3;
@@ -15,6 +13,7 @@ public sealed class S3BackupStore : IBackupStore
     readonly IAmazonS3 _client;
     readonly string _bucket;
     readonly string _prefix;
+    readonly S3Listing _listing;
 
     /// <summary>Creates a store on a client that the application has configured, and disposes of.</summary>
     /// <param name="client">It needs the rights to list, get, put and delete objects, and to abort uploads.</param>
@@ -26,6 +25,7 @@ public sealed class S3BackupStore : IBackupStore
         ArgumentException.ThrowIfNullOrWhiteSpace(bucket);
         ArgumentNullException.ThrowIfNull(prefix);
         (_client, _bucket, _prefix) = (client, bucket, prefix.Trim('/') is { Length: > 0 } folder ? $"{folder}/" : "");
+        _listing = new S3Listing(client, bucket, _prefix);
     }
 
     /// <inheritdoc />
@@ -34,7 +34,8 @@ public sealed class S3BackupStore : IBackupStore
     /// <summary>Opens a store, without accessing it.</summary>
     /// <remarks>
     /// The credentials are those of the environment variables <c>AWS_ACCESS_KEY_ID</c> and
-    /// <c>AWS_SECRET_ACCESS_KEY</c>. Only for AWS itself they may be missing; the SDK then finds a profile or a role.
+    /// <c>AWS_SECRET_ACCESS_KEY</c>. They may be missing for AWS itself, or if <c>AWS_WEB_IDENTITY_TOKEN_FILE</c> is
+    /// set; the SDK then finds a profile or a role.
     /// </remarks>
     /// <param name="location"><c>s3://bucket/prefix?region=eu-west-1</c> for AWS, or
     /// <c>s3://bucket/prefix?endpoint=https://host:port</c>. The variables <c>AWS_REGION</c> and
@@ -53,20 +54,7 @@ public sealed class S3BackupStore : IBackupStore
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(after);
-        var request = new ListObjectsV2Request
-        {
-            BucketName = _bucket, Prefix = _prefix + prefix, Delimiter = "/",
-            StartAfter = after.Length == 0 ? null : _prefix + after,
-        };
-        do
-        {
-            var page = await Call(() => _client.ListObjectsV2Async(request, cancellationToken), cancellationToken)
-                .NoContext();
-            var keys = (page.S3Objects ?? []).Select(file => file.Key).Concat(page.CommonPrefixes ?? []);
-            foreach (var key in keys.Order(StringComparer.Ordinal)) yield return key[_prefix.Length..];
-            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
-        }
-        while (request.ContinuationToken is not null);
+        await foreach (var name in _listing.Names(prefix, after, cancellationToken).NoContext()) yield return name;
     }
 
     /// <inheritdoc />
@@ -75,36 +63,41 @@ public sealed class S3BackupStore : IBackupStore
         ArgumentNullException.ThrowIfNull(write);
         var upload = new S3Upload(_client, _bucket, _prefix + name, cancellationToken);
         await using var closing = upload.NoContext();
-        await write(new SinkStream((bytes, _) => upload.Add(bytes))).NoContext();
+        await write(new SinkStream((bytes, _) => upload.Add(bytes)) { ExpectLength = upload.Expect }).NoContext();
         await upload.Complete().NoContext();
     }
 
     /// <inheritdoc />
-    public async Task<Stream> Read(string name, CancellationToken cancellationToken) => new S3Download(
-        await Call(() => _client.GetObjectAsync(_bucket, _prefix + name, cancellationToken), cancellationToken)
-            .NoContext());
-
-    /// <inheritdoc />
-    public Task Delete(string name, CancellationToken cancellationToken) =>
-        Call(() => _client.DeleteObjectAsync(_bucket, _prefix + name, cancellationToken), cancellationToken);
-
-    /// <summary>Turns the SDK's failures into those of an <see cref="IBackupStore"/>.</summary>
-    internal static async Task<T> Call<T>(Func<Task<T>> call, CancellationToken cancellation)
+    public async Task<Stream> Read(string name, CancellationToken cancellationToken)
     {
         try
         {
-            return await call().NoContext();
+            var response = await S3Call.Run(() => _client.GetObjectAsync(_bucket, _prefix + name, cancellationToken),
+                cancellationToken).NoContext();
+            // A copy tool may have given an object a wrong content type, but an object has an ETag.
+            if (!string.IsNullOrEmpty(response.ETag)
+                || response.Headers.ContentType?.StartsWith("text/html", StringComparison.OrdinalIgnoreCase) != true)
+                return new S3Download(response);
+            response.Dispose();
+            throw S3Call.NotS3("its response is a web page");
         }
-        catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
+        catch (FileNotFoundException missing)
         {
-            throw new FileNotFoundException(missing.Message, missing);
+            throw new FileNotFoundException($"There is no file {Location}{name}.", name, missing.InnerException);
         }
-        catch (Exception failure) when (!cancellation.IsCancellationRequested && failure is AmazonServiceException
-            or AmazonClientException or HttpRequestException or TimeoutException or OperationCanceledException)
+    }
+
+    /// <inheritdoc />
+    public async Task Delete(string name, CancellationToken cancellationToken)
+    {
+        try
         {
-            throw new IOException(failure is AmazonServiceException { ErrorCode: { Length: > 0 } code }
-                ? $"S3 answers {code}: {failure.Message}"
-                : $"S3 cannot be reached: {failure.Message}", failure);
+            await S3Call.Run(() => _client.DeleteObjectAsync(_bucket, _prefix + name, cancellationToken),
+                cancellationToken).NoContext();
+        }
+        catch (FileNotFoundException)
+        {
+            // AWS reports success for a missing object, but not every compatible server does.
         }
     }
 }

@@ -19,7 +19,7 @@ internal sealed class S3Download(GetObjectResponse response) : Stream
     {
         using var silence = new CancellationTokenSource(S3Location.Timeout, TimeProvider.System);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(silence.Token, cancellationToken);
-        return await S3BackupStore.Call(() => response.ResponseStream.ReadAsync(buffer, either.Token).AsTask(),
+        return await S3Call.Run(() => response.ResponseStream.ReadAsync(buffer, either.Token).AsTask(),
             cancellationToken).NoContext();
     }
 

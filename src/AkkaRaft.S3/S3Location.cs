@@ -44,7 +44,7 @@ internal sealed record S3Location(string Bucket, string Prefix, Uri? Endpoint, s
             ConnectTimeout = TimeSpan.FromSeconds(5),
             // The callers retry too, and report a failure meanwhile.
             MaxErrorRetry = 2,
-            // Many compatible servers reject the SDK's newer checksums. Each request has a signed SHA-256 instead.
+            // Many compatible servers reject the SDK's newer checksums. Each upload has a Content-MD5 instead.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
@@ -63,8 +63,11 @@ internal sealed record S3Location(string Bucket, string Prefix, Uri? Endpoint, s
             return new AmazonS3Client(variable("AWS_SESSION_TOKEN") is { Length: > 0 } token
                 ? new SessionAWSCredentials(key, secret, token)
                 : new BasicAWSCredentials(key, secret), config);
-        // The SDK would look for the role of the machine or pod, which another provider does not know.
-        return Endpoint is null ? new AmazonS3Client(config) : throw new FormatException(
-            $"S3 storage with an endpoint needs the environment variables {KeyVariable} and {SecretVariable}.");
+        // The SDK would look for the machine's role, which another provider does not know. A service account's token
+        // is an explicit choice, and AWS has endpoints of its own too, such as those in a VPC.
+        return Endpoint is null || variable("AWS_WEB_IDENTITY_TOKEN_FILE") is { Length: > 0 }
+            ? new AmazonS3Client(config)
+            : throw new FormatException(
+                $"S3 storage with an endpoint needs the environment variables {KeyVariable} and {SecretVariable}.");
     }
 }

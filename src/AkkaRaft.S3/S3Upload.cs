@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 
@@ -5,26 +7,36 @@ namespace AkkaRaft.S3;
 
 /// <summary>
 /// Uploads one object: in one request if it is small, and otherwise in parts, with one part in memory. The server
-/// verifies each request by the SHA-256 in its signature.
+/// verifies each request by its Content-MD5, without which a bucket with Object Lock refuses the upload.
 /// </summary>
 internal sealed class S3Upload(IAmazonS3 client, string bucket, string key, CancellationToken cancellation)
     : IAsyncDisposable
 {
-    /// <summary>Larger than a segment. Parts grow by this every 1,000, so the 10,000 of S3 hold 850 GiB.</summary>
+    /// <summary>The smallest part. It is larger than a segment.</summary>
     public const int PartBytes = 16 * 1024 * 1024;
+
+    const int MaxParts = 10_000;
 
     readonly MemoryStream _part = new();
     readonly List<PartETag> _parts = [];
     string? _uploadId;
+    int _partBytes = PartBytes;
 
-    int Limit => PartBytes * (1 + (_parts.Count / 1000));
+    /// <summary>
+    /// Chooses the size of the parts for an object of this length. They cannot grow during the upload, because
+    /// Cloudflare R2 requires the same size of all parts but the last.
+    /// </summary>
+    public void Expect(long length)
+    {
+        if (_parts.Count == 0) _partBytes = (int)Math.Clamp((length / MaxParts) + 1, _partBytes, Array.MaxLength);
+    }
 
     public async ValueTask Add(ReadOnlyMemory<byte> bytes)
     {
         while (!bytes.IsEmpty)
         {
-            if (_part.Length == Limit) await SendPart().NoContext();
-            var length = (int)Math.Min(bytes.Length, Limit - _part.Length);
+            if (_part.Length == _partBytes) await SendPart().NoContext();
+            var length = (int)Math.Min(bytes.Length, _partBytes - _part.Length);
             _part.Write(bytes.Span[..length]);
             bytes = bytes[length..];
         }
@@ -35,10 +47,12 @@ internal sealed class S3Upload(IAmazonS3 client, string bucket, string key, Canc
         if (_uploadId is null)
         {
             _part.Position = 0;
-            await Call(() => client.PutObjectAsync(new PutObjectRequest
+            var put = await Call(() => client.PutObjectAsync(new PutObjectRequest
             {
                 BucketName = bucket, Key = key, InputStream = _part, AutoCloseStream = false, UseChunkEncoding = false,
+                MD5Digest = Digest(),
             }, cancellation)).NoContext();
+            _ = Confirmed(put.ETag);
             return;
         }
 
@@ -59,17 +73,24 @@ internal sealed class S3Upload(IAmazonS3 client, string bucket, string key, Canc
 
     async Task SendPart()
     {
-        _uploadId ??= (await Call(() => client.InitiateMultipartUploadAsync(bucket, key, cancellation)).NoContext())
-            .UploadId;
+        _uploadId ??= Confirmed(
+            (await Call(() => client.InitiateMultipartUploadAsync(bucket, key, cancellation)).NoContext()).UploadId);
         _part.Position = 0;
         var sent = await Call(() => client.UploadPartAsync(new UploadPartRequest
         {
             BucketName = bucket, Key = key, UploadId = _uploadId, PartNumber = _parts.Count + 1, InputStream = _part,
-            UseChunkEncoding = false,
+            UseChunkEncoding = false, MD5Digest = Digest(),
         }, cancellation)).NoContext();
-        _parts.Add(new PartETag(_parts.Count + 1, sent.ETag));
+        _parts.Add(new PartETag(_parts.Count + 1, Confirmed(sent.ETag)));
         _part.SetLength(0);
     }
 
-    Task<T> Call<T>(Func<Task<T>> call) => S3BackupStore.Call(call, cancellation);
+    // A web server may answer 200 to any request, without storing anything.
+    static string Confirmed(string? receipt) =>
+        string.IsNullOrEmpty(receipt) ? throw S3Call.NotS3("its response does not confirm the upload") : receipt;
+
+    [SuppressMessage("Security", "CA5351", Justification = "The protocol prescribes MD5, only as a checksum.")]
+    string Digest() => Convert.ToBase64String(MD5.HashData(_part.GetBuffer().AsSpan(0, (int)_part.Length)));
+
+    Task<T> Call<T>(Func<Task<T>> call) => S3Call.Run(call, cancellation);
 }

@@ -13,7 +13,12 @@ internal sealed class BackupWriter(Stream stream, BackupHeader header) : IDispos
 
     public long Written { get; private set; }
 
-    public Task Begin(CancellationToken cancellation) => Write(BackupFormat.Prefix(header), cancellation);
+    public Task Begin(CancellationToken cancellation)
+    {
+        var prefix = BackupFormat.Prefix(header);
+        (stream as SinkStream)?.ExpectLength?.Invoke(prefix.Length + header.Snapshot.Length + BackupFormat.DigestBytes);
+        return Write(prefix, cancellation);
+    }
 
     public async Task Add(ReadOnlyMemory<byte> piece, CancellationToken cancellation)
     {

@@ -3,6 +3,9 @@ namespace AkkaRaft.Backups;
 /// <summary>A stream that passes its asynchronous writes to a function.</summary>
 internal sealed class SinkStream(Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> write) : Stream
 {
+    /// <summary>A writer that knows the length of the whole content announces it here, before it writes.</summary>
+    public Action<long>? ExpectLength { get; init; }
+
     public override bool CanRead => false;
 
     public override bool CanSeek => false;
