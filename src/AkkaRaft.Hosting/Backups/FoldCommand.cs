@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text.RegularExpressions;
 using Akka.Actor;
 
 namespace AkkaRaft.Hosting.Backups;
@@ -8,7 +9,7 @@ namespace AkkaRaft.Hosting.Backups;
 internal sealed record FoldSubject(RaftArchive Archive, ActorSystem System, Props? Machine, RaftSettings Settings);
 
 /// <summary>The command <c>fold</c>, of a service and of the tool.</summary>
-internal sealed class FoldCommand
+internal sealed partial class FoldCommand
 {
     const int Done = 0, Exists = 1, NothingWritten = 3;
 
@@ -72,12 +73,17 @@ internal sealed class FoldCommand
     {
         var text = argument.Tokens[0].Value;
         string[] formats = [.. from time in (string[])["HH:mm", "HH:mm:ss.FFFFFFF"]
-            from zone in (string[])["'Z'", "zzz"] select $"yyyy-MM-dd'T'{time}{zone}"];
-        if (DateTimeOffset.TryParseExact(text.Replace(' ', 'T'), formats, CultureInfo.InvariantCulture,
+            from zone in (string[])["'Z'", "'UTC'", "zzz", "zz"] select $"yyyy-MM-dd'T'{time}{zone}"];
+        var plain = Surplus().Replace(text.ToUpperInvariant(), "").Replace(' ', 'T').Replace(',', '.');
+        if (DateTimeOffset.TryParseExact(plain, formats, CultureInfo.InvariantCulture,
             DateTimeStyles.AssumeUniversal, out var parsed)) return parsed;
         argument.AddError($"\"{text}\" is not a time with a date and a zone, such as 2030-01-31T14:05:00Z.");
         return null;
     }
+
+    // Decimals beyond the seven that .NET reads, and a space before the zone.
+    [GeneratedRegex("(?<=[.,][0-9]{7})[0-9]+| (?=[-+ZU])")]
+    private static partial Regex Surplus();
 
     async Task<int> Run(ParseResult result, Func<ParseResult, Task<FoldSubject>> open, CancellationToken cancellation)
     {

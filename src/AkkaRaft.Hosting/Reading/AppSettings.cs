@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using AkkaRaft.Hosting.Backups;
 using AkkaRaft.Settings;
 using Microsoft.Extensions.Configuration;
 
@@ -7,6 +8,9 @@ namespace AkkaRaft.Hosting.Reading;
 /// <summary>Converts a service's configuration to HOCON for the command-line tool, which cannot run it.</summary>
 internal static class AppSettings
 {
+    /// <summary>The block with each group's <c>Backup:Folder</c>, which <c>akka.raft</c> does not have.</summary>
+    public const string BackupFolders = "akkaraft-backup-folders";
+
     const string UsualSection = "Raft";
 
     /// <summary>
@@ -35,7 +39,21 @@ internal static class AppSettings
                 hocon = hocon.WithFallback(block.ToConfig());
         }
 
-        return hocon;
+        return hocon.WithFallback(BackupFoldersOf(sections.Where(section => !IsOfClient(section))));
+    }
+
+    static Config BackupFoldersOf(IEnumerable<IConfigurationSection> nodes)
+    {
+        var block = new HoconBlock();
+        // In reverse, so that the first section wins if several name no group.
+        foreach (var options in nodes.Reverse().Select(section => Read(section, OptionKeys.OfNode)))
+        {
+            if (options.ValuesOf(OptionScope.Host) is var host && host.HasPath(BackupSchedule.FolderKey))
+                block.Set([BackupFolders, options.Values.GetString(SettingKeys.GroupId, "default")],
+                    host.GetValue(BackupSchedule.FolderKey));
+        }
+
+        return block.ToConfig();
     }
 
     static IEnumerable<IConfigurationSection> SectionsOf(IConfiguration parent) => parent.GetChildren()

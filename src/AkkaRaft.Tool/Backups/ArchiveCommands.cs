@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Akka.Actor;
 using Akka.Event;
 using AkkaRaft.Coordination;
@@ -18,27 +19,24 @@ internal static class ArchiveCommands
     public static bool IsArchive(string path) => BackupStore.IsUrl(path) || (Directory.Exists(path)
         && !Directory.Exists(Storage.LogStorage.FolderIn(path)) && Directory.EnumerateFiles(path, "*+*.backup").Any());
 
-    /// <exception cref="FormatException">The location is invalid.</exception>
-    public static Task<RaftArchive> Open(string location, string? cluster, string? group) => RaftArchive.Open(
-        BackupStore.Open(location), cluster is null ? null : new ClusterId(cluster),
-        group is null ? null : new GroupId(group));
-
     static Command List()
     {
         var options = new FoldCommand();
-        var location = new Argument<string>("location") { Description = options.Archive.Description };
+        var location = new Argument<string?>("location")
+            { Description = options.Archive.Description + ArchiveLocation.Default, Arity = ArgumentArity.ZeroOrOne };
         var command = new Command("archive", "Lists the ranges that scheduled backups and their log archive can "
             + "restore. It reads only a few files: a fold verifies all that it uses. Exit code 1 if there is no range, "
-            + "or a file is found to be missing or corrupt.")
+            + "or a file is found to be missing, unreadable or corrupt.")
         {
             location, options.Cluster, options.Group,
         };
+        AddSettings(command, options, result => result.GetResult(location) is { Tokens.Count: > 0 });
         command.SetAction(async (result, _) =>
         {
             try
             {
-                var archive = await Open(result.GetRequiredValue(location), result.GetValue(options.Cluster),
-                    result.GetValue(options.Group));
+                var archive = await ArchiveLocation.Open(result, result.GetValue(location),
+                    result.GetValue(options.Cluster), result.GetValue(options.Group));
                 foreach (var problem in archive.Problems) StderrLogger.Say(problem);
                 return StandardOutput.WriteLine($"{archive}",
                     archive.Problems.Count == 0 ? ExitCodes.Done : ExitCodes.DataSaysNo);
@@ -59,11 +57,11 @@ internal static class ArchiveCommands
         var kind = new Option<string?>("--machine")
             { Description = "The state machine of the group. [default: the group's name]" };
         kind.AcceptOnlyFromAmong(OfCoordination, OfPersistence);
-        fold.Archive.Required = true;
+        fold.Archive.Description += ArchiveLocation.Default;
         var command = fold.Create(async result =>
         {
-            var archive = await Open(result.GetRequiredValue(fold.Archive)!, result.GetValue(fold.Cluster),
-                result.GetValue(fold.Group));
+            var archive = await ArchiveLocation.Open(result, result.GetValue(fold.Archive),
+                result.GetValue(fold.Cluster), result.GetValue(fold.Group));
             var machine = result.GetValue(kind) ?? archive.Group.Value;
             return new FoldSubject(archive, ActorSystem.Create(app.Name, ProgramHocon.Offline(LogLevel.ErrorLevel)),
                 PropsOf(machine), RaftSettings.Default.WithTableStore(
@@ -72,7 +70,17 @@ internal static class ArchiveCommands
         command.Description += " The tool has the state machines of AkkaRaft.Coordination and AkkaRaft.Persistence. "
             + "For your own, run the service with these arguments after the word akkaraft.";
         command.Add(kind);
+        AddSettings(command, fold, result => result.GetResult(fold.Archive) is not null);
         return command;
+    }
+
+    static void AddSettings(Command command, FoldCommand options, Predicate<CommandResult> namesLocation)
+    {
+        command.Add(ArchiveLocation.ConfigOption());
+        command.Validators.Add(result =>
+        {
+            if (!namesLocation(result)) ArchiveLocation.RequireInSettings(result, options.Group);
+        });
     }
 
     static Props? PropsOf(string machine) => machine switch

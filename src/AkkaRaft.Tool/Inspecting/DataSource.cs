@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 
 namespace AkkaRaft.Tool;
 
@@ -13,6 +14,9 @@ internal sealed class DataSource(OperatorProgram app)
             + "(akka.raft.data-dir), or a backup file.",
         Arity = ArgumentArity.ZeroOrOne,
     };
+
+    readonly Option<bool> _archive = new("--archive")
+        { Description = "Read the log archive. Without a path, it is at Backup:Folder of the service's settings." };
 
     /// <returns>False for a negative result.</returns>
     public delegate Task<bool> Printer<in T>(ParseResult result, T source, StreamWriter output);
@@ -61,35 +65,40 @@ internal sealed class DataSource(OperatorProgram app)
     {
         if (ofArchive is not null) _path.Description += " Or the folder or s3:// location of a log archive.";
         command.Add(_path);
+        if (ofArchive is not null && app.ServesAnyGroup) command.Add(_archive);
         command.Add(Json);
         command.Add(Raw);
-        _client.AddTo(command, asksNobody: result => result.GetValue(_path) is not null);
+        _client.AddTo(command, asksNobody: IsOffline);
         if (!app.ServesAnyGroup) command.Add(_client.Group);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(_path) is { } path
-                && (_client.NamesPeers(result) || (_client.NamedCluster(result) is not null && !IsArchive(path))))
+            if (!IsOffline(result)) return;
+            if (_client.NamesPeers(result) || (_client.NamedCluster(result) is not null && !IsArchive(result)))
                 result.AddError("Give either a path, or the options of a running group.");
+            else if (result.GetValue(_path) is null) ArchiveLocation.RequireInSettings(result, _client.Group);
         });
-        command.SetAction((result, _) => result.GetValue(_path) is { } path ? Read(result, path)
+        command.SetAction((result, _) => IsOffline(result.CommandResult) ? Read(result, result.GetValue(_path))
             : ReplicaCommands.Run(app, _client.Read(result),
                 (client, _) => Print(output => ofRunning(result, client.Inspector, output))));
 
-        bool IsArchive(string path) => ofArchive is not null && ArchiveCommands.IsArchive(path);
+        bool IsOffline(CommandResult result) => result.GetValue(_path) is not null || result.GetValue(_archive);
 
-        async Task<int> Read(ParseResult result, string path)
+        bool IsArchive(CommandResult result) =>
+            result.GetValue(_archive) || (ofArchive is not null && ArchiveCommands.IsArchive(result.GetValue(_path)!));
+
+        async Task<int> Read(ParseResult result, string? path)
         {
             var group = result.GetValue(_client.Group);
             try
             {
-                if (IsArchive(path))
+                if (IsArchive(result.CommandResult))
                 {
-                    var archive = await ArchiveCommands.Open(path, _client.NamedCluster(result.CommandResult),
+                    var archive = await ArchiveLocation.Open(result, path, _client.NamedCluster(result.CommandResult),
                         group?.Value);
                     return await Print(output => ofArchive!(result, archive, output));
                 }
 
-                using var data = RaftStoredData.Open(path, group);
+                using var data = RaftStoredData.Open(path!, group);
                 return await Print(output => ofStored(result, data, output));
             }
             catch (Exception refused) when (refused is RaftStorageException or RaftBackupException or ArgumentException

@@ -11,10 +11,13 @@ internal static class StoredText
 
     static string TimeOf(RaftStoredEntry entry) => RaftArchiveRange.TextOf(entry.Time);
 
-    public static string TextOf(RaftStoredEntry entry)
+    public static string TextOf(RaftStoredEntry entry, bool listsWrites = true, WriteFilter? filter = null,
+        LogIndex? original = null)
     {
-        var (content, writes) = entry.IsTransaction ? TransactionLines.Of(entry.Json) : ($"  {entry.Json}", "");
+        var (content, writes) = entry.IsTransaction ? TransactionLines.Of(entry.Json, listsWrites, filter)
+            : ($"  {entry.Json}", "");
         return $"{entry.Id.Index}  term {entry.Id.Term}  {TimeOf(entry)}  {entry.Type ?? entry.Kind}{content}"
+            + (original is null ? "" : $"  repeats: {original}")
             + (entry.Failure is { } failure ? $"  failed: {Quoted(failure)}" : "") + writes;
     }
 
@@ -22,10 +25,13 @@ internal static class StoredText
         : row.Key == "null" ? $"{row.Table}  {row.Value}"
         : $"{row.Table}  {row.Key}  {row.Value}";
 
-    public static string JsonOf(RaftStoredEntry entry) =>
+    public static string JsonOf(RaftStoredEntry entry) => JsonOf(entry, null);
+
+    public static string JsonOf(RaftStoredEntry entry, LogIndex? original) =>
         $"{{\"index\":{entry.Id.Index},\"term\":{entry.Id.Term},\"time\":\"{TimeOf(entry)}\","
         + $"\"kind\":\"{entry.Kind}\",\"type\":{Quoted(entry.Type)},\"session\":{Quoted(entry.Session)},"
         + $"\"failure\":{Quoted(entry.Failure)},{(entry.IsTransaction ? "\"transaction\":true," : "")}"
+        + (original is null ? "" : $"\"repeats\":{original},")
         + $"\"value\":{entry.Json}}}";
 
     public static string JsonOf(RaftStoredRow row) =>
