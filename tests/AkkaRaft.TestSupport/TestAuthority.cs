@@ -40,18 +40,18 @@ internal sealed class TestAuthority : IDisposable
 
     /// <summary>Writes <c>name.crt</c> and <c>name.key</c>. The default <paramref name="end"/> is in a month.</summary>
     public TestCertificate Issue(string name, string host = "127.0.0.1", DateTimeOffset? end = null,
-        string? password = null, string? onlyFor = null, string[]? roles = null)
+        string? password = null, string? onlyFor = null, string[]? roles = null, DateTimeOffset? start = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
-        else names.AddDnsName(host);
+        else Array.ForEach(host.Split(','), names.AddDnsName);
         foreach (var role in roles ?? []) names.AddUri(new Uri($"akkaraft:{role}"));
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
             onlyFor is null ? [new Oid(ServerAuth), new Oid(ClientAuth)] : [new Oid(onlyFor)], critical: false));
-        using var issued = request.Create(_certificate, DateTimeOffset.UtcNow.AddDays(-100),
+        using var issued = request.Create(_certificate, start ?? DateTimeOffset.UtcNow.AddDays(-100),
             end ?? DateTimeOffset.UtcNow.AddDays(30), RandomNumberGenerator.GetBytes(SerialBytes));
 
         var files = new TestCertificate(Path.Combine(_folder, $"{name}.crt"), Path.Combine(_folder, $"{name}.key"));

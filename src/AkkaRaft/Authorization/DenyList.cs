@@ -21,11 +21,15 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
     public static string KeyOf(X509Certificate2 certificate) =>
         $"key-sha256:{Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()))}";
 
-    public static DenyList Read(string path)
+    string? Text { get; init; }
+
+    /// <summary>Reads the file. It returns <paramref name="previous"/> if that was read from the same text.</summary>
+    public static DenyList Read(string path, DenyList? previous = null)
     {
         try
         {
-            return Parse(File.ReadAllText(path));
+            var file = PemFile.Read(path);
+            return previous is not null && previous.Text == file.Text ? previous : Parse(file);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
@@ -33,41 +37,61 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
         }
     }
 
-    static DenyList Parse(string text)
+    static DenyList Parse(PemFile file)
     {
-        var list = Empty;
-        foreach (var entry in Entries().Matches(text).Where(entry => entry.Value[0] != '#'))
+        var blocks = file.Blocks.Select(block => (Block: block, Certificate: block.ReadCertificate(out _))).ToList();
+        var certificates = blocks.Select(one => one.Certificate).OfType<X509Certificate2>().ToList();
+        var keys = certificates.Select(KeyOf).ToHashSet();
+        var position = 0;
+        int? mistake = null;
+        foreach (var (block, certificate) in blocks)
         {
-            using var certificate = entry.Value[0] == '-' ? CertificateIn(entry.Value) : null;
-            var key = entry.Groups["key"].Success ? $"key-sha256:{entry.Groups["key"].Value.ToLowerInvariant()}"
-                : certificate is null ? null : KeyOf(certificate);
-            if (certificate is not null && PeerIdentity.IsAuthority(certificate))
-                list = list with { HasAuthority = true };
-            if (key is not null) list = list with { Keys = list.Keys.Add(key) };
-            else if (list.Problem is null)
-                list = list with
-                {
-                    Problem = $"Line {text.AsSpan(0, entry.Index).Count('\n') + 1} is neither a PEM certificate nor "
-                        + "key-sha256:HEX, as akkaraft certs explain prints it.",
-                };
+            // A file with a certificate may have its key too. Any other block stays in the text, where it is a mistake
+            // unless it is commented out.
+            if (certificate is null && !block.IsParameters
+                && !(block.IsKey && certificates.Any(one => IsKeyOf(one, block)))) continue;
+            ReadEntries(block.Start, mayDescribe: true);
+            position = block.End;
         }
 
+        ReadEntries(file.Text.Length, mayDescribe: false);
+        var list = new DenyList([.. keys], mistake is not { } at ? null : $"Line {file.LineAt(at)} is neither a PEM "
+            + "certificate nor key-sha256:HEX, as akkaraft certs explain prints it.")
+            { HasAuthority = certificates.Any(PeerIdentity.IsAuthority), Text = file.Text };
+        certificates.ForEach(certificate => certificate.Dispose());
         return list;
+
+        // Any text may describe the block that follows it. But what looks like a mistyped entry is reported even there,
+        // because its author believes that a certificate is denied.
+        void ReadEntries(int end, bool mayDescribe)
+        {
+            foreach (var entry in Entries().Matches(file.Text[position..end]).Where(entry => entry.Value[0] != '#'))
+            {
+                if (entry.Groups["key"].Success) keys.Add($"key-sha256:{entry.Groups["key"].Value.ToLowerInvariant()}");
+                else if (!mayDescribe || MistypedEntry().IsMatch(file.Text, position + entry.Index))
+                    mistake ??= position + entry.Index;
+            }
+        }
     }
 
-    static X509Certificate2? CertificateIn(string pem)
+    static bool IsKeyOf(X509Certificate2 certificate, PemBlock key)
     {
         try
         {
-            return X509Certificate2.CreateFromPem(pem);
+            key.AsKeyOf(certificate, password: "").Dispose();
+            return true;
         }
         catch (CryptographicException)
         {
-            return null;
+            return false;
         }
     }
 
-    [GeneratedRegex(@"#[^\r\n]*|-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----"
-        + @"|(key +)?key-sha256:(?<key>[0-9a-fA-F]{64})(?![0-9a-fA-F])|[^\s#]+")]
+    [GeneratedRegex(@"#.*|(key[^\S\n]+)?key-sha256:(?<key>[0-9a-f]{64})(?![0-9a-f])|[^\s#]+", RegexOptions.IgnoreCase)]
     private static partial Regex Entries();
+
+    // A broken key, the remains of a block or of a crash, or a line that begins with a hash or a fingerprint.
+    [GeneratedRegex(@"\G(\S*(key-?sha|--BEGIN|--END|\x00)|^(sha-?256:)?[0-9a-f:]{40})",
+        RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+    private static partial Regex MistypedEntry();
 }

@@ -6,7 +6,7 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.Authorization;
 
 /// <summary>Assigns a role to a certificate that does not carry one.</summary>
-internal sealed record SubjectRole(CertificateRole Role, string Subject)
+internal sealed record SubjectRole(CertificateRole Role, string Subject, SubjectName Name)
 {
     /// <exception cref="FormatException">The text is not <c>ROLE=SUBJECT</c>.</exception>
     public static SubjectRole Parse(string text)
@@ -14,10 +14,9 @@ internal sealed record SubjectRole(CertificateRole Role, string Subject)
         try
         {
             if (text.Split('=', 2, StringSplitOptions.TrimEntries) is [var role, { Length: > 0 } subject])
-                return new(CertificateRole.Parse(role),
-                    new X500DistinguishedName(subject.Replace(" = ", "=", StringComparison.Ordinal)).Name);
+                return new(CertificateRole.Parse(role), subject, SubjectName.Parse(subject));
         }
-        catch (CryptographicException)
+        catch (Exception malformed) when (malformed is CryptographicException or AsnContentException)
         {
             // Reported below.
         }
@@ -25,9 +24,7 @@ internal sealed record SubjectRole(CertificateRole Role, string Subject)
         throw new FormatException($"\"{text}\" is not ROLE=SUBJECT, such as \"node=CN=node1, O=Example\".");
     }
 
-    /// <summary>OpenSSL prints the parts of a subject in the reverse of .NET's order; both are accepted.</summary>
-    public bool Names(X509Certificate2 certificate) =>
-        Subject == certificate.Subject || Subject == certificate.SubjectName.Decode(X500DistinguishedNameFlags.None);
+    public bool Names(X509Certificate2 certificate) => Name == SubjectName.Of(certificate.SubjectName);
 }
 
 /// <summary>Who holds a certificate, and what it may do.</summary>
@@ -43,6 +40,9 @@ internal sealed record PeerIdentity(string Subject, string Key, CertificateRole?
 
     /// <summary>Whether the role limits it. One without a role is either refused or unrestricted.</summary>
     public bool IsRestricted => Role is { IsNode: false };
+
+    /// <summary>The keys of the configured CAs in the chain with which a handshake has accepted the peer.</summary>
+    public ImmutableHashSet<string> AuthorityKeys { get; init; } = [];
 
     /// <summary>Reads a certificate that need not be trustworthy.</summary>
     /// <param name="certificate">The certificate.</param>

@@ -43,6 +43,10 @@ internal static class RaftMeter
         () => Authorization.DenialCounts.All, "{denial}",
         "Messages and connections that a certificate's role or the deny list does not allow.");
 
+    public static readonly ObservableGauge<double> CertificateTimeLeft = Meter.CreateObservableGauge(
+        "akkaraft.certificate.time_left", () => Transport.CertificateWatch.TimeLeft, "s",
+        "Time until a TLS certificate in use, or its certificate authority, expires; negative afterwards.");
+
     // Observable: it starts at zero, so that an alert sees the first failure.
     public static readonly ObservableCounter<long> Failed = Meter.CreateObservableCounter<long>(
         "akkaraft.commands.failed", () => OfAll(node => node.FailedCommands), "{command}",

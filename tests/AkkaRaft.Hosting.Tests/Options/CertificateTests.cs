@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using AkkaRaft.Hosting.Tests.Groups;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace AkkaRaft.Hosting.Tests.Options;
 
@@ -65,6 +66,24 @@ public sealed class CertificateTests : HostedTest
         refusal.ShouldContain("\"CN=branch\", an intermediate");
         refusal.ShouldContain("\"CN=company\"");
         refusal.ShouldNotContain("Make a new one");
+    }
+
+    [Fact]
+    public async Task An_expiring_certificate_degrades_the_health_until_its_renewal_and_the_node_stays_ready()
+    {
+        using var authority = new TestAuthority(App.Folder, "company");
+        var host = Node(authority.Issue("node", end: DateTimeOffset.UtcNow.AddDays(3)), authority, hasPeer: false);
+        await host.StartAsync();
+        Task<HealthReport> Check(params string[] tags) => host.Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(check => check.Tags.Overlaps(tags));
+
+        await Eventually.Holds("ready", () => Check("ready", "live"), all => all.Status == HealthStatus.Healthy);
+        var tls = (await Check("tls")).Entries.ShouldHaveSingleItem().Value;
+        tls.Status.ShouldBe(HealthStatus.Degraded);
+        tls.Description.ShouldNotBeNull().ShouldContain("expires in 3 days");
+
+        authority.Issue("node");
+        await Eventually.Holds("renewed", () => Check("tls"), all => all.Status == HealthStatus.Healthy);
     }
 
     Task Warns(params string[] parts) =>

@@ -1,4 +1,5 @@
 using AkkaRaft.Tests.Groups;
+using AkkaRaft.Tests.Transport;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 
@@ -15,6 +16,7 @@ public sealed class BusyGroup : IAsyncLifetime
     const string Name = "busy";
 
     readonly int _port = FreePort.Next();
+    readonly TlsSystems _tls = new();
     MeterProvider? _prometheus;
     AkkaRaft.Metrics.BackupMetrics? _backups;
 
@@ -27,6 +29,7 @@ public sealed class BusyGroup : IAsyncLifetime
         Collector = new Collector(Name);
         _prometheus = Sdk.CreateMeterProviderBuilder().AddMeter("AkkaRaft")
             .AddPrometheusHttpListener(options => options.Port = _port).Build();
+        _tls.Start(_tls.Hocon(_tls.Authority.Issue(Name)));
         foreach (var node in new[] { 1, 2, 3 })
             Nodes.Start(node, settings => settings.WithSnapshotEntries(20).WithSnapshotTrailingEntries(10));
         foreach (var node in Nodes.Groups.Values) await node.WhenReady.WaitAsync(Patience);
@@ -43,6 +46,7 @@ public sealed class BusyGroup : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await Nodes.DisposeAsync();
+        await _tls.DisposeAsync();
         Collector.Dispose();
         _backups?.Dispose();
         _prometheus?.Dispose();

@@ -18,6 +18,7 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
         "akkaraft_archive_lag_seconds gauge",
         "akkaraft_backup_age_seconds gauge",
         "akkaraft_backup_overdue_seconds gauge",
+        "akkaraft_certificate_time_left_seconds gauge",
         "akkaraft_client_operation_duration_seconds histogram",
         "akkaraft_commands_failed_total counter",
         "akkaraft_commit_duration_seconds histogram",

@@ -115,6 +115,22 @@ internal sealed class AccessControl(
         foreach (var guard in _open.Keys) CloseIfDenied(guard, list);
     }
 
+    /// <summary>Closes each connection that was accepted because of a CA which is no longer trusted.</summary>
+    /// <remarks>
+    /// The chains are not validated again. That would also close the connections of expired certificates, and so turn
+    /// a missed renewal into an outage of the whole group.
+    /// </remarks>
+    public void ApplyAuthorities(ImmutableHashSet<string> trustedKeys)
+    {
+        foreach (var guard in _open.Keys.Where(guard => !trustedKeys.IsSupersetOf(guard.Identity.AuthorityKeys)))
+        {
+            guard.Close("its certificate authority is no longer trusted");
+            _denials.Warn($"A connection is closed: the certificate {guard.Identity} is from a CA that was removed "
+                + $"from {TlsSettings.AuthorityKey} = {SettingText.Of(settings.Authority)}. A peer that has a new "
+                + "certificate reconnects by itself.");
+        }
+    }
+
     public void Report(PeerIdentity peer, string what)
     {
         DenialCounts.Add(peer, Mode);

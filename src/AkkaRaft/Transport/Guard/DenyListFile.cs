@@ -12,6 +12,7 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
 
     readonly Lock _reading = new();
     ImmutableHashSet<string>? _lastPeriodic;
+    DenyList? _lastRead;
     volatile DenyList _current = DenyList.Empty;
 
     public DenyList Current => _current;
@@ -20,13 +21,8 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
     public static DenyListFile Open(string path, PeerIdentity own, ILoggingAdapter log)
     {
         var list = path.Length == 0 ? DenyList.Empty : DenyList.Read(path);
-        var problem = list.Problem ?? (list.Keys.Contains(own.Key)
-            ? $"It denies this system's own certificate {own}. Issue a new one."
-            : null);
-        if (problem is not null)
-            throw new RaftSettingsException(
-                TlsSettings.Refusal, [$"{TlsSettings.DenyListKey} = {SettingText.Of(path)}: {problem}"]);
-        var file = new DenyListFile(path, log) { _current = list };
+        var file = new DenyListFile(path, log) { _current = list, _lastRead = list };
+        if (file.WhyNoStart(own) is { } problem) throw new RaftSettingsException(TlsSettings.Refusal, [problem]);
         if (list.HasAuthority) file.Warn(OfAuthority);
         return file;
     }
@@ -40,17 +36,28 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
         if (path.Length == 0) return _current;
         lock (_reading)
         {
-            var read = DenyList.Read(path);
+            var read = _lastRead = DenyList.Read(path, _lastRead);
             var isStable = mayRemove && read.Problem is null && _lastPeriodic?.SetEquals(read.Keys) == true;
             if (mayRemove) _lastPeriodic = read.Problem is null ? read.Keys : null;
             if (!isStable) read = read with { Keys = read.Keys.Union(_current.Keys) };
-            if (read.Problem is not null && read.Problem != _current.Problem)
-                Warn($"{read.Problem} Until that is corrected, no key is removed from the list.");
             if (read.HasAuthority && !_current.HasAuthority) Warn(OfAuthority);
             if (!read.Keys.SetEquals(_current.Keys))
                 log.Info("The deny list was read again: it has {0} keys.", read.Keys.Count);
             return _current = read;
         }
+    }
+
+    /// <summary>What is wrong with the list for the holder of <paramref name="own"/>; null if nothing is.</summary>
+    public TlsFinding? Finding(PeerIdentity own) => WhyNoStart(own) is not { } problem ? null
+        : TlsFinding.Of($"{problem} Until that is corrected, this system cannot restart"
+            + (_current.Problem is null ? "." : ", and no key is removed from the list."));
+
+    string? WhyNoStart(PeerIdentity own)
+    {
+        var problem = _current.Problem ?? (_current.Keys.Contains(own.Key)
+            ? $"It denies this system's own certificate {own}. Issue a new one."
+            : null);
+        return problem is null ? null : $"{TlsSettings.DenyListKey} = {SettingText.Of(path)}: {problem}";
     }
 
     void Warn(string what) => log.Warning("{0} = {1}: {2}", TlsSettings.DenyListKey, SettingText.Of(path), what);

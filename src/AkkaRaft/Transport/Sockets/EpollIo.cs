@@ -41,14 +41,14 @@ internal sealed class EpollIo : ISocketIo, IWorkSource
         _ownsThreads = true;
     }
 
-    public async Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout)
+    public async Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout, CancellationToken cancellation)
     {
         var answered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         if (IsConnectedAtOnce(socket, to)) return;
         var id = Add(socket, _ => answered.TrySetResult());
         try
         {
-            await answered.Task.WaitAsync(timeout).ConfigureAwait(false);
+            await answered.Task.WaitAsync(timeout, cancellation).ConfigureAwait(false);
             if (socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is int and not 0 and var error)
                 throw new SocketException(error);
         }

@@ -8,7 +8,7 @@ internal interface ISocketIo : IDisposable
 {
     /// <exception cref="SocketException">The connection failed.</exception>
     /// <exception cref="TimeoutException">The connection was not established in time.</exception>
-    Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout);
+    Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Registers a new connection.</summary>
     void Open(SocketHandle handle);

@@ -10,7 +10,8 @@ internal sealed class RuntimeIo : ISocketIo
 {
     const int BufferBytes = 64 * 1024;
 
-    public Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout) => socket.ConnectAsync(to).WaitAsync(timeout);
+    public Task Connect(Socket socket, IPEndPoint to, TimeSpan timeout, CancellationToken cancellation) =>
+        socket.ConnectAsync(to, CancellationToken.None).AsTask().WaitAsync(timeout, cancellation);
 
     public void Open(SocketHandle handle)
     {

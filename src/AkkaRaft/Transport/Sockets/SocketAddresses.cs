@@ -34,10 +34,14 @@ internal static class SocketAddresses
 
     public static Address ToAkka(string system, EndPoint? socket)
     {
-        var end = (IPEndPoint)socket!;
+        var end = Required(socket);
         var address = end.Address.IsIPv4MappedToIPv6 ? end.Address.MapToIPv4() : end.Address;
         return ToAkka(system, address.ToString(), end.Port);
     }
+
+    /// <exception cref="SocketException">The socket has no endpoint, because its peer has reset it.</exception>
+    public static IPEndPoint Required(EndPoint? socket) =>
+        socket as IPEndPoint ?? throw new SocketException((int)SocketError.ConnectionReset);
 
     static bool IsLinkLocal(IPAddress address) =>
         address.IsIPv6LinkLocal || (address.AddressFamily == AddressFamily.InterNetwork

@@ -48,12 +48,15 @@ internal sealed class SocketHandle : AssociationHandle
         _batch = new FrameWriter(transport.Settings.IsBigEndian);
         _shutdownNotice = new ShutdownNotice(transport.System);
         Socket = socket;
+        OpenedAt = transport.Now;
         ReadHandlerSource.Task.ContinueWith(Begin, CancellationToken.None,
             TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.OnlyOnRanToCompletion,
             TaskScheduler.Default);
     }
 
     public Socket Socket { get; }
+
+    public long OpenedAt { get; }
 
     /// <summary>The connection's id in <see cref="ISocketIo"/>.</summary>
     public long IoId { get; set; }
@@ -262,7 +265,7 @@ internal sealed class SocketHandle : AssociationHandle
         {
             Abort($"{broken.Message}, and {SocketSettings.Section}.{SocketSettings.FrameKey} is "
                 + $"{SettingText.OfBytes(Settings.MaxFrame)} here. It must be the same on all nodes and clients. Or "
-                + "this is not an ActorSystem, or one with TLS.");
+                + "this is not an ActorSystem, or one with TLS.", kind: nameof(InvalidDataException));
         }
         catch (Exception failed)
         {
@@ -323,10 +326,12 @@ internal sealed class SocketHandle : AssociationHandle
         });
     }
 
-    void Abort(string why)
+    void Abort(string why, string? kind = null)
     {
-        _transport.Log.Warning("{0}",
-            $"The connection with {RemoteAddress.Host}:{RemoteAddress.Port} is closed: {why}");
+        // Each probe of a monitor comes from another port.
+        var peer = IsInbound ? RemoteAddress.Host : $"{RemoteAddress}";
+        _transport.Aborts.Warn($"The connection with {RemoteAddress.Host}:{RemoteAddress.Port} is closed: {why}",
+            key: $"{peer} {kind ?? why}");
         End(DisassociateInfo.Unknown);
     }
 

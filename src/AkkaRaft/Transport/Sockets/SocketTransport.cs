@@ -27,6 +27,9 @@ internal sealed class SocketTransport : AkkaTransport
 
     static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A reachable host answers a connect within this time, even if the first SYN is lost.</summary>
+    static readonly TimeSpan SlowConnect = TimeSpan.FromSeconds(2);
+
     readonly TaskCompletionSource<IAssociationEventListener> _listener =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly HashSet<SocketHandle> _handles = new(ReferenceEqualityComparer.Instance);
@@ -46,6 +49,7 @@ internal sealed class SocketTransport : AkkaTransport
         Log = Logging.GetLogger(system, typeof(SocketTransport));
         _time = RaftSetup.Of((ExtendedActorSystem)system).TimeProvider;
         _refusals = new RefusalLog(Log, _time);
+        Aborts = new RefusalLog(Log, _time);
         // Lazy, so that Listen reports invalid settings.
         _settings = new Lazy<SocketSettings>(() => SocketSettings.Create(config));
         FlushWait = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
@@ -59,6 +63,9 @@ internal sealed class SocketTransport : AkkaTransport
     public SocketSettings Settings => _settings.Value;
 
     public ILoggingAdapter Log { get; }
+
+    /// <summary>Logs why connections are closed. It has its own limit, so that a scan hides no other warning.</summary>
+    public RefusalLog Aborts { get; }
 
     public ISocketIo Io => _io ?? throw new InvalidOperationException("The transport does not listen yet.");
 
@@ -187,13 +194,40 @@ internal sealed class SocketTransport : AkkaTransport
         var socket = NewSocket(endpoint.AddressFamily);
         try
         {
-            await Io.Connect(socket, SocketAddresses.ConnectTarget(endpoint), timeout).ConfigureAwait(false);
+            await ConnectOrYield(socket, SocketAddresses.ConnectTarget(endpoint), timeout).ConfigureAwait(false);
             return Open(socket, remote, isInbound: false);
         }
         catch
         {
             socket.Dispose();
             throw;
+        }
+    }
+
+    // Akka.Remote holds back a peer's own connections while it dials that peer. So an unanswered connect yields to a
+    // connection that has arrived meanwhile or just before. That connection's address does not say whose it is, since
+    // a replaced pod has a new one. If it was another peer's, Akka.Remote simply dials again with the next message.
+    async Task ConnectOrYield(Socket socket, IPEndPoint endpoint, TimeSpan timeout)
+    {
+        using var ended = new CancellationTokenSource();
+        var start = Now;
+        var connect = Io.Connect(socket, endpoint, timeout, ended.Token);
+        try
+        {
+            while (await Task.WhenAny(connect, Task.Delay(SlowConnect, _time, ended.Token))
+                .ConfigureAwait(false) != connect)
+            {
+                // After a pause of this process, the socket may be connected although the task does not know yet.
+                if (Handles().Any(one => one.IsInbound && _time.GetElapsedTime(one.OpenedAt, start) < SlowConnect)
+                    && !socket.Poll(0, SelectMode.SelectWrite)) break;
+            }
+
+            await ended.CancelAsync().ConfigureAwait(false);
+            await connect.ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new SocketException((int)SocketError.TimedOut);
         }
     }
 
@@ -253,7 +287,8 @@ internal sealed class SocketTransport : AkkaTransport
             socket.SetRawSocketOption(TcpLevel, TcpUserTimeout,
                 BitConverter.GetBytes((int)Settings.StalledAfter.TotalMilliseconds));
         // The local port makes the address unique: Akka.Remote compares connections by their addresses.
-        var local = SocketAddresses.ToAkka(System.Name, Settings.Host, ((IPEndPoint)socket.LocalEndPoint!).Port);
+        var local =
+            SocketAddresses.ToAkka(System.Name, Settings.Host, SocketAddresses.Required(socket.LocalEndPoint).Port);
         var handle = new SocketHandle(this, socket, local, remote) { IsInbound = isInbound };
         lock (_handles)
         {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Akka.Event;
+using AkkaRaft.Authorization;
 using AkkaRaft.Settings;
 using AkkaRaft.Tls;
 
@@ -8,14 +9,25 @@ namespace AkkaRaft.Transport;
 /// <summary>Reloads the certificate files when they change, so that a renewal needs no restart.</summary>
 internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggingAdapter log, TimeProvider time)
 {
+    /// <summary>Rejected files may become usable without a change, for example when their validity begins.</summary>
+    static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
+
     readonly Lock _lock = new();
 
     string _hash = HashOf(settings);
-    TlsCertificates _current = TlsCertificates.Load(settings);
+    volatile TlsCertificates _current = TlsCertificates.Load(settings);
+    volatile TlsFinding? _rejection;
+    long _triedAt;
     bool _hasNode;
     bool _hasPeers;
 
     public TlsSettings Settings => settings;
+
+    /// <summary>The certificates in use. Unlike <see cref="Current"/>, it never waits for the disk.</summary>
+    public TlsCertificates InUse => _current;
+
+    /// <summary>Why the present files are not in use; null if they are.</summary>
+    public TlsFinding? Rejection => _rejection;
 
     public TlsCertificates Current
     {
@@ -36,7 +48,6 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
         var files = new CertificateFiles(settings, host, log, time);
         var problems = files._current.Problems(settings, host, time.GetUtcNow()).ToList();
         if (problems.Count > 0) throw new RaftSettingsException(TlsSettings.Refusal, problems);
-        files.WarnOfExpiry();
         files.WarnOfUsage();
         files.WarnOfRole();
         return files;
@@ -83,10 +94,20 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
     void ReloadIfChanged()
     {
         var hash = HashOf(Settings);
-        if (hash == _hash) return;
+        if (hash == _hash && (_rejection is null || time.GetElapsedTime(_triedAt) < RetryInterval)) return;
 
-        // Warn only once per change: while the files are replaced one by one, they do not match.
-        _hash = hash;
+        var problem = TryRenew();
+        // A removed CA must lose its trust even while this system's own certificate is expired or half renewed.
+        var trusting = problem is null ? null : _current.WithNewAuthorities(Settings);
+        (_current, _hash, _triedAt) = (trusting ?? _current, hash, time.GetTimestamp());
+        _rejection = problem is null ? null : new TlsFinding(hash, "The changed certificate is not used; the previous "
+            + $"one stays in use{(trusting is null ? ", and so do the previous CAs" : "")}. The files are tried again "
+            + $"every {SettingText.Of(RetryInterval)}; a restart would fail now. {problem}");
+    }
+
+    // Returns why the files cannot be used, or null.
+    string? TryRenew()
+    {
         try
         {
             var renewed = TlsCertificates.Load(Settings);
@@ -94,30 +115,25 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
                 ?? (_hasNode ? WhyNotForNode(renewed, _hasPeers) : null);
             if (problem is not null)
             {
-                log.Warning("The changed certificate is not used; the previous one stays in use. {0}", problem);
-                return;
+                renewed.Own.Dispose();
+                return problem;
             }
 
             _current = renewed;
             log.Info("The certificates were read again: that of this system is now valid until {0:yyyy-MM-dd HH:mm}Z.",
                 renewed.Own.NotAfter.ToUniversalTime());
-            WarnOfExpiry();
             WarnOfUsage();
+            WarnOfRole();
+            return null;
         }
         catch (RaftSettingsException unusable)
         {
-            log.Warning("The changed certificate is not used; the previous one stays in use. {0}", unusable.Errors[0]);
+            return unusable.Errors[0];
         }
-    }
-
-    void WarnOfExpiry()
-    {
-        var left = _current.Own.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime;
-        if (left > Settings.WarnBeforeExpiry) return;
-        log.Warning("{0} = {1} expires in {2:0.#} days, at {3:yyyy-MM-dd HH:mm}Z; from then on every peer refuses "
-            + "new connections of this system. Replace it, key first: it is read without a restart.",
-            TlsSettings.CertificateKey, SettingText.Of(Settings.Certificate), left.TotalDays,
-            _current.Own.NotAfter.ToUniversalTime());
+        catch (Exception unusable) when (unusable is CryptographicException or NotSupportedException)
+        {
+            return unusable.Message;
+        }
     }
 
     static string HashOf(TlsSettings settings) =>
@@ -128,7 +144,7 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
     {
         try
         {
-            return Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)));
+            return Convert.ToHexString(SHA256.HashData(PemFile.BytesOf(file)));
         }
         catch (Exception absent) when (absent is IOException or UnauthorizedAccessException)
         {

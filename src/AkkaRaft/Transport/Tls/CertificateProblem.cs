@@ -45,6 +45,12 @@ internal static class CertificateProblem
                 + "one.";
         }
 
+        if (chain?.ChainElements.Select(link => link.Certificate)
+            .FirstOrDefault(one => now > one.NotAfter || now < one.NotBefore) is { } issuer)
+            return $"the certificate {Title(certificate)} depends on the certificate authority (CA) {Title(issuer)}, "
+                + $"which is valid only from {Time(issuer.NotBefore)} to {Time(issuer.NotAfter)}; it is "
+                + $"{Time(now.UtcDateTime)} here.";
+
         var why = string.Join(", ", statuses.Select(s => s.Status).Distinct());
         var isOfUsage = statuses.Any(s => s.Status == X509ChainStatusFlags.NotValidForUsage);
         return $"the certificate {Title(certificate)} cannot be accepted ({why})."

@@ -13,19 +13,22 @@ internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider time)
     readonly Lock _lock = new();
     readonly Dictionary<string, long> _loggedAt = new(StringComparer.Ordinal);
 
-    public void Warn(string message)
+    /// <param name="message">The warning.</param>
+    /// <param name="key">What makes two warnings the same, if their texts differ in details such as a port.</param>
+    public void Warn(string message, string? key = null)
     {
+        key ??= message;
         lock (_lock)
         {
-            if (_loggedAt.TryGetValue(message, out var before) && time.GetElapsedTime(before) < Pause) return;
-            if (_loggedAt.Count >= MaxRemembered && !_loggedAt.ContainsKey(message))
+            if (_loggedAt.TryGetValue(key, out var before) && time.GetElapsedTime(before) < Pause) return;
+            if (_loggedAt.Count >= MaxRemembered && !_loggedAt.ContainsKey(key))
             {
                 foreach (var old in _loggedAt.Where(one => time.GetElapsedTime(one.Value) >= Pause).ToList())
                     _loggedAt.Remove(old.Key);
                 if (_loggedAt.Count >= MaxRemembered) return;
             }
 
-            _loggedAt[message] = time.GetTimestamp();
+            _loggedAt[key] = time.GetTimestamp();
         }
 
         log.Warning("{0}", message);

@@ -21,15 +21,45 @@ internal sealed class TlsCertificates(
     public SslStreamCertificateContext Context { get; } =
         SslStreamCertificateContext.Create(own, intermediates, offline: true);
 
+    /// <summary>The public keys of the trusted CAs.</summary>
+    public ImmutableHashSet<string> AuthorityKeys { get; } = [.. authorities.Select(DenyList.KeyOf)];
+
+    /// <summary>When the certificate and its CA expire. It is empty if no trusted CA has issued it.</summary>
+    public IReadOnlyList<CertificateExpiry> Expiries { get; } = ExpiriesOf(own, intermediates, authorities);
+
+    /// <summary>A warning for each certificate in the files that could not be read.</summary>
+    public IReadOnlyList<string> Skipped { get; private init; } = [];
+
     /// <exception cref="RaftSettingsException">A file is unusable; names file and key.</exception>
     public static TlsCertificates Load(TlsSettings settings)
     {
-        var authorities = Read(TlsSettings.AuthorityKey, settings.Authority, () => AllIn(settings.Authority));
-        var chain = Read(TlsSettings.CertificateKey, settings.Certificate, () => AllIn(settings.Certificate));
-        var own = Read(TlsSettings.PrivateKeyKey, settings.PrivateKey, () => WithKey(settings));
+        List<string> skipped = [];
+        var authorities = AllIn(TlsSettings.AuthorityKey, settings.Authority, skipped);
+        var chain = AllIn(TlsSettings.CertificateKey, settings.Certificate, skipped);
+        var own = Read(TlsSettings.PrivateKeyKey, settings.PrivateKey, () => WithKey(chain[0], settings));
         chain.RemoveAt(0);
-        return new TlsCertificates(own, chain, authorities, PeerIdentity.Of(own, settings.SubjectRoles));
+        return new(own, chain, authorities, PeerIdentity.Of(own, settings.SubjectRoles)) { Skipped = skipped };
     }
+
+    /// <summary>This certificate with the CAs now in the file; null if that is unusable, or lacks its CA.</summary>
+    public TlsCertificates? WithNewAuthorities(TlsSettings settings)
+    {
+        try
+        {
+            List<string> skipped = [];
+            var trusted = AllIn(TlsSettings.AuthorityKey, settings.Authority, skipped);
+            var changed = new TlsCertificates(own, intermediates, trusted, identity) { Skipped = skipped };
+            return changed.Expiries.Count > 0 ? changed : null;
+        }
+        catch (RaftSettingsException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The keys of the trusted CAs that a peer's chain relies on.</summary>
+    public ImmutableHashSet<string> AuthorityKeysIn(X509Chain chain) =>
+        AuthorityKeys.Intersect(chain.ChainElements.Select(link => DenyList.KeyOf(link.Certificate)));
 
     /// <summary>Trusts only the configured authority, not the machine's.</summary>
     public X509ChainPolicy Policy(DateTimeOffset now) => Policy(authorities, now);
@@ -95,19 +125,24 @@ internal sealed class TlsCertificates(
         return null;
     }
 
-    static X509Certificate2Collection AllIn(string path)
+    static IReadOnlyList<CertificateExpiry> ExpiriesOf(
+        X509Certificate2 own, X509Certificate2Collection intermediates, X509Certificate2Collection authorities)
     {
-        var all = new X509Certificate2Collection();
-        all.ImportFromPemFile(path);
-        return all.Count > 0 ? all : throw new CryptographicException("there is no certificate in it");
+        using var chain = new X509Chain { ChainPolicy = Policy(authorities, own.NotBefore.ToUniversalTime()) };
+        chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+        chain.ChainPolicy.ExtraStore.AddRange(intermediates);
+        return chain.Build(own)
+            ? CertificateExpiry.Of([.. chain.ChainElements.Select(link => link.Certificate)], authorities)
+            : [];
     }
 
-    static X509Certificate2 WithKey(TlsSettings settings)
+    static X509Certificate2Collection AllIn(string key, string path, List<string> skipped) =>
+        Read(key, path, () => PemFile.Read(path).Certificates(why =>
+            skipped.Add($"{key} = {SettingText.Of(path)}: {why} Until then, only the other certificates are used.")));
+
+    static X509Certificate2 WithKey(X509Certificate2 certificate, TlsSettings settings)
     {
-        using var pem = settings.PrivateKeyPassword.Length == 0
-            ? X509Certificate2.CreateFromPemFile(settings.Certificate, settings.PrivateKey)
-            : X509Certificate2.CreateFromEncryptedPemFile(settings.Certificate, settings.PrivateKeyPassword,
-                settings.PrivateKey);
+        using var pem = PemFile.Read(settings.PrivateKey).WithKey(certificate, settings.PrivateKeyPassword);
         // Windows cannot use a key directly from a PEM file.
         return X509CertificateLoader.LoadPkcs12(pem.Export(X509ContentType.Pkcs12), password: null);
     }

@@ -60,8 +60,9 @@ internal sealed record TlsSettings(
             SubjectRoles = [.. reader.ParsedList(NameOf(SubjectRolesKey), SubjectRole.Parse)],
             DenyList = Text(reader, DenyListKey),
         };
-        if (read.SubjectRoles.GroupBy(one => one.Subject).FirstOrDefault(same => same.Count() > 1) is { } twice)
-            reader.Add(NameOf(SubjectRolesKey), $"it names \"{twice.Key}\" twice. Give each subject one role.");
+        if (read.SubjectRoles.GroupBy(one => one.Name)
+            .FirstOrDefault(same => same.DistinctBy(one => $"{one.Role}").Count() > 1)?.First() is { } twice)
+            reader.Add(NameOf(SubjectRolesKey), $"it names \"{twice.Subject}\" twice. Give each subject one role.");
         List<string> errors =
         [
             .. reader.Errors.Values.Order(StringComparer.Ordinal),

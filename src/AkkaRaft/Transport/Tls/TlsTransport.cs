@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -22,10 +21,9 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     /// <summary>This adapter's part of an address, as in <c>akka.tls.tcp://</c>.</summary>
     public const string Scheme = "tls";
 
-    /// <summary>The most DNS lookups for one certificate.</summary>
-    const int MaxLookups = 8;
+    /// <summary>The part of the handshake's time after which DNS is given up, so that the peer learns why.</summary>
+    const double LookupShare = 0.8;
 
-    static readonly TimeSpan DenyListInterval = TimeSpan.FromSeconds(1);
     static readonly SchemeAugmenter Augmenter = new(Scheme);
     static readonly ConditionalWeakTable<ActorSystem, CertificateFiles> Opened = [];
 
@@ -36,7 +34,8 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
     CertificateFiles? _files;
     AccessControl? _access;
-    ITimer? _denyListTimer;
+    CertificateWatch? _watch;
+    SourceHostCheck? _sources;
     Task<IAssociationEventListener>? _upstream;
 
     public TlsTransport(AkkaTransport below, ExtendedActorSystem system)
@@ -49,6 +48,9 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         Config = below.Config;
         System = system;
     }
+
+    /// <summary>Finds the addresses of a name in a certificate. Null: as the operating system does.</summary>
+    public Func<string, Task<IPAddress[]>>? Names { get; init; }
 
     protected override SchemeAugmenter SchemeAugmenter => Augmenter;
 
@@ -68,10 +70,11 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
             _files = CertificateFiles.Open(settings, OwnHost(), _log, _time);
             Opened.AddOrUpdate(_system, _files);
             var log = Logging.GetLogger(_system, typeof(AccessControl));
-            _access = new AccessControl(settings, DenyListFile.Open(settings.DenyList, _files.Current.Identity, log),
-                () => _system.Provider.DefaultAddress, log, _time);
+            var denied = DenyListFile.Open(settings.DenyList, _files.Current.Identity, log);
+            _access = new AccessControl(settings, denied, () => _system.Provider.DefaultAddress, log, _time);
             _access.Register(_system);
-            if (settings.DenyList.Length > 0) WatchDenyList();
+            _watch = new CertificateWatch(_files, denied, _access, _log, _time);
+            _sources = new SourceHostCheck(Names);
             return base.Listen();
         }
         catch (RaftSettingsException refusal)
@@ -83,7 +86,7 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
 
     public override Task<bool> Shutdown()
     {
-        _denyListTimer?.Dispose();
+        _watch?.Dispose();
         return base.Shutdown();
     }
 
@@ -96,22 +99,12 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         Task<IAssociationEventListener> listenerTask)
     {
         _upstream = listenerTask;
+        _watch!.Start(_system);
         return Task.FromResult<IAssociationEventListener>(this);
     }
 
     protected override void InterceptAssociate(Address remoteAddress,
         TaskCompletionSource<AssociationHandle> statusPromise) => _ = Connect(remoteAddress, statusPromise);
-
-    // Set again after each read, so that reads of a stalled disk do not pile up.
-    void WatchDenyList()
-    {
-        _denyListTimer = _time.CreateTimer(_ =>
-        {
-            Access.ApplyDenyList();
-            _denyListTimer!.Change(DenyListInterval, Timeout.InfiniteTimeSpan);
-        }, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _denyListTimer.Change(DenyListInterval, Timeout.InfiniteTimeSpan);
-    }
 
     async Task Connect(Address remote, TaskCompletionSource<AssociationHandle> promise)
     {
@@ -159,19 +152,20 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
             settings.HandshakeTimeout, () =>
                 frames.Abort($"it did not answer within {TlsSettings.HandshakeTimeoutKey} = "
                     + $"{SettingText.Of(settings.HandshakeTimeout)}"));
+        using var lookups = new CancellationTokenSource(settings.HandshakeTimeout * LookupShare, _time);
+        string? problem = null;
         below.ReadHandlerSource.TrySetResult(frames);
         try
         {
-            var (identity, problem) = await Authenticate(tls, dialed).ConfigureAwait(false);
+            (var identity, problem) = await Authenticate(tls, dialed).ConfigureAwait(false);
             if (problem is null && dialed is null && settings.CheckClientHost && Access.ChecksHostOf(identity!)
-                && await HostProblem(tls, below.RemoteAddress.Host).ConfigureAwait(false) is { } ofHost)
+                && await _sources!.Problem(tls.RemoteCertificate, below.RemoteAddress.Host, lookups.Token)
+                    .ConfigureAwait(false) is { } ofHost)
                 problem = !identity!.IsRestricted ? ofHost
                     : $"{ofHost} Until {TlsSettings.RolesKey} = enforce, issue every certificate with --host.";
             var theirs = await HandshakeResult.Exchange(tls, problem).ConfigureAwait(false);
             if (dialed is not null) Access.OnDialed(dialed, problem ?? theirs);
-            if (problem is not null)
-                throw Refused($"{peer} was refused: {problem} Nothing was sent to it or taken from it. If it belongs "
-                    + "here, give it a certificate as docs/security.md says.");
+            if (problem is not null) throw RefusedHere(peer, problem);
             if (theirs is not null)
                 throw Refused($"{peer} refuses this one: it says that {theirs} Here {TlsSettings.CertificateKey} = "
                     + $"{SettingText.Of(settings.Certificate)}; akkaraft certs explain shows it.");
@@ -187,6 +181,8 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
             await tls.DisposeAsync().ConfigureAwait(false);
             below.Disassociate("the TLS handshake failed", _log);
             if (failed is InvalidAssociationException || (dialed is null && frames.WasProbe)) throw;
+            // The peer may have given up while this side waited for DNS. That is no fault of its TLS.
+            if (problem is not null) throw RefusedHere(peer, problem);
             throw Refused($"{peer} did not complete the TLS handshake: "
                 + $"{frames.Why ?? failed.GetBaseException().Message.TrimEnd('.')}. It was stopped meanwhile, or does "
                 + "not speak TLS as this one does: all nodes and clients need hocon/tls.conf.");
@@ -196,6 +192,10 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
             limit.Cancel();
         }
     }
+
+    InvalidAssociationException RefusedHere(string peer, string problem) => Refused($"{peer} was refused: {problem} "
+        + "Nothing was sent to it or taken from it. If it belongs here, give it a certificate as docs/security.md "
+        + "says.");
 
     InvalidAssociationException Refused(string why)
     {
@@ -214,7 +214,8 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
         {
             var shown = certificate as X509Certificate2;
-            var identity = shown is null ? null : PeerIdentity.Of(shown, Files.Settings.SubjectRoles);
+            var identity = shown is null ? null : PeerIdentity.Of(shown, Files.Settings.SubjectRoles)
+                with { AuthorityKeys = own.AuthorityKeysIn(chain!) };
             var host = identity is null || Access.ChecksHostOf(identity) ? calledHost : null;
             if (host != calledHost) errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
             peer = (identity, CertificateProblem.Of(shown, chain, errors, host, now, authority));
@@ -248,29 +249,6 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         }
 
         return peer with { Problem = peer.Problem ?? Access.WhyRefused(peer.Identity!, own.Identity, dialed) };
-    }
-
-    // An incoming connection names no host: the certificate must match its address.
-    static async Task<string?> HostProblem(SslStream tls, string host)
-    {
-        if (tls.RemoteCertificate is not X509Certificate2 certificate
-            || CertificateProblem.AsAddress(host) is not { } address) return "its address cannot be determined.";
-        if (CertificateProblem.Names(certificate, address.ToString())) return null;
-        foreach (var name in CertificateProblem.DnsNames(certificate)
-            .Where(name => !name.Contains('*', StringComparison.Ordinal)).Take(MaxLookups))
-        {
-            try
-            {
-                if ((await Dns.GetHostAddressesAsync(name).ConfigureAwait(false))
-                    .Any(found => CertificateProblem.AsAddress(found.ToString())?.Equals(address) == true)) return null;
-            }
-            catch (SocketException)
-            {
-            }
-        }
-
-        return $"{CertificateProblem.OfName(certificate, address.ToString())} That is where it connects from "
-            + $"({TlsSettings.CheckClientHostKey}).";
     }
 
     string OwnHost()

@@ -38,7 +38,8 @@ internal sealed class TestTransport : IAssociationEventListener, IAsyncDisposabl
             .WithFallback(ConfigurationFactory.ParseString("hostname = 127.0.0.1, port = 0, tcp-reuse-addr = off"));
         var sockets = new SocketTransport(system, config)
             { Names = names, Reserve = reserve ?? DescriptorReserve.OfProcess() };
-        var test = new TestTransport(hasTls ? new TlsTransport(sockets, (ExtendedActorSystem)system) : sockets);
+        var test = new TestTransport(
+            hasTls ? new TlsTransport(sockets, (ExtendedActorSystem)system) { Names = names } : sockets);
         (test.Address, var listener) = await test._transport.Listen();
         listener.SetResult(test);
         return test;
