@@ -306,3 +306,26 @@ tests:
               summary: Outbox messages or timers are failed or held. Run akkaraft outbox and akkaraft timers.
       - { alertname: RaftWaitsForOperator, eval_time: 15m, exp_alerts: [] }
       - { alertname: RaftWaitsForOperator, eval_time: 25m, exp_alerts: *WaitsForOperator }
+
+  - name: a certificate nears its end and is renewed, and later its CA has expired
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_certificate_time_left_seconds{akkaraft_certificate="own",akkaraft_subject="CN=n"}'
+        values: 1209900-60x9 31536000-60x20
+      - series: 'akkaraft_certificate_time_left_seconds{akkaraft_certificate="authority",akkaraft_subject="CN=n"}'
+        values: 31536000-60x19 -60-60x10
+    alert_rule_test:
+      - { alertname: RaftCertificateExpires, eval_time: 4m, exp_alerts: [] }
+      - alertname: RaftCertificateExpires
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: { akkaraft_certificate: own, akkaraft_subject: CN=n }
+            exp_annotations:
+              summary: A TLS certificate or its CA expires within 14 days, or has expired. Renew it.
+      - { alertname: RaftCertificateExpires, eval_time: 15m, exp_alerts: [] }
+      - alertname: RaftCertificateExpires
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { akkaraft_certificate: authority, akkaraft_subject: CN=n }
+            exp_annotations:
+              summary: A TLS certificate or its CA expires within 14 days, or has expired. Renew it.

@@ -123,3 +123,9 @@ groups:
         expr: sum by (akkaraft_cluster, akkaraft_group) (increase(akkaraft_archive_gaps_total[1h])) > 0
         annotations:
           summary: The log archive has a gap, which cannot be restored. Run akkaraft archive, and check the storage.
+
+      # Lower the threshold if your certificates are renewed automatically later than this.
+      - alert: RaftCertificateExpires
+        expr: akkaraft_certificate_time_left_seconds < 14 * 86400
+        annotations:
+          summary: A TLS certificate or its CA expires within 14 days, or has expired. Renew it.
