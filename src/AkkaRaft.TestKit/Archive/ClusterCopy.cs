@@ -75,7 +75,8 @@ internal sealed class ClusterCopy : IArchivedNode
 
     public void Stop() => _host.Crash();
 
-    public Task<bool> IsLeader(CancellationToken cancellation) => Task.FromResult(true);
+    public Task<LogIndex?> CommittedAsLeader(CancellationToken cancellation) =>
+        Task.FromResult<LogIndex?>(_log[^1].Index);
 
     public Task<CommittedPage?> Read(ReadCommitted read, CancellationToken cancellation) =>
         Task.FromResult<CommittedPage?>(new(_term, _base.History, _log[0].Index, _log[^1].Index, LogIndex.Zero,

@@ -11,6 +11,8 @@ namespace AkkaRaft.Backups;
 /// <param name="mountPoints">Lists the system's mount points.</param>
 internal sealed class KnownFolders(string root, Func<string[]> mountPoints)
 {
+    const int MaxLinks = 8;
+
     readonly ConcurrentDictionary<string, bool> _seen = [];
     readonly Lock _lock = new();
     string _mount = "";
@@ -31,14 +33,25 @@ internal sealed class KnownFolders(string root, Func<string[]> mountPoints)
     /// <exception cref="IOException">The store was on a mount that is gone.</exception>
     public void RequireMount()
     {
+        var path = $"{WithoutLinks(root)}/";
         lock (_lock)
         {
-            var mount = mountPoints().Where(point => $"{root}/".StartsWith($"{point}/", StringComparison.Ordinal))
+            var mount = mountPoints().Where(point => path.StartsWith($"{point}/", StringComparison.Ordinal))
                 .MaxBy(point => point.Length) ?? "";
             if (mount.Length < _mount.Length)
                 throw new IOException($"The mount {_mount} has vanished, so files would land on the local disk. Mount "
                     + "it again. If the local disk is intended, restart this node.");
             _mount = mount;
         }
+    }
+
+    static string WithoutLinks(string path, int links = 0)
+    {
+        if (Path.GetDirectoryName(path) is not { } parent || links > MaxLinks) return path;
+        parent = WithoutLinks(parent, links);
+        path = Path.Combine(parent, Path.GetFileName(path));
+        return new DirectoryInfo(path).LinkTarget is { } target
+            ? WithoutLinks(Path.GetFullPath(target, parent), links + 1)
+            : path;
     }
 }

@@ -39,7 +39,7 @@ public sealed class ScheduledBackupTests : HostedTest
         await Eventually.Holds("two backups", () => Files.Count() == others.Length + 2);
         Files.Except(others).Select(file => file["C+default+20300101".Length..][..3]).ShouldBe(["T11", "T16"]);
         RaftBackup.Verify(Directory.GetFiles(Folder, "*T16*").Single()).Cluster.Value.ShouldBe(_cluster);
-        Gauge("akkaraft.backup.overdue").ShouldBe(0);
+        await Eventually.Holds("no delay", () => Gauge("akkaraft.backup.overdue") == 0);
         Gauge("akkaraft.backup.age").ShouldNotBeNull().ShouldBeLessThan(1800);
     }
 
@@ -67,11 +67,24 @@ public sealed class ScheduledBackupTests : HostedTest
             _time.Advance(TimeSpan.FromHours(1));
             var name = BackupName.Of(new ClusterId(_cluster), new GroupId("g"), _time.GetUtcNow(), new LogIndex(index));
             await plan.Store.Write(name, _ => Task.CompletedTask, default);
-            await new Retention(plan, new GroupId("g"), NoLogger.Instance, default)
-                .Prune(await BackupName.List(plan.Store, "", default), _time.GetUtcNow(), chain: null);
+            await new Retention(plan, new GroupId("g"), NoLogger.Instance)
+                .Prune(await BackupName.List(plan.Store, "", default), _time.GetUtcNow(), chain: null, default);
         }
 
         Files.Select(file => file.Split('+', '.')[3]).ShouldBe(["200", "300", "3", "600", "700"]);
+    }
+
+    [Fact]
+    public async Task Nor_does_it_delete_them_before_its_first_backup()
+    {
+        Directory.CreateDirectory(Folder);
+        foreach (var day in Enumerable.Range(1, 5))
+            File.WriteAllText(Path.Combine(Folder, $"{_cluster}+default+2020010{day}T000000Z+{day}000.backup"), "");
+        await Begin();
+
+        await WhenThereIs("T10");
+
+        Files.Count().ShouldBe(6);
     }
 
     [Fact]

@@ -25,6 +25,7 @@ public sealed class ArchiveHealthTests : IDisposable
         _cluster.RunFor(120.Seconds());
 
         (Archive.IsComplete, Archive.Archiver!.Problem, Archive.Archiver.Gaps).ShouldBe((true, null, 1));
+        Archive.Catalog()!.IsForked.ShouldBe(Archive.Faults.Copy is not null);
         Archive.Verify(isHealed: true);
     }
 

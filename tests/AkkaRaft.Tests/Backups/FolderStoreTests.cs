@@ -18,20 +18,22 @@ public sealed class FolderStoreTests : IDisposable
     public void An_empty_location_is_refused(string location) =>
         Should.Throw<FormatException>(() => BackupStore.Open(location)).Message.ShouldStartWith("No location");
 
-    [Fact]
-    public async Task An_empty_mount_point_is_not_taken_for_the_store()
+    [FactWith(Needs.Linux)]
+    public async Task An_empty_mount_point_is_not_taken_for_the_store_even_behind_a_link()
     {
-        string[] mounts = ["/", _folder.FullName];
-        var store = new AkkaRaft.Backups.FolderStore(_folder.FullName, () => mounts);
+        var share = _folder.CreateSubdirectory("share");
+        var link = Directory.CreateSymbolicLink(Path.Combine(_folder.FullName, "link"), "share");
+        string[] mounts = ["/", share.FullName];
+        var store = new AkkaRaft.Backups.FolderStore(Path.Combine(link.FullName, "orders"), () => mounts);
         (await BackupName.List(store, "", default)).ShouldBeEmpty();
 
-        mounts = ["/", _folder.FullName[..^1]];
+        mounts = ["/", share.FullName[..^1]];
 
         await Should.ThrowAsync<IOException>(() => BackupName.List(store, "", default));
         (await Should.ThrowAsync<IOException>(() => store.Write(Name, _ => Task.CompletedTask, default)))
             .Message.ShouldContain("Mount it again");
-        _folder.GetFiles().ShouldBeEmpty();
-        mounts = ["/", _folder.FullName];
+        share.GetFileSystemInfos().ShouldBeEmpty();
+        mounts = ["/", share.FullName];
         await store.Write(Name, _ => Task.CompletedTask, default);
     }
 

@@ -43,6 +43,9 @@ internal sealed class ArchiveCatalog(IBackupStore store)
     /// <summary>The histories whose folders the store refuses to list. Their logs may reach any index.</summary>
     public List<ulong> Unlisted { get; } = [];
 
+    /// <summary>Whether any history has a <see cref="ForkMarker"/>.</summary>
+    public bool IsForked { get; private set; }
+
     /// <summary>Reads all of a group. It has at least one backup.</summary>
     public static async Task<ArchiveCatalog> OfGroup(IBackupStore store, IReadOnlyList<BackupName> backups,
         CancellationToken cancellation)
@@ -119,6 +122,7 @@ internal sealed class ArchiveCatalog(IBackupStore store)
     {
         var folder = SegmentName.FolderOf(of.Cluster, of.Group, history);
         _segments[history] = await SegmentName.List(store, folder, 0, cancellation).NoContext();
+        IsForked |= await ForkMarker.Exists(store, folder, cancellation).NoContext();
         _ends.AddRange(_segments[history].GroupBy(segment => segment.Chain,
             (chain, all) => (history, chain, all.Max(segment => segment.Last))));
     }

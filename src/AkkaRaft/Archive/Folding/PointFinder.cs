@@ -29,6 +29,9 @@ internal sealed class PointFinder(ArchiveCatalog catalog, string subject)
         if (catalog.Unlisted.Count > 0 && point.Chain is null)
             throw Refusal(point, "a folder that cannot be listed may have that point. Grant access to the folder, or "
                 + "name the chain (--chain)");
+        if (catalog.IsForked && point.Chain is null)
+            throw Refusal(point, "a copy of the cluster has written to it too, or the disks were rolled back, so name "
+                + "the chain (--chain). The longest may be the copy's. Each cluster's log names its own chain");
         if (point.Index is { } index) return AtIndex(point, ranges, index);
         if (point.Time is not { } time) return Latest(point, ranges);
         if (ranges.Count > 0 && Problems.Count == 0 && ranges.TrueForAll(one => one.Range.LastTime < time))

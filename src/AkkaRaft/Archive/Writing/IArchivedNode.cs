@@ -9,7 +9,8 @@ internal interface IArchivedNode
 
     Task WhenStopped { get; }
 
-    Task<bool> IsLeader(CancellationToken cancellation);
+    /// <summary>The commit index; null unless this node leads.</summary>
+    Task<LogIndex?> CommittedAsLeader(CancellationToken cancellation);
 
     /// <inheritdoc cref="RaftGroup.Read" />
     Task<CommittedPage?> Read(ReadCommitted read, CancellationToken cancellation);
@@ -27,8 +28,10 @@ internal sealed class ArchivedNode(RaftGroup group) : IArchivedNode
 
     public Task WhenStopped => group.WhenStopped;
 
-    public async Task<bool> IsLeader(CancellationToken cancellation) =>
-        (await group.GetProgress(cancellation).NoContext()).Status.Role == RaftRole.Leader;
+    public async Task<LogIndex?> CommittedAsLeader(CancellationToken cancellation) =>
+        (await group.GetProgress(cancellation).NoContext()).Status is { Role: RaftRole.Leader } status
+            ? status.CommitIndex
+            : null;
 
     public Task<CommittedPage?> Read(ReadCommitted read, CancellationToken cancellation) =>
         group.Read(read, cancellation);

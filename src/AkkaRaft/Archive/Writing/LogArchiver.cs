@@ -198,6 +198,7 @@ internal sealed class LogArchiver(IArchivedNode group, BackupPlan plan, RaftSetu
         }
 
         var (folder, isForked) = (FolderOf(own.History), _damage is { IsFork: true });
+        ArchiveChain? continued = null;
         await foreach (var (id, last) in ChainEnds(folder, own.First.Value - 1, stop).NoContext())
         {
             if (await Linearizable(last.Index, stop).NoContext() is not { } page) return null;
@@ -205,11 +206,13 @@ internal sealed class LogArchiver(IArchivedNode group, BackupPlan plan, RaftSetu
             isForked |= !isOwn && last.Index >= page.First;
             if (!isOwn || _damage is not null) continue;
             group.OnArchived(last.Index);
-            return new ArchiveChain(folder, own.History, id, own.Term, last.Index)
+            continued = new ArchiveChain(folder, own.History, id, own.Term, last.Index)
                 { Next = last.Index.Next, HasSegments = true };
+            break;
         }
 
         if (isForked) await ForkMarker.Write(plan.Store, folder, stop).NoContext();
+        if (continued is not null) return continued;
         var chain = new ArchiveChain(folder, own.History, $"{(uint)setup.Entropy():x8}", own.Term, own.First);
         if (_damage is not null || own.UnarchivedSince is not null || await HasSegments(folder, stop).NoContext())
         {
@@ -236,12 +239,13 @@ internal sealed class LogArchiver(IArchivedNode group, BackupPlan plan, RaftSetu
 
     string FolderOf(ulong history) => SegmentName.FolderOf(group.Settings.ClusterId, group.Settings.GroupId, history);
 
-    // The last entry of each chain that reaches an index, the longest chain first.
+    // The last entry of each chain that reaches an index, the longest chain first. Of two equally long ones, the later
+    // has replaced the earlier.
     async IAsyncEnumerable<(string Chain, LogEntry Last)> ChainEnds(string folder, long from,
         [EnumeratorCancellation] CancellationToken stop)
     {
         var segments = await SegmentName.List(plan.Store, folder, from, stop).NoContext();
-        foreach (var end in segments.AsEnumerable().Reverse().DistinctBy(segment => segment.Chain))
+        foreach (var end in segments.OrderByDescending(one => (one.Last, one.Uploaded)).DistinctBy(one => one.Chain))
         {
             if (await LastEntryOf(end, stop).NoContext() is { } last) yield return (end.Chain, last);
         }

@@ -8,26 +8,28 @@ namespace AkkaRaft.Archive;
 /// its old name. That backup and all earlier ones may be the only copies, so they are kept, and so is the successor, as
 /// the evidence. Files of another history are kept too, because only an operator can know that they are not needed.
 /// </remarks>
-internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter log, CancellationToken cancellation)
+internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter log)
 {
     /// <summary>After so many failures in a row, the store is taken to refuse all deletions.</summary>
     const int MaxFailures = 100;
 
     string Subject => $"Retention of group \"{group}\" in {plan.Store.Location}";
 
-    /// <summary>Deletes what has expired, and unfinished backups. It logs failures, and does not throw them.</summary>
+    /// <summary>Deletes what has expired. It logs failures, and does not throw them.</summary>
     /// <param name="files">The group's backups, oldest first.</param>
     /// <param name="horizon">Later ones come from a wrong clock, this or another. They stay, and do not count.</param>
     /// <param name="chain">The leader's chain. With an archive, nothing expires while that is unknown.</param>
-    public async Task Prune(List<BackupName> files, DateTimeOffset horizon, ArchiveChain? chain)
+    /// <param name="cancellation">Ends the work.</param>
+    public async Task Prune(List<BackupName> files, DateTimeOffset horizon, ArchiveChain? chain,
+        CancellationToken cancellation)
     {
-        await Delete(files.Where(file => file.Index is null && file.Time <= horizon)).NoContext();
         var all = files.FindAll(file => file.Index is not null);
         var backups = all.FindAll(backup => backup.Time <= horizon);
         try
         {
-            if (plan.ArchiveBytes == 0) await Delete(Unprotected(backups).SkipLast(plan.Keep)).NoContext();
-            else if (chain is not null) await PruneArchive(all, backups, chain).NoContext();
+            if (plan.ArchiveBytes == 0)
+                await Delete(Unprotected(backups).SkipLast(plan.Keep), cancellation).NoContext();
+            else if (chain is not null) await PruneArchive(all, backups, chain, cancellation).NoContext();
         }
         catch (Exception failure) when (!cancellation.IsCancellationRequested)
         {
@@ -40,6 +42,10 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
                 + "earlier ones are not deleted, nor their archived log. Restore it, or move them elsewhere.");
     }
 
+    /// <summary>Deletes as many of these as the store allows, and logs the first failure.</summary>
+    public Task Delete(IEnumerable<BackupName> backups, CancellationToken cancellation) =>
+        Delete(backups.Select(backup => backup.Name), cancellation);
+
     static int Fuller(List<BackupName> backups) => Enumerable.Range(0, Math.Max(0, backups.Count - 1))
         .LastOrDefault(i => backups[i].Index > backups[i + 1].Index, -1);
 
@@ -50,16 +56,13 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
     IEnumerable<BackupName> Expired(IEnumerable<BackupName> backups) =>
         backups.GroupBy(backup => plan.After(backup.Time)).SkipLast(plan.Keep).SelectMany(period => period);
 
-    async Task PruneArchive(List<BackupName> all, List<BackupName> backups, ArchiveChain chain)
+    async Task PruneArchive(List<BackupName> all, List<BackupName> backups, ArchiveChain chain,
+        CancellationToken cancellation)
     {
         var (audited, required) = (chain.Verdict?.Base?.Name, chain.RequiredFrom);
         var folder = await ChainFolder.List(plan.Store, chain, cancellation).NoContext();
-        if (folder.IsShared)
-            log.Warning("{0}", $"{Subject} deletes only the files of its own chain {chain.Id}, because a copy of the "
-                + "cluster may need the others. Give each copy its own Backup:Folder. Once no other chain is needed, "
-                + $"delete {ForkMarker.NameIn(chain.Folder)} if it exists, and the other chains expire as usual.");
         Dictionary<BackupName, long> own = [];
-        var deletable = Unprotected(backups).ToHashSet();
+        List<BackupName> ofOtherChains = [];
         foreach (var name in all)
         {
             try
@@ -67,7 +70,7 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
                 var backup = await BaseBackup.Read(plan.Store, name.Name, cancellation).NoContext();
                 var chains = await folder.ChainsOf(backup, cancellation).NoContext();
                 if (chains.Contains(chain.Id)) own[name] = backup.Index;
-                if (chains.Count > 1) deletable.Remove(name);
+                if (chains.Exists(id => id != chain.Id)) ofOtherChains.Add(name);
             }
             catch (Exception unusable) when (unusable is RaftBackupException or UnusableFileException)
             {
@@ -82,18 +85,22 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
             }
         }
 
+        if (folder.IsShared)
+            log.Warning("{0}", $"{Subject} deletes only the files of its own chain {chain.Id}, because a copy of the "
+                + "cluster may need the others. Give each copy its own Backup:Folder. Once no other chain is needed, "
+                + "delete the segments with other chain ids, "
+                + string.Concat(ofOtherChains.Except(own.Keys).Select(name => $"{name.Name}, "))
+                + $"and {ForkMarker.NameIn(chain.Folder)}.");
         if (own.Count == 0) return;
         List<BackupName> old =
             [.. Expired(Unprotected([.. backups.Where(own.ContainsKey)])).Where(name => name.Name != audited)];
         // The evidence of an earlier history's loss stays too, but without its segments.
-        await Delete(old.Where(deletable.Contains)).NoContext();
+        await Delete(old.Intersect(Unprotected([.. backups.Except(ofOtherChains)])), cancellation).NoContext();
         var needed = own.Keys.Except(old).Min(backup => own[backup]);
-        await Delete(folder.OwnFilesBefore(Math.Min(needed, required))).NoContext();
+        await Delete(folder.OwnFilesBefore(Math.Min(needed, required)), cancellation).NoContext();
     }
 
-    Task Delete(IEnumerable<BackupName> backups) => Delete(backups.Select(backup => backup.Name));
-
-    async Task Delete(IEnumerable<string> names)
+    async Task Delete(IEnumerable<string> names, CancellationToken cancellation)
     {
         var (failures, hasLogged) = (0, false);
         foreach (var name in names.TakeWhile(_ => failures < MaxFailures))

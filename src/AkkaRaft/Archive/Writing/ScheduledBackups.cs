@@ -15,9 +15,11 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
     static readonly TimeSpan MaxStopDelay = TimeSpan.FromSeconds(3);
 
     readonly TimeProvider _time = setup.TimeProvider;
+    readonly Retention _retention = new(plan, group.Settings.GroupId, log);
     readonly DateTimeOffset _started = setup.TimeProvider.GetUtcNow();
     (DateTimeOffset At, DateTimeOffset Due) _listed;
     NewBackup? _unconfirmed;
+    bool _mustPrune;
     bool _hasPrunedForArchive;
 
     public ScheduledBackups(RaftGroup group, BackupPlan plan, RaftSetup setup, ILoggingAdapter log)
@@ -84,8 +86,8 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
         if (_unconfirmed is { } latest && await Confirm(latest, files, chain, now, stop).NoContext() is { } wait)
             return wait;
         // The newest file may be the backup of a copy of this cluster, which must not replace the own one.
-        var newest = chain?.Verdict?.Base is { } audited && chain.Trouble is null
-            && (chain.Candidate ?? audited) == audited && audited.Time <= horizon
+        var newest = chain?.Verdict?.Base is { } audited && (chain.Candidate ?? audited) == audited
+            && audited.Time <= horizon
             ? audited
             : files.LastOrDefault(file => file.Index is not null && file.Time <= horizon);
         _listed = (now, newest is null ? DateTimeOffset.MinValue : plan.After(newest.Time));
@@ -93,8 +95,10 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
         if (now < _listed.Due && chain is not { NeedsBase: true })
         {
             // The store may be full, and the operator may have restarted the node with a lower Keep.
-            if (_hasPrunedForArchive || Archiver is not { Problem: not null, ChosenChain: not null }) return Pause(now);
-            _hasPrunedForArchive = true;
+            if (!_hasPrunedForArchive && Archiver is { Problem: not null, ChosenChain: not null })
+                _mustPrune = _hasPrunedForArchive = true;
+            if (!_mustPrune) return Pause(now);
+            _mustPrune = false;
             await Prune(files, now, stop).NoContext();
             return TimeSpan.Zero;
         }
@@ -103,10 +107,12 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
         if (files.Exists(file => file.Index is not null && file.Time.ToUnixTimeSeconds() == now.ToUnixTimeSeconds()))
             return TimeSpan.FromMilliseconds(1000 - now.Millisecond);
         // A backup that precedes the chain may be no base of it. But an archive that fails must not stop the backups.
-        if ((chain is null && Archiver is { Problem: null }) || !await group.IsLeader(stop).NoContext())
-            return plan.CheckInterval;
+        if ((chain is null && Archiver is { Problem: null })
+            || await group.CommittedAsLeader(stop).NoContext() is not { } committed) return plan.CheckInterval;
 
-        await Prune(files, now, stop).NoContext();
+        await _retention.Delete(files.Where(file => file.Index is null && file.Time <= horizon), stop).NoContext();
+        // If the cluster has lost data, only the coming backup shows that to retention, which then keeps the others.
+        if (newest?.Index <= committed.Value) await Prune(files, now, stop).NoContext();
         _unconfirmed = new NewBackup(await BackUp(now, stop).NoContext(), chain, plan, _time);
         return TimeSpan.Zero;
     }
@@ -134,7 +140,7 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
         if (outcome == BackupState.Unconfirmed && isCurrent)
             return problem is null ? plan.CheckInterval : plan.RetryAfter;
         _unconfirmed = null;
-        if (outcome == BackupState.Confirmed) await Prune(files, now, stop).NoContext();
+        _mustPrune = outcome == BackupState.Confirmed;
         return problem is not null && isCurrent ? plan.RetryAfter : null;
     }
 
@@ -151,6 +157,5 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
         BackupName.List(plan.Store, BackupName.PrefixOf(group.Settings.ClusterId, group.Settings.GroupId), stop);
 
     Task Prune(List<BackupName> files, DateTimeOffset now, CancellationToken stop) =>
-        new Retention(plan, group.Settings.GroupId, log, stop)
-            .Prune(files, now + BackupPlan.MaxSkew, Archiver?.ChosenChain);
+        _retention.Prune(files, now + BackupPlan.MaxSkew, Archiver?.ChosenChain, stop);
 }

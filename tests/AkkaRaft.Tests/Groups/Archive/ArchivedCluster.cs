@@ -225,8 +225,8 @@ internal sealed class FaultyStore(IBackupStore inner) : IBackupStore
     /// <summary>Selects the names that cannot be deleted.</summary>
     public Predicate<string> Locks { get; set; } = _ => false;
 
-    /// <summary>Selects the names for which there is no space.</summary>
-    public Predicate<string> IsFullFor { get; set; } = _ => false;
+    /// <summary>Like <see cref="Fault"/>, but only for writes.</summary>
+    public Func<string, CancellationToken, Task> WriteFault { get; set; } = (_, _) => Task.CompletedTask;
 
     public string Location => inner.Location;
 
@@ -243,7 +243,7 @@ internal sealed class FaultyStore(IBackupStore inner) : IBackupStore
     public async Task Write(string name, Func<Stream, Task> write, CancellationToken cancellationToken)
     {
         await Before(name, cancellationToken);
-        if (IsFullFor(name)) throw new IOException("It is full.");
+        await WriteFault(name, cancellationToken);
         await inner.Write(name, write, cancellationToken);
     }
 

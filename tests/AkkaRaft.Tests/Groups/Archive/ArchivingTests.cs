@@ -63,7 +63,7 @@ public sealed class ArchivingTests
         await group.Cluster.Lead(1);
         await group.OpenAccounts("ann", "bob");
         TaskCompletionSource began = new(), released = new();
-        group.Store.Fault = (name, _) =>
+        group.Store.WriteFault = (name, _) =>
             name.EndsWith(".segment", StringComparison.Ordinal) && began.TrySetResult()
                 ? released.Task
                 : Task.CompletedTask;
@@ -133,7 +133,7 @@ public sealed class ArchivingTests
         await group.Archived();
         // The regular upload is still in flight at the stop.
         TaskCompletionSource began = new();
-        group.Store.Fault = (name, cancellation) =>
+        group.Store.WriteFault = (name, cancellation) =>
             name.EndsWith(".segment", StringComparison.Ordinal) && began.TrySetResult()
                 ? FaultyStore.Hangs(name, cancellation)
                 : Task.CompletedTask;

@@ -55,7 +55,8 @@ public sealed class RetentionTests : IAsyncLifetime
         await _group.Stop();
         var oldest = _group.Backups[0];
 
-        _group.Store.IsFullFor = _ => File.Exists(oldest);
+        _group.Store.WriteFault = (_, _) =>
+            File.Exists(oldest) ? throw new IOException("It is full.") : Task.CompletedTask;
         _group.Plan = _group.Plan with { Keep = 1, ArchiveBytes = hasArchive ? 1 << 20 : 0 };
         await _group.Start<Bank>(1);
         if (hasArchive) await _group.Logs("It is full");
@@ -88,6 +89,7 @@ public sealed class RetentionTests : IAsyncLifetime
         await _group.Stop();
 
         files.ShouldAllBe(file => File.Exists(file));
+        (await _group.Refuses(Latest)).Message.ShouldContain("name the chain");
         (await _group.AccountsAt(Latest with { Chain = original })).ShouldBe("ann=10 bob=10");
         await _group.Logs("deletes only the files of its own chain");
     }
