@@ -37,7 +37,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(dataDir);
         var walFolder = LogStorage.FolderIn(dataDir);
-        var exists = Directory.Exists(walFolder);
+        var exists = LogStorage.ExistsIn(dataDir);
         if (!exists && !(Directory.Exists(dataDir) && GoneFrom(new LogContents(), dataDir).Any()))
             throw new RaftStorageException($"There is no log in {Path.GetFullPath(dataDir)}. Name the folder that "
                 + "akka.raft.data-dir names. A node that has its data in SQLite files or in a database has no log.");

@@ -100,7 +100,7 @@ public sealed class RaftStoredData : IDisposable
     static RaftStoredData OpenFolder(string path, GroupId? wanted)
     {
         var walFolder = LogStorage.FolderIn(path);
-        if (!Directory.Exists(walFolder))
+        if (!LogStorage.ExistsIn(path))
             throw new RaftStorageException($"{path} is neither a backup nor a folder with a log. Name a backup, or "
                 + "the folder in akka.raft.data-dir. For a node in SQLite files or a database, make a backup.");
         var held = Lock(walFolder, path);

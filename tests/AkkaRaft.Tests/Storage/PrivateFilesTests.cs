@@ -62,12 +62,27 @@ public sealed class PrivateFilesTests : IDisposable
     public async Task A_certificate_that_root_renews_stays_readable_for_the_service() =>
         (await Run("""
             akkaraft certs ca > log
-            akkaraft certs issue n --role node --host localhost > log
+            akkaraft certs issue n --role node --host localhost > log 2>&1
             chown 4001:4002 tls/n.key; chmod 640 tls/n.key; chmod 644 tls/n.crt
             umask 077
-            akkaraft certs renew tls/n.crt --force > log
+            akkaraft certs renew tls/n.crt --force > log 2>&1
+            grep 'Only the user' log || true
             stat -c %u:%g:%a tls/n.key tls/n.crt
             """)).ShouldBe("4001:4002:640 0:0:644");
+
+    [TheoryWith(Needs.Mounts | Needs.Shell), Trait("Category", "Integration")]
+    [InlineData("check service/data"), InlineData("state service/data"), InlineData("log service")]
+    public async Task The_tool_says_that_a_folder_is_private_and_not_that_it_has_no_log(string command)
+    {
+        await Run("mkdir -p service/data; chown -R 4001 service; chmod 700 service");
+
+        // Without its capabilities, root is like any other user.
+        var (exitCode, output) = await Bash.Run(_folder, "setpriv --bounding-set=-all --inh-caps=-all "
+            + $"dotnet '{AppContext.BaseDirectory}AkkaRaft.Tool.dll' {command}");
+
+        output.ShouldContain("as the user that owns");
+        exitCode.ShouldBe(3);
+    }
 
     Task Archive() => new FolderStore(_folder)
         .Write("archive/segment", stream => stream.WriteAsync("data"u8.ToArray()).AsTask(), default);

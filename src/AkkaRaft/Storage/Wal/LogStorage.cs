@@ -37,6 +37,14 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
 
     public static string FolderIn(string dataFolder) => Path.Combine(Path.GetFullPath(dataFolder), LogFolder);
 
+    /// <summary>Whether a data folder has a WAL. Another user's private folder must not look empty.</summary>
+    /// <exception cref="RaftStorageException">Access is denied.</exception>
+    public static bool ExistsIn(string dataFolder) =>
+        FileErrors.Try(() => FileErrors.Exists(FolderIn(dataFolder))) is UnauthorizedAccessException denied
+            ? throw new RaftStorageException($"Access to {Path.GetFullPath(dataFolder)} is denied. Nothing was "
+                + "changed. Run this as the user that owns the folder, or as root.", denied)
+            : Directory.Exists(FolderIn(dataFolder));
+
     /// <summary>Joins the WAL. The result owns <paramref name="held"/>, the lock of the group's folder.</summary>
     /// <exception cref="RaftStorageException">Another process uses the data folder, or it cannot be
     /// written.</exception>
