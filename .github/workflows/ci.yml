@@ -31,7 +31,7 @@ jobs:
 
   smoke:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
@@ -39,7 +39,7 @@ jobs:
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
         with:
           dotnet-version: ${{ env.SDK }}
-      - uses: mamba-org/setup-micromamba@v2 # the build installs actionlint with it
+      - uses: mamba-org/setup-micromamba@v2 # the build installs actionlint and Kubernetes with it
       - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" CI=true ./build.sh smoke
 
   kubernetes:
@@ -59,6 +59,14 @@ jobs:
           dotnet new akkaraft --output "$RUNNER_TEMP/Orders"
           cp --recursive artifacts/packages samples/deploy/Dockerfile "$RUNNER_TEMP/Orders"
           docker build --tag orders:1 "$RUNNER_TEMP/Orders"
+      - name: Create the certificates
+        run: |
+          dotnet tool install AkkaRaft.Tool --tool-path "$RUNNER_TEMP/tools" --add-source "$PWD/artifacts/packages"
+          PATH="$RUNNER_TEMP/tools:$PATH"
+          cd samples/deploy
+          akkaraft certs ca --dir ca
+          akkaraft certs issue node --role node --host '*.nodes.orders.svc' --ca ca --dir orders-tls
+          touch orders-tls/denied.txt
       - uses: helm/kind-action@v1.14.0
         with:
           cluster_name: kind
@@ -66,7 +74,10 @@ jobs:
         run: |
           kind load docker-image orders:1
           kubectl config set-context --current --namespace orders
-          kubectl apply --filename samples/deploy/kubernetes.yaml
+          cd samples/deploy
+          kubectl apply --filename kubernetes.yaml
+          kubectl create secret generic orders-tls --namespace orders --from-file orders-tls --dry-run=client \
+            --output yaml | kubectl apply --filename -
           kubectl rollout status statefulset orders --timeout 5m
           seat=/api/v1/namespaces/orders/services/orders:http/proxy/seats/A1
           echo | kubectl replace --raw "$seat?buyer=ann" --filename -

@@ -58,11 +58,9 @@ metadata:
 spec:
   serviceName: nodes
   replicas: 3
-  # The first start needs all three initial members at once.
+  # The first start needs all three initial members at once. With this policy a rolling update begins even while a pod
+  # is down, which costs the majority. So apply a change only when "kubectl rollout status" reports all pods as ready.
   podManagementPolicy: Parallel
-  # A restarted pod has a new address, and DNS caches keep the old one for up to 30 s. Until then a peer that loses its
-  # connection to the pod cannot open another, so a rolling update waits that long before it stops the next pod.
-  minReadySeconds: 30
   selector:
     matchLabels: { app: orders }
   template:
@@ -71,6 +69,8 @@ spec:
     spec:
       # More than the host's ShutdownTimeout of 30 s.
       terminationGracePeriodSeconds: 40
+      # The service does not call the Kubernetes API.
+      automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
         seccompProfile: { type: RuntimeDefault }
@@ -134,6 +134,10 @@ spec:
             timeoutSeconds: 12
           readinessProbe:
             httpGet: { path: /ready, port: http }
+            # A restarted pod has a new address, and DNS caches keep the old one for up to 30 s. Until then a peer that
+            # loses its connection to the pod cannot open another, so a rolling update must not stop the next pod yet.
+            # Kubernetes 1.33 would ignore minReadySeconds, because of the policy Parallel.
+            initialDelaySeconds: 30
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
@@ -150,7 +154,17 @@ spec:
       volumes:
         # 288 is 0440: only root and the fsGroup can read the key.
         - name: tls
-          secret: { secretName: orders-tls, defaultMode: 288 }
+          projected:
+            defaultMode: 288
+            sources:
+              - secret: { name: orders-tls }
+              # A secret of cert-manager has no deny list, and other names for its keys. If the secret has a
+              # denied.txt, do not create the ConfigMap, whose file would replace it.
+              - configMap: { name: orders-denied, optional: true }
+              - secret:
+                  name: orders-tls
+                  optional: true
+                  items: [{ key: tls.crt, path: node.crt }, { key: tls.key, path: node.key }]
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -167,6 +181,7 @@ spec:
         resources:
           requests: { storage: 20Gi }
 ---
+# Limits evictions, as by kubectl drain. It does not apply to rolling updates.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

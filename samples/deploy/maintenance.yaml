@@ -1,7 +1,6 @@
 # A patch for the StatefulSet, for `akkaraft restore` and the other commands that need a stopped node. The pods keep
-# their volumes and settings, but run no service, and no probe restarts them. docs/deployment.md has the steps.
+# their volumes and settings, but run no service, and no probe restarts them. maintenance.sh applies and removes it.
 spec:
-  minReadySeconds: 0
   template:
     spec:
       terminationGracePeriodSeconds: 1
