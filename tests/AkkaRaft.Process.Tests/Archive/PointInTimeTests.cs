@@ -2,10 +2,10 @@ using AkkaRaft.Process.Tests.Deploy;
 
 namespace AkkaRaft.Process.Tests.Archive;
 
-/// <summary>docs/backups.md, on pods with the environment of the manifest and an S3 server.</summary>
+/// <summary>The folds of docs/restore.md, on pods with the environment of the manifest and an S3 server.</summary>
 public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    static readonly ManualPage Manual = new("docs/backups.md");
+    static readonly ManualPage Manual = new("docs/restore.md");
     static readonly int[] All = [0, 1, 2];
 
     /// <summary>The most that a total loss may lose.</summary>
@@ -26,7 +26,8 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
         var (load, cancelledAt) = await CancelAllAfterAnOutageAndAFailover(pods, s3);
         var index = (await Eventually.Holds("the archived command", () => pods.Tool(0, "log", s3.LocationOf("orders"),
             "--type", "CancelAll"), run => run.ExitCode == 0)).Output.Split(' ')[0];
-        var found = await pods.Succeeds(0, Manual["find"].Replace("2030-01-31T14:00Z", $"{cancelledAt:s}Z"));
+        var found = await pods.Succeeds(0,
+            Manual["ranges"] + Manual["find"].Replace("2030-01-31T14:00Z", $"{cancelledAt:s}Z"));
         found.ShouldMatch($@"^group default of cluster orders\nindex [^\n]+\n{index}  term [^\n]+CancelAll");
         await pods.Succeeds(0, Manual["fold"].Replace("48213", index));
         await Restore(pods, "orders-2");
@@ -39,7 +40,8 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
     {
         $"{DeployFiles.StatefulSet["spec"]["template"]["spec"]["containers"][0]["envFrom"][0]["secretRef"]["name"]}"
             .ShouldBe("orders-backups");
-        var secret = Manual["backups.env"].Replace("https://s3.example.internal", s3.Endpoint)
+        var secret = new ManualPage("docs/backups.md")["backups.env"]
+            .Replace("https://s3.example.internal", s3.Endpoint)
             .Replace("=KEY", $"={S3Server.Key}").Replace("=SECRET", $"={S3Server.Secret}");
         foreach (var line in secret.Split('\n', StringSplitOptions.RemoveEmptyEntries))
             pods.Environment[line.Split('=')[0]] = line.Split('=', 2)[1];
@@ -98,7 +100,7 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
     {
         foreach (var pod in All) await pods.LoseVolume(pod);
         pods.Environment["Raft__ClusterId"] = cluster;
-        foreach (var pod in All) await pods.Succeeds(pod, Manual["restore"]);
+        foreach (var pod in All) await pods.Succeeds(pod, "akkaraft restore /var/backups/orders/restore.backup");
         pods.Start(All);
         await pods.WhenReady(All);
     }

@@ -9,7 +9,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
     [InlineData("Dockerfile", "WORKDIR /app", "WORKDIRR /app")]
     [InlineData("compose.yaml", "hostname: orders-1", "host-name: orders-1")]
     [InlineData("kubernetes.yaml", "replicas: 3", "replicas: three")]
-    [InlineData("orders.service", "Restart=on-failure", "Restart=sometimes")]
+    [InlineData("orders.service", "Restart=always", "Restart=sometimes")]
     public Task Its_tool_accepts_the_file_and_refuses_a_mistake(string file, string right, string wrong) =>
         WithFolder(async folder =>
     {
@@ -20,6 +20,17 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         File.WriteAllText(copy, text.Replace(right, wrong, StringComparison.Ordinal));
         (await Complaints(copy)).ShouldNotBeEmpty();
     });
+
+    [Theory]
+    [InlineData("pods"), InlineData("apply")]
+    public void The_workflow_deploys_to_Kubernetes_with_the_commands_of_the_manual(string block)
+    {
+        Words(RepositoryRoot.Read(".github/workflows/ci.yml"))
+            .ShouldContain(Words(new ManualPage("docs/deployment.md")[block]));
+
+        static string Words(string script) =>
+            string.Join(' ', script.Split([' ', '\n', '\\'], StringSplitOptions.RemoveEmptyEntries));
+    }
 
     [FactWith(Needs.Mounts)]
     public Task The_environment_of_the_compose_file_forms_a_cluster() => WithFolder(async folder =>
