@@ -32,7 +32,11 @@ internal sealed class Installer(Shell shell)
                 Needs.PowerShell => IntoTools("PowerShell", "dotnet",
                     "tool", "install", "PowerShell", "--version", "7.6.10", "--tool-path", Machine.Tools),
                 Needs.Actionlint => CondaForge("actionlint", "actionlint"),
-                Needs.SeaweedFs => CondaForge("seaweedfs", "weed"),
+                Needs.SeaweedFs => CondaForge("weed", "seaweedfs"),
+                Needs.Containers => Containers(),
+                // A version that ignores minReadySeconds for parallel pods, which the manifest must cope with.
+                Needs.Kubernetes =>
+                    CondaForge("kubernetes", "kubernetes-server=1.33.4", "kubernetes-client=1.33.4", "etcd"),
                 _ => Task.CompletedTask,
             });
         }
@@ -46,8 +50,25 @@ internal sealed class Installer(Shell shell)
             ["install", "--prefix", Machine.Tools, "--ignore-scripts", "--no-audit", "--no-fund", .. packages]);
     }
 
-    Task CondaForge(string package, string program) => IntoTools(package, "micromamba", "create", "--yes", "--quiet",
-        "--prefix", Path.Combine(Machine.Tools, "conda", program), "--channel", "conda-forge", package);
+    async Task Containers()
+    {
+        if (Machine.Missing(Needs.Mounts) is not null) return;
+        if (Machine.Find("buildah") is null) await Debian(["buildah"]);
+        if (File.Exists(Machine.DebianRoot)) return;
+        if (Machine.Find("mmdebstrap") is null) await Debian(["mmdebstrap", "debian-archive-keyring"]);
+        Directory.CreateDirectory(Machine.Tools);
+        // In a mount namespace, so that an interrupted run leaves no mounts behind.
+        await IntoTools("a Debian root file system", "unshare", "--mount", "sh", "-ec", """
+            mmdebstrap --variant=apt --include=systemd,sudo,ca-certificates,libicu72 --format=tar bookworm "$0.partial"
+            mv "$0.partial" "$0"
+            """, Machine.DebianRoot);
+    }
+
+    Task CondaForge(string folder, params string[] packages) => IntoTools(string.Join(", ", packages), "micromamba",
+    [
+        "create", "--yes", "--quiet", "--prefix", Path.Combine(Machine.Tools, "conda", folder),
+        "--channel", "conda-forge", .. packages,
+    ]);
 
     async Task IntoTools(string what, string installer, params string[] arguments)
     {

@@ -78,4 +78,10 @@ public enum Needs
 
     /// <summary>The model checker Spin, and the C compiler that it uses.</summary>
     Spin = 1 << 23,
+
+    /// <summary>buildah, a Debian root file system with systemd, and a cgroup2 tree.</summary>
+    Containers = 1 << 24,
+
+    /// <summary>The API server and the controllers of Kubernetes, with etcd and <c>kubectl</c>.</summary>
+    Kubernetes = 1 << 25,
 }

@@ -12,6 +12,12 @@ public sealed class Prerequisites(string root)
     /// <summary>Where the build installs programs that are not Debian packages.</summary>
     public string Tools { get; } = Path.Combine(root, "artifacts", "tools");
 
+    /// <summary>A tar file of a minimal Debian with systemd, which stands in for hosts and base images.</summary>
+    public string DebianRoot => Path.Combine(Tools, "debian.tar");
+
+    /// <summary>The folder with the programs of <see cref="Needs.Kubernetes"/>.</summary>
+    public string KubernetesFolder => Path.Combine(Tools, "conda", "kubernetes", "bin");
+
     /// <summary>The folder with <c>initdb</c> and <c>pg_ctl</c>, or null.</summary>
     public static string? PostgreSqlFolder => Path.GetDirectoryName(Programs.Find("initdb",
         (Directory.Exists("/usr/lib/postgresql") ? Directory.GetDirectories("/usr/lib/postgresql") : [])
@@ -67,6 +73,10 @@ public sealed class Prerequisites(string root)
         Needs.Etcd => Program("etcd"),
         Needs.SeaweedFs => (Has("weed"), "SeaweedFS (weed), or micromamba to install it"),
         Needs.Spin => (Has("spin", "gcc", "sh"), "Spin (spin) and gcc"),
+        Needs.Containers => (Has("buildah") && File.Exists(DebianRoot) && Text("/proc/mounts").Contains(" cgroup2 rw"),
+            "buildah, a root file system from mmdebstrap, and a writable cgroup2 tree"),
+        Needs.Kubernetes => (File.Exists(Path.Combine(KubernetesFolder, "kube-apiserver")),
+            "micromamba, to install Kubernetes"),
         Needs.Nats => Program("nats-server"),
         _ => throw new ArgumentOutOfRangeException(nameof(need), need, null),
     };

@@ -59,7 +59,10 @@ internal sealed class TestRun(Shell shell, Installer installer)
 
     public async Task Smoke()
     {
-        await installer.Provide(Needs.Wine | Needs.PowerShell | Needs.Actionlint);
+        await installer.Provide(Needs.Wine | Needs.PowerShell | Needs.Actionlint | Needs.Containers
+            | Needs.Kubernetes | Needs.IpRoute | Needs.Curl | Needs.OpenSsl);
+        // The Dockerfile builds a service from the packages.
+        await Outputs.Pack(shell);
         await shell.Build(ProcessTests);
         var results = new TestResults("smoke");
         results.Add(ReportOf(ProcessTests), await RunProject(ProcessTests, "Category=Smoke"));

@@ -15,7 +15,8 @@ internal static class Usage
                                  builds only their projects, and runs no mutant.
                                  Tests that need root or a missing program are skipped and listed; with CI=true
                                  they count as failed
-          smoke                  run the win-x64 build under wine, build.ps1 under PowerShell, and actionlint
+          smoke                  run the win-x64 build under wine, build.ps1 under PowerShell, actionlint, and the
+                                 deployment files under buildah, systemd and a Kubernetes API server
           bench [OPTIONS]        measure AkkaRaft and its peers (half an hour), and write docs/benchmarks
           bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (2.5 hours)
           bench one NAME [OPTIONS]
