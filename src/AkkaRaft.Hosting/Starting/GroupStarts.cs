@@ -77,7 +77,12 @@ internal static class GroupStarts
         Func<ActorSystem, IDependencyResolver, HostedGroup> start)
     {
         var all = Declared.GetOrCreateValue(akka);
-        if (all.Count == 0) RemotingDefaults.Add(akka);
+        if (all.Count == 0)
+        {
+            RemotingDefaults.Add(akka);
+            TlsCheck.Add(akka);
+        }
+
         all.Add(declared);
         return akka.WithActors((system, _, resolver) =>
         {
