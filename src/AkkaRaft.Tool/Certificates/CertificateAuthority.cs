@@ -52,7 +52,7 @@ internal sealed class CertificateAuthority : IDisposable
         if (!File.Exists(path) || !File.Exists(keyPath))
             throw new FormatException($"There is no CA in {folder}: it needs ca.crt and ca.key. Name the CA's folder "
                 + "with --ca. If there is none yet, create one with akkaraft certs ca.");
-        var (all, key) = (CertificateFolder.Read(path), CertificateFolder.ReadText(keyPath));
+        var (all, key) = (CertificateFolder.Read(path), CertificateFolder.ReadPem(keyPath));
         // Not the file's text, which may include the key.
         var trusted = all.ExportCertificatePems() + "\n";
         var own = all.Select(one => WithKey(one, key)).OfType<X509Certificate2>().FirstOrDefault()
@@ -124,13 +124,13 @@ internal sealed class CertificateAuthority : IDisposable
         return request;
     }
 
-    static X509Certificate2? WithKey(X509Certificate2 certificate, string key)
+    static X509Certificate2? WithKey(X509Certificate2 certificate, PemFile key)
     {
         try
         {
-            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), key);
+            return key.WithKey(certificate, password: "");
         }
-        catch (Exception other) when (other is CryptographicException or ArgumentException)
+        catch (CryptographicException)
         {
             return null;
         }

@@ -2,6 +2,7 @@ using System.Security.AccessControl;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Security.Principal;
+using AkkaRaft.Authorization;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft.Tool;
@@ -9,20 +10,15 @@ namespace AkkaRaft.Tool;
 /// <summary>Reads and writes the PEM files of <c>certs</c>.</summary>
 internal static class CertificateFolder
 {
-    /// <summary>Far more than any chain; it keeps a device or a backup from being read into memory.</summary>
-    const int MaxChars = 1 << 20;
-
     public static (string Certificate, string Key) PathsOf(string folder, string name) =>
         (Path.Combine(folder, $"{name}.crt"), Path.Combine(folder, $"{name}.key"));
 
     /// <exception cref="FormatException">The file cannot be read.</exception>
-    public static string ReadText(string path)
+    public static PemFile ReadPem(string path)
     {
         try
         {
-            using var reader = new StreamReader(path);
-            var text = new char[MaxChars];
-            return new string(text, 0, reader.ReadBlock(text));
+            return PemFile.Read(path);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -31,21 +27,18 @@ internal static class CertificateFolder
     }
 
     /// <returns>At least one certificate.</returns>
-    /// <exception cref="FormatException">The file cannot be read, or has none.</exception>
+    /// <exception cref="FormatException">The file cannot be read, or has none or a damaged one.</exception>
     public static X509Certificate2Collection Read(string path)
     {
-        X509Certificate2Collection all = [];
         try
         {
-            all.ImportFromPem(ReadText(path));
+            // Unlike a node, the tool skips nothing: it copies the CA's file, and the copy would lack a certificate.
+            return ReadPem(path).Certificates(onSkipped: why => throw new CryptographicException(why));
         }
-        catch (CryptographicException corrupt)
+        catch (CryptographicException unusable)
         {
-            throw new FormatException($"{path} has a corrupt certificate: {corrupt.Message}");
+            throw new FormatException($"{path} cannot be used: {unusable.Message}");
         }
-
-        return all.Count > 0 ? all : throw new FormatException(
-            $"{path} has no certificate. It must be a PEM file, with a line -----BEGIN CERTIFICATE-----.");
     }
 
     /// <summary>Writes all files or, if one exists and <paramref name="force"/> is false, none.</summary>

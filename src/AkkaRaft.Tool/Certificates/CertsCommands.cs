@@ -89,7 +89,7 @@ internal static class CertsCommands
             var (path, now) = (result.GetRequiredValue(file), DateTimeOffset.UtcNow);
             var (old, beside) = (CertificateFolder.Read(path)[0], FolderOf(path));
             using var issuer = CertificateAuthority.Open(result.GetValue(authority) ?? beside, now);
-            if (CertificateFolder.ReadText(path).Contains("PRIVATE KEY", StringComparison.Ordinal))
+            if (CertificateFolder.ReadPem(path).Blocks.Any(block => block.IsKey))
                 throw new FormatException($"{path} also has a key, which a renewal would remove. Split it first.");
             // Otherwise anyone could have a role of their own choice renewed.
             if (!issuer.HasIssued(old))

@@ -33,6 +33,18 @@ public sealed class PemFileTests : IAsyncLifetime
         (denied.Keys.Count, denied.Problem).ShouldBe((2, null));
     }
 
+    [FactWith(Needs.Shell)]
+    public async Task The_tool_issues_from_a_joined_bundle_and_copies_all_its_CAs()
+    {
+        var all = _systems.Foreign.Pem + _systems.Authority.Pem + _systems.Authority.KeyPem;
+        await File.WriteAllTextAsync(Path.Combine(_systems.Folder, "ca.crt"), all);
+
+        await Bash.Succeeds(_systems.Folder,
+            "cp ca.crt ca.key; akkaraft certs issue ann --role operator --ca .; cp tls/ca.crt joined.pem");
+
+        Trusted(_systems.Authority.Issue("node")).ShouldBe(["CN=foreign", "CN=authority"], ignoreOrder: true);
+    }
+
     [TheoryWith(Needs.Shell | Needs.OpenSsl)]
     [InlineData("openssl x509 -in shop.crt -text -subject -serial -fingerprint -sha256")]
     [InlineData("openssl x509 -in shop.crt -trustout")]
