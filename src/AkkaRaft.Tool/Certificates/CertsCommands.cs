@@ -137,6 +137,7 @@ internal static class CertsCommands
         var trusted = AuthorityIn(FolderOf(to.Certificate));
         // One that exists may have two CAs, during a rotation.
         if (issuer is not null && !File.Exists(trusted)) files.Add((trusted, issuer.Trusted, false));
+        var keepsOwner = Storage.FileOwner.Of(to.Key) is not null;
         CertificateFolder.Write(files, force);
         var chain = CertificateFolder.Read(to.Certificate);
         var report = CertificateReport.Of(chain, trusted, DateTimeOffset.UtcNow);
@@ -144,8 +145,9 @@ internal static class CertsCommands
         Console.WriteLine(report.Text);
         foreach (var problem in report.Problems) StderrLogger.Say($"Warning: {problem}");
         if (issuer is null) return ExitCodes.Done;
-        StderrLogger.Say($"Only the user {Environment.UserName} can read {to.Key}. If its process runs as another "
-            + "user, change the file's owner.");
+        if (!keepsOwner)
+            StderrLogger.Say($"Only the user {Environment.UserName} can read {to.Key}. If its process runs as another "
+                + "user, change the file's owner.");
         if (chain[0].NotAfter == issuer.Expiry) StderrLogger.Say("It expires with its CA, which you must rotate then.");
         if (CertificateProblem.Hosts(chain[0]).Count == 0)
             StderrLogger.Say("Without --host, only nodes with roles = enforce or check-client-host = off accept it.");
