@@ -31,9 +31,11 @@ internal static class S3Call
         AmazonS3Exception { ErrorCode: "NoSuchKey" } => new FileNotFoundException(failure.Message, failure),
         XmlException or AmazonUnmarshallingException { InnerException: XmlException } =>
             NotS3("its response is not valid XML", failure),
-        // If a response has no error code, the SDK uses the name of its HTTP status. S3 has one code with such a name.
-        AmazonS3Exception { ErrorCode: not "ServiceUnavailable" and var code, StatusCode: var status }
-            when code == $"{status}" => NotS3($"its response has the HTTP status {(int)status} ({status})", failure),
+        // If a response has no error code, the SDK uses the name of its HTTP status. Some real codes have such names.
+        AmazonS3Exception { ErrorCode: var code, StatusCode: var status } when code == $"{status}"
+            && code is not ("ServiceUnavailable" or "NotImplemented" or "PreconditionFailed" or "Unauthorized"
+                or "TooManyRequests") =>
+            NotS3($"its response has the HTTP status {(int)status} ({status})", failure),
         AmazonS3Exception { ErrorCode: { Length: > 0 } code } => new($"S3 answers {code}: {failure.Message}",
             IsRefusal(code) ? new UnauthorizedAccessException(failure.Message, failure) : failure),
         // This includes the search for credentials. A missing token file must not look like a missing object.

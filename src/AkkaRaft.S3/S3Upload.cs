@@ -21,6 +21,7 @@ internal sealed class S3Upload(IAmazonS3 client, string bucket, string key, Canc
     readonly List<PartETag> _parts = [];
     string? _uploadId;
     int _partBytes = PartBytes;
+    bool _hasLength;
 
     /// <summary>
     /// Chooses the size of the parts for an object of this length. They cannot grow during the upload, because
@@ -28,6 +29,7 @@ internal sealed class S3Upload(IAmazonS3 client, string bucket, string key, Canc
     /// </summary>
     public void Expect(long length)
     {
+        _hasLength = true;
         if (_parts.Count == 0) _partBytes = (int)Math.Clamp((length / MaxParts) + 1, _partBytes, Array.MaxLength);
     }
 
@@ -82,6 +84,8 @@ internal sealed class S3Upload(IAmazonS3 client, string bucket, string key, Canc
             UseChunkEncoding = false, MD5Digest = Digest(),
         }, cancellation)).NoContext();
         _parts.Add(new PartETag(_parts.Count + 1, Confirmed(sent.ETag)));
+        // A store that wraps this one, for example to encrypt, hides the length. Larger parts are then the last resort.
+        if (!_hasLength && _parts.Count >= MaxParts / 2 && _parts.Count % (MaxParts / 10) == 0) _partBytes *= 2;
         _part.SetLength(0);
     }
 

@@ -27,7 +27,8 @@ internal static class ArchiveCommands
             { Description = options.Archive.Description + ArchiveLocation.Default, Arity = ArgumentArity.ZeroOrOne };
         var command = new Command("archive", "Lists the ranges that scheduled backups and their log archive can "
             + "restore. It reads only a few files: a fold verifies all that it uses. Exit code 1 if there is no range, "
-            + "or a file is found to be missing, unreadable or corrupt.")
+            + "or a file is found to be missing, unreadable or corrupt. An older backup in cold storage is only a "
+            + "warning.")
         {
             location, options.Cluster, options.Group,
         };
@@ -40,7 +41,7 @@ internal static class ArchiveCommands
                     result.GetValue(options.Cluster), result.GetValue(options.Group));
                 foreach (var problem in archive.Problems) StderrLogger.Say(problem);
                 return StandardOutput.WriteLine($"{archive}",
-                    archive.Problems.Count == 0 ? ExitCodes.Done : ExitCodes.DataSaysNo);
+                    archive.IsIntact ? ExitCodes.Done : ExitCodes.DataSaysNo);
             }
             catch (Exception failed) when (failed is RaftBackupException or FormatException or ArgumentException)
             {

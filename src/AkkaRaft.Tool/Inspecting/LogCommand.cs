@@ -83,7 +83,7 @@ internal sealed class LogCommand(OperatorProgram app)
 
     async Task<bool> OfArchive(ParseResult result, RaftArchive archive, StreamWriter output)
     {
-        var (all, chains) = (0L, archive.Ranges.Select(range => range.Chain).Distinct().ToList());
+        var (all, chains) = (0L, archive.Chains);
         var since = result.GetValue(_since) is { } time && time > DateTimeOffset.UnixEpoch ? time - TimeBack : default;
         List<string> skipped = [];
         foreach (var chain in chains)
@@ -134,7 +134,7 @@ internal sealed class LogCommand(OperatorProgram app)
             if (entry.Time < result.GetValue(_since) || !StoredText.IsOf(entry, result.GetValue(_type))) continue;
             if (filter is not null && entry is { IsTransaction: false, Kind: "command" }) notes.Add(NoWrites);
             if (filter is not null && !(entry.IsTransaction && TransactionLines.HasWrite(entry.Json, filter))) continue;
-            if (original is not null) notes.Add(UseOriginal);
+            if ((original ?? ResentCommands.KeyedOriginalOf(entry)) is not null) notes.Add(UseOriginal);
             else if (ResentCommands.IsSkipped(entry)) notes.Add(NoOriginal);
             await output.WriteLineAsync(result.GetValue(_source.Json) ? StoredText.JsonOf(entry, original)
                 : StoredText.TextOf(entry, result.GetValue(_writes), filter, original));

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace AkkaRaft.Tool;
 
 /// <summary>
@@ -18,8 +20,16 @@ internal sealed class ResentCommands
         if (_recent.TryGetValue(stamp, out var original) || _older.TryGetValue(stamp, out original)) return original;
         if (IsSkipped(entry)) return null;
         if (_recent.Count == Remembered) (_older, _recent) = (_recent, []);
-        _recent[stamp] = entry.Id.Index;
+        _recent[stamp] = KeyedOriginalOf(entry) ?? entry.Id.Index;
         return null;
+    }
+
+    /// <summary>The first command with the same idempotency key; null unless the entry is a retry of one.</summary>
+    public static LogIndex? KeyedOriginalOf(RaftStoredEntry entry)
+    {
+        if (!entry.IsTransaction || !entry.Json.Contains("\"repeats\":", StringComparison.Ordinal)) return null;
+        using var json = JsonDocument.Parse(entry.Json, TransactionLines.Deep);
+        return json.RootElement.TryGetProperty("repeats", out var index) ? new LogIndex(index.GetInt64()) : null;
     }
 
     /// <summary>Whether the leader ran no handler for a client's command.</summary>

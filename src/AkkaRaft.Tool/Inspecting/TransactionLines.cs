@@ -6,7 +6,7 @@ namespace AkkaRaft.Tool;
 internal static class TransactionLines
 {
     // A stored value has up to 1,000 levels.
-    static readonly JsonDocumentOptions Deep = new() { MaxDepth = 1010 };
+    public static readonly JsonDocumentOptions Deep = new() { MaxDepth = 1010 };
 
     /// <param name="json">The transaction.</param>
     /// <param name="listsWrites">Whether each write gets a line. Otherwise the summary counts the writes.</param>

@@ -31,6 +31,14 @@ public sealed class RaftArchive
     /// <summary>A sentence for each unusable file that was found, and for entries that lack a backup.</summary>
     public IReadOnlyList<string> Problems => Finder.Problems;
 
+    /// <summary>All chains, also those whose entries can be read but not restored.</summary>
+    internal List<string> Chains =>
+        [.. Ranges.Select(range => range.Chain).Union(_catalog.Runs.Select(one => one.Run.Chain))];
+
+    /// <summary>Whether the only problems are refused backups that a later one replaces, as in cold storage.</summary>
+    internal bool IsIntact => Problems.Count == _catalog.Refused.Count(refused =>
+        _catalog.Ranges.Any(one => one.Bases[^1].Index >= refused.Index));
+
     string Subject => $"group {Group} of cluster {Cluster}";
 
     PointFinder Finder => new(_catalog, Subject);
@@ -88,6 +96,8 @@ public sealed class RaftArchive
         bool raw, Action<SegmentName, string>? onSkipped, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var runs = _catalog.RunsOf(chain).ConvertAll(run => onSkipped is null ? run : run.Skipping(onSkipped));
+        foreach (var segment in _catalog.Excluded.Where(segment => segment.Chain == chain))
+            onSkipped?.Invoke(segment, $"The segment {segment} cannot be used.");
         foreach (var run in runs)
         {
             var start = run.Segments.FirstOrDefault(segment =>

@@ -18,6 +18,9 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
     /// <summary>Whether a CA is listed, which its author may expect to deny more than one key.</summary>
     public bool HasAuthority { get; init; }
 
+    /// <summary>The last line with text that was taken to describe a certificate; null if there is none.</summary>
+    public int? IgnoredLine { get; init; }
+
     public static string KeyOf(X509Certificate2 certificate) =>
         $"key-sha256:{Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()))}";
 
@@ -43,21 +46,25 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
         var certificates = blocks.Select(one => one.Certificate).OfType<X509Certificate2>().ToList();
         var keys = certificates.Select(KeyOf).ToHashSet();
         var position = 0;
-        int? mistake = null;
+        int? mistake = null, ignored = null;
         foreach (var (block, certificate) in blocks)
         {
             // A file with a certificate may have its key too. Any other block stays in the text, where it is a mistake
             // unless it is commented out.
-            if (certificate is null && !block.IsParameters
+            if (certificate is null && !(block.IsAttachment && certificates.Count > 0)
                 && !(block.IsKey && certificates.Any(one => IsKeyOf(one, block)))) continue;
             ReadEntries(block.Start, mayDescribe: true);
+            if (block.IsAttachment) ignored = block.Start;
             position = block.End;
         }
 
         ReadEntries(file.Text.Length, mayDescribe: false);
         var list = new DenyList([.. keys], mistake is not { } at ? null : $"Line {file.LineAt(at)} is neither a PEM "
             + "certificate nor key-sha256:HEX, as akkaraft certs explain prints it.")
-            { HasAuthority = certificates.Any(PeerIdentity.IsAuthority), Text = file.Text };
+        {
+            HasAuthority = certificates.Any(PeerIdentity.IsAuthority), Text = file.Text,
+            IgnoredLine = ignored is { } last ? file.LineAt(last) : null,
+        };
         certificates.ForEach(certificate => certificate.Dispose());
         return list;
 
@@ -70,6 +77,7 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
                 if (entry.Groups["key"].Success) keys.Add($"key-sha256:{entry.Groups["key"].Value.ToLowerInvariant()}");
                 else if (!mayDescribe || MistypedEntry().IsMatch(file.Text, position + entry.Index))
                     mistake ??= position + entry.Index;
+                else ignored = position + entry.Index;
             }
         }
     }
@@ -91,7 +99,7 @@ internal sealed partial record DenyList(ImmutableHashSet<string> Keys, string? P
     private static partial Regex Entries();
 
     // A broken key, the remains of a block or of a crash, or a line that begins with a hash or a fingerprint.
-    [GeneratedRegex(@"\G(\S*(key-?sha|--BEGIN|--END|\x00)|^(sha-?256:)?[0-9a-f:]{40})",
+    [GeneratedRegex(@"\G(\S*(key-?sha-?[\d:]|--BEGIN|--END|\x00)|^(sha-?256:)?[0-9a-f:]{40})",
         RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex MistypedEntry();
 }

@@ -15,8 +15,9 @@ internal sealed class PemBlock(string label, string body, int start, int end)
 
     public bool IsKey => label.EndsWith("PRIVATE KEY", StringComparison.Ordinal);
 
-    /// <summary>Whether it has the name of a curve, which <c>openssl ecparam</c> writes before a key.</summary>
-    public bool IsParameters => label == "EC PARAMETERS";
+    /// <summary>Whether OpenSSL writes it beside a certificate, and it cannot be compared with that.</summary>
+    public bool IsAttachment => body.Length > 0
+        && label is "EC PARAMETERS" or "ENCRYPTED PRIVATE KEY" or "PUBLIC KEY" or "CERTIFICATE REQUEST";
 
     string Base64 => string.Concat(body.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 

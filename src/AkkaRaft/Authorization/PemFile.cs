@@ -55,9 +55,12 @@ internal sealed partial class PemFile
     {
         X509Certificate2Collection all = [];
         List<string> skipped = [];
-        foreach (var block in Blocks.Where(block => block.IsCertificate && !IsCommentedOut(block)))
+        foreach (var block in Blocks.Where(block => block.IsCertificate && PrefixOf(block).Trim() is not "#"))
         {
-            if (block.ReadCertificate(out var hasTrustSettings) is { } read && !hasTrustSettings) all.Add(read);
+            if (IsCommentedOut(block))
+                skipped.Add($"the certificate at line {LineAt(block.Start)} follows other text in that line. Put a "
+                    + "line break before it, or delete it.");
+            else if (block.ReadCertificate(out var hasTrustSettings) is { } read && !hasTrustSettings) all.Add(read);
             // Such settings restrict what a CA is trusted for, so ignoring them would trust it for more.
             else skipped.Add($"the certificate at line {LineAt(block.Start)} " + (hasTrustSettings
                 ? "has OpenSSL's trust settings, which are not supported. Remove them with openssl x509 -in FILE."
@@ -95,10 +98,12 @@ internal sealed partial class PemFile
     // OpenSSL ignores a block whose first line has a prefix, so an operator may have removed a CA in that way.
     bool IsCommentedOut(PemBlock block)
     {
-        var prefix = Text.AsSpan()[(Text.LastIndexOf('\n', block.Start) + 1)..block.Start];
+        var prefix = PrefixOf(block);
         return prefix.TrimStart() is ['#', ..]
             || (prefix is [.., var last] && !char.IsWhiteSpace(last) && !prefix.EndsWith("-----"));
     }
+
+    ReadOnlySpan<char> PrefixOf(PemBlock block) => Text.AsSpan((Text.LastIndexOf('\n', block.Start) + 1)..block.Start);
 
     // A block that was cut off matches with an empty body, and does not swallow the next block.
     [GeneratedRegex(@"-----BEGIN (?<label>[A-Z0-9 ]+)-----((?<body>(?>[^-]+|-(?!----))*)-----END \k<label>-----)?")]

@@ -100,7 +100,8 @@ public sealed class CertificateWatchTests : IAsyncLifetime
     {
         var both = $"{_systems.Authority.Pem}\n{_systems.Foreign.Pem}";
         Task<TestTransport> Start(TestAuthority issuer, string name) => TestTransport.Start(
-            _systems.Start(_systems.Hocon(issuer.Issue(name), Write($"{name}.ca", both)), _time).System, hasTls: true);
+            _systems.Start(_systems.Hocon(issuer.Issue(name), Write($"{name}.ca", both), more: "handshake-timeout = 1m"),
+                _time).System, hasTls: true);
         await using var node = await Start(_systems.Authority, "node");
         await using var kept = await Start(_systems.Authority, "kept");
         await using var removed = await Start(_systems.Foreign, "removed");
@@ -108,15 +109,28 @@ public sealed class CertificateWatchTests : IAsyncLifetime
         TestConnection[] closed = [await node.Call(removed.Address), await removed.Call(node.Address)];
         await node.Next();
 
+        // A rewrite of the file is no removal.
+        foreach (var authorities in new[] { _systems.Authority.Pem, both })
+        {
+            Write("node.ca", authorities);
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        closed[0].Write(1);
+        var open = await removed.Next();
+        await Eventually.Holds("the connection still works", () => open.Payloads.Count == 1);
+
         if (ownCertificate == "expired") _time.Advance(TimeSpan.FromDays(31));
         if (ownCertificate == "half renewed") Write("node.key", _systems.Foreign.KeyPem);
         Write("node.ca", _systems.Authority.Pem);
+        _time.Advance(TimeSpan.FromSeconds(1));
         _time.Advance(TimeSpan.FromSeconds(1));
 
         await Eventually.Holds("both directions are closed", () => closed.All(one => one.Ended.Task.IsCompleted));
 
         // A file without the node's own CA is a mistake, and must not cut the node off.
         Write("node.ca", _systems.Foreign.Pem);
+        _time.Advance(TimeSpan.FromSeconds(1));
         _time.Advance(TimeSpan.FromSeconds(1));
         stays.Write(1);
         var heard = await kept.Next();

@@ -50,6 +50,9 @@ public sealed class PemFileTests : IAsyncLifetime
     [InlineData("openssl x509 -in shop.crt -trustout")]
     [InlineData("openssl pkcs12 -export -in shop.crt -inkey shop.key -passout pass: "
         + "| openssl pkcs12 -passin pass: -nodes")]
+    [InlineData("openssl pkcs12 -export -in shop.crt -inkey shop.key -passout pass: "
+        + "| openssl pkcs12 -passin pass: -passout pass:secret")]
+    [InlineData("openssl x509 -in shop.crt -pubkey")]
     public async Task What_OpenSSL_writes_can_be_used_and_denied(string command)
     {
         var own = _systems.Authority.Issue("shop");
@@ -104,6 +107,25 @@ public sealed class PemFileTests : IAsyncLifetime
 
         denied.Problem.ShouldStartWith("Line 2 is neither");
         denied.Keys.Count.ShouldBe(2);
+    }
+
+    [Theory, InlineData("shop.crt"), InlineData("subject=CN=valkey-shard1")]
+    public async Task Other_text_in_a_deny_list_gets_a_warning(string text)
+    {
+        await File.WriteAllTextAsync(Joined, $"{text}\n{_systems.Foreign.Pem}");
+
+        var (_, log) =
+            _systems.Start(_systems.Hocon(_systems.Authority.Issue("node"), more: $"deny-list = \"{Joined}\""));
+
+        await log.Has("Warning", "line 1, is ignored");
+    }
+
+    [Fact]
+    public void A_CA_that_is_joined_to_a_line_of_text_is_not_lost_in_silence()
+    {
+        File.WriteAllText(Joined, $"{_systems.Authority.Pem}\n# end{_systems.Foreign.Pem}");
+
+        Load(_systems.Authority.Issue("node"), Joined).Skipped.ShouldHaveSingleItem().ShouldContain("line break");
     }
 
     [Fact]

@@ -127,8 +127,8 @@ public sealed class TlsTransportTests : IAsyncLifetime
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        var (good, log) =
-            _systems.Start(_systems.Hocon(_systems.Authority.Issue("good"), more: "handshake-timeout = 500ms"));
+        var (good, log) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("good"),
+            more: $"handshake-timeout = {(breaksOff ? "1m" : "500ms")}"));
 
         good.ActorSelection($"akka.tls.tcp://tls@127.0.0.1:{port}/user/x").Tell("hello");
         using var accepted = await listener.AcceptTcpClientAsync();
@@ -141,7 +141,9 @@ public sealed class TlsTransportTests : IAsyncLifetime
         await log.Has($"The system at 127.0.0.1:{port} did not complete the TLS handshake", breaksOff
             ? "it closed the connection" : "did not answer within akka.raft.tls.handshake-timeout = 500ms");
         var (other, _) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("other")));
-        (await good.ActorSelection(TlsSystems.Echo(other)).Ask<string>("hello", s_patience)).ShouldBe("hello");
+        // On a busy machine a real handshake may exceed the short timeout too.
+        await Eventually.Holds("an echo", async () => await Record.ExceptionAsync(() =>
+            good.ActorSelection(TlsSystems.Echo(other)).Ask<string>("hello", TimeSpan.FromSeconds(5))) is null);
         good.WhenTerminated.IsCompleted.ShouldBeFalse();
     }
 

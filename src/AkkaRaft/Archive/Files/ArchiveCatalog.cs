@@ -40,6 +40,9 @@ internal sealed class ArchiveCatalog(IBackupStore store)
     public IEnumerable<BackupName> UnusableBackups =>
         _listed.ExceptBy(_backups.Select(backup => backup.Name), listed => listed.Name);
 
+    /// <summary>Those of them that the store refuses to read. They may be intact.</summary>
+    public List<BackupName> Refused { get; } = [];
+
     /// <summary>The histories whose folders the store refuses to list. Their logs may reach any index.</summary>
     public List<ulong> Unlisted { get; } = [];
 
@@ -115,6 +118,7 @@ internal sealed class ArchiveCatalog(IBackupStore store)
         catch (Exception unusable) when (unusable is RaftBackupException or FileNotFoundException)
         {
             Problems.Add(unusable.Message);
+            if (unusable is RaftBackupException { Failure: RaftBackupFailure.Unreadable }) Refused.Add(backup);
         }
     }
 

@@ -62,12 +62,13 @@ internal sealed class PointFinder(ArchiveCatalog catalog, string subject)
             _ => throw Refusal(point, "it is in several ranges, so name the chain (--chain)"),
         };
 
-    // An index may be meant for a history whose entries there have no base.
+    // An index may be meant for a history whose entries there have no base, or for a chain whose base is unreadable.
     (Restorable, long) AtIndex(RaftRestorePoint point, List<Restorable> ranges, long index)
     {
         var found = Only(point, ranges, range => range.First.Value <= index && index <= range.Last.Value);
-        return point.Chain is null && catalog.Runs.Any(other =>
-            other.History != found.History && other.Run.First <= index && index <= other.Run.Last)
+        return point.Chain is null && catalog.Runs.Any(other => other.Run.First <= index && index <= other.Run.Last
+            && (other.History != found.History || (!other.Run.Bases.Exists(backup => backup.Index <= index)
+                && catalog.UnusableBackups.Any(backup => other.Run.First <= backup.Index && backup.Index <= index))))
             ? throw Refusal(point, SeveralLogs)
             : (found, index);
     }

@@ -24,6 +24,7 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
         var file = new DenyListFile(path, log) { _current = list, _lastRead = list };
         if (file.WhyNoStart(own) is { } problem) throw new RaftSettingsException(TlsSettings.Refusal, [problem]);
         if (list.HasAuthority) file.Warn(OfAuthority);
+        file.WarnOfIgnored(list);
         return file;
     }
 
@@ -41,6 +42,7 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
             if (mayRemove) _lastPeriodic = read.Problem is null ? read.Keys : null;
             if (!isStable) read = read with { Keys = read.Keys.Union(_current.Keys) };
             if (read.HasAuthority && !_current.HasAuthority) Warn(OfAuthority);
+            if (read.IgnoredLine != _current.IgnoredLine) WarnOfIgnored(read);
             if (!read.Keys.SetEquals(_current.Keys))
                 log.Info("The deny list was read again: it has {0} keys.", read.Keys.Count);
             return _current = read;
@@ -58,6 +60,13 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
             ? $"It denies this system's own certificate {own}. Issue a new one."
             : null);
         return problem is null ? null : $"{TlsSettings.DenyListKey} = {SettingText.Of(path)}: {problem}";
+    }
+
+    void WarnOfIgnored(DenyList list)
+    {
+        if (list.IgnoredLine is { } line)
+            Warn($"The text between its certificates, as in line {line}, is ignored. That is harmless if it describes "
+                + "them. But only a PEM certificate or key-sha256:HEX denies anything.");
     }
 
     void Warn(string what) => log.Warning("{0} = {1}: {2}", TlsSettings.DenyListKey, SettingText.Of(path), what);

@@ -26,6 +26,7 @@ internal sealed class CertificateWatch(
     static readonly ConditionalWeakTable<ActorSystem, CertificateWatch> BySystem = [];
 
     Dictionary<string, long> _warnedAt = [];
+    ImmutableHashSet<string> _trustedBefore = [];
     volatile TlsFinding? _failure;
     volatile ITimer? _timer;
 
@@ -62,7 +63,10 @@ internal sealed class CertificateWatch(
         try
         {
             access.ApplyDenyList();
-            access.ApplyAuthorities(files.Current.AuthorityKeys);
+            // A file that is being rewritten lacks CAs for a moment, so a removal counts at the second check in a row.
+            var trusted = files.Current.AuthorityKeys;
+            access.ApplyAuthorities(trusted.Union(_trustedBefore));
+            _trustedBefore = trusted;
             _failure = null;
         }
         catch (Exception failed)

@@ -29,8 +29,37 @@ public sealed class UnreadableFileTests : IAsyncLifetime
     {
         Deny(_older);
 
+        (await Open()).IsIntact.ShouldBeTrue();
         (await Fold(await Open(), Latest)).Warnings.ShouldHaveSingleItem().ShouldContain(_older);
         (await _group.RowsInTarget()).ShouldBe("ann=10 bob=10");
+    }
+
+    [Fact]
+    public async Task The_entries_of_a_chain_can_be_read_without_any_of_its_backups()
+    {
+        Deny(".backup");
+
+        var archive = await Open();
+
+        archive.IsIntact.ShouldBeFalse();
+        (await archive.Entries(archive.Chains.Single()).CountAsync(entry => entry.Type == typeof(Open).FullName))
+            .ShouldBeGreaterThanOrEqualTo(2);
+    }
+
+    [Fact]
+    public async Task An_index_needs_its_chain_if_another_chain_with_that_index_has_an_unreadable_base()
+    {
+        var last = (await Open()).Ranges[0].Last;
+        foreach (var name in await _group.SplitSegments())
+        {
+            var entry = (await SegmentFile.Read(_group.Store, name, default))[0];
+            await SegmentFile.Write(_group.Store, name with { Chain = "other" },
+                [entry with { Time = entry.Time.AddHours(1) }], default);
+        }
+
+        Deny(_older);
+
+        (await Refusal(await Open(), At(last))).ShouldContain("--chain");
     }
 
     [Fact]
