@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Remote;
 using Microsoft.Extensions.Hosting;
 
@@ -41,6 +42,7 @@ internal sealed class StartFailure : IHostedService
             Exit(WrongSetting, wrong.Message);
         else if (causes.Find(cause => cause is RaftStorageException or RemoteTransportException) is { } failed)
             Exit(Failed, failed.Message);
+        else if (causes.Find(cause => cause is ConfigurationException) is { } other) Exit(WrongSetting, other.Message);
     }
 
     static void Exit(int code, string message)

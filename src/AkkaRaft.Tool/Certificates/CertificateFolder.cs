@@ -88,9 +88,12 @@ internal static class CertificateFolder
 
         var mode = File.GetUnixFileMode(replaced);
         var keepsOwner = FileOwner.Of(replaced)?.TryAssign(file.SafeFileHandle);
-        if (keepsOwner == false)
+        if (keepsOwner != true)
             StderrLogger.Say($"The new {replaced} cannot get the owner and group of the old file. Check that the "
                 + "service can read it.");
+        else if (isSecret && mode.HasFlag(UnixFileMode.OtherRead))
+            StderrLogger.Say($"Every user could read the old {replaced}, but only its owner and group can read the new "
+                + "one. Check that the service is one of them.");
         if (isSecret)
             mode &= UnixFileMode.UserRead | UnixFileMode.UserWrite | (keepsOwner == true ? UnixFileMode.GroupRead : 0);
         new FilePermissions(mode, Owner: null).ApplyTo(file.SafeFileHandle);

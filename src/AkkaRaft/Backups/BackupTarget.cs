@@ -56,8 +56,12 @@ internal sealed class BackupFileTarget(string path, bool overwrite, Action<strin
 
         try
         {
-            // Overwrites an interrupted backup; one in progress is locked.
-            return _stream = PrivateFiles.Create(_partial, BufferBytes);
+            // An interrupted backup is deleted, because another user may be able to read it. One in progress is locked.
+            if (File.Exists(_partial))
+                new FileStream(_partial, FileMode.Open, FileAccess.Write, FileShare.None, 0, FileOptions.DeleteOnClose)
+                    .Dispose();
+            return _stream =
+                PrivateFiles.Open(_partial, FileMode.CreateNew, FileAccess.Write, FileShare.None, BufferBytes);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {

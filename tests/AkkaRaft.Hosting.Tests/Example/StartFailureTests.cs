@@ -49,5 +49,5 @@ public sealed class StartFailureTests : HostedTest
 
     Task<(int ExitCode, string Output)> Run(string variables, int port) => Bash.Run(App.Folder,
         $"{variables} dotnet '{typeof(Counter).Assembly.Location}' --urls=http://127.0.0.1:0 --Raft:ClusterId=counter "
-        + $"--Raft:NodeId=1 --Raft:Members:0=1=127.0.0.1:{port} --Raft:DataDir=data", minutes: 1);
+        + $"--Raft:NodeId=1 --Raft:Members:0=1=127.0.0.1:{port} --Raft:DataDir=data");
 }

@@ -51,6 +51,17 @@ public sealed class LogOptionTests
             .ToList().ShouldBe([null, null, null, 3]);
     }
 
+    [Fact]
+    public void The_copy_of_a_retry_names_the_first_command_with_its_idempotency_key()
+    {
+        var resent = new ResentCommands();
+        var retry = new RaftStoredEntry(new EntryId(new LogIndex(200), new Term(1)), default, "command", "Pay",
+            """{"repeats":100}""") { IsTransaction = true, Session = "1/1" };
+        resent.OriginalOf(retry);
+
+        resent.OriginalOf(retry with { Json = """{"skipped":true}""" }).ShouldBe(new LogIndex(100));
+    }
+
     static ParseResult Parse(params string[] options) =>
         new LogCommand(new OperatorProgram("akkaraft", 0)).Create().Parse(["data", .. options]);
 }

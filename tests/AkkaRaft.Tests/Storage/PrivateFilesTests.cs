@@ -12,7 +12,7 @@ public sealed class PrivateFilesTests : IDisposable
     [InlineData("755", "700 600")]
     [InlineData("777", "700 600")]
     [InlineData("1777", "700 600")]
-    [InlineData("770", "2770 660")]
+    [InlineData("775", "700 600")]
     [InlineData("2750", "2750 640")]
     [InlineData("2777", "2770 660")]
     public async Task An_archive_is_private_unless_its_folder_is_shared_with_a_group(string folder, string modes)
@@ -27,7 +27,7 @@ public sealed class PrivateFilesTests : IDisposable
     [FactWith(Needs.Mounts | Needs.Shell)]
     public async Task Another_member_of_the_folders_group_reads_and_prunes_the_archive()
     {
-        await Run("chgrp 4002 .; chmod 770 .");
+        await Run("chgrp 4002 .; chmod 2770 .");
 
         await Archive();
 

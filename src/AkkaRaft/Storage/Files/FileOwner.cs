@@ -6,9 +6,6 @@ namespace AkkaRaft.Storage;
 /// <summary>The user and group that own a file on Linux. .NET can neither read nor change them.</summary>
 internal readonly record struct FileOwner(uint User, uint Group)
 {
-    /// <summary>As a user or group: leaves that part of the ownership as it is.</summary>
-    public const uint Unchanged = uint.MaxValue;
-
     // AT_FDCWD, and STATX_UID | STATX_GID.
     const int WorkingFolder = -100;
     const uint UserAndGroup = 0x18;

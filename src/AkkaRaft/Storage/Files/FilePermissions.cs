@@ -33,9 +33,8 @@ internal readonly record struct FilePermissions(UnixFileMode Mode, FileOwner? Ow
         // If the parent is unusable, the creation itself gives the better error.
         FileErrors.Try(() => ofParent = File.GetUnixFileMode(parent));
 
-        // A folder in which everybody may write, such as /tmp, does not tell whom the data is meant for.
-        var isPublic = ofParent.HasFlag(OtherWrite);
-        var isShared = ofParent.HasFlag(SetGroup) || (ofParent.HasFlag(GroupWrite) && !isPublic);
+        // Only with setgid does a new file get the folder's group. Otherwise its group could be that of all users.
+        var isShared = ofParent.HasFlag(SetGroup);
         var mode = Configured.Length > 0 ? (UnixFileMode)Convert.ToInt32(Configured, 8)
             : UserRead | UserWrite | (isShared ? ofParent & (GroupRead | GroupWrite) : None);
         if (isFolder)
@@ -44,13 +43,10 @@ internal readonly record struct FilePermissions(UnixFileMode Mode, FileOwner? Ow
                 | (mode.HasFlag(OtherRead) ? OtherExecute : None) | (isShared ? SetGroup : None);
         }
 
-        return new FilePermissions(mode, FileOwner.Of(parent) switch
-        {
-            // An operator runs the tool as root, and the service could not open a private file of root's.
-            { User: not 0 } owner when Environment.IsPrivilegedProcess && !isPublic => owner,
-            { } owner when isShared => owner with { User = FileOwner.Unchanged },
-            _ => null,
-        });
+        // An operator runs the tool as root, and the service could not open a private file of root's. But a folder in
+        // which everybody may write, such as /tmp, does not tell whom the data is meant for.
+        return new FilePermissions(mode, Environment.IsPrivilegedProcess && !ofParent.HasFlag(OtherWrite)
+            && FileOwner.Of(parent) is { User: not 0 } owner ? owner : null);
     }
 
     /// <summary>Sets the owner, and the bits of the mode that the umask has removed.</summary>

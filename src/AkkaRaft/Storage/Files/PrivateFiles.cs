@@ -39,9 +39,7 @@ internal static class PrivateFiles
         catch (IOException) when (mode != FileMode.CreateNew && Path.Exists(path))
         {
             options.Mode = mode;
-            var existing = new FileStream(path, options);
-            if (mode == FileMode.Create) (permissions with { Owner = null }).ApplyTo(existing.SafeFileHandle);
-            return existing;
+            return new FileStream(path, options);
         }
     }
 
@@ -70,7 +68,8 @@ internal static class PrivateFiles
 
         CreateFolder(Path.GetDirectoryName(path)!);
         var permissions = FilePermissions.ForNew(path, isFolder: true);
-        var folder = Directory.CreateDirectory(path, permissions.Mode);
+        // The folder inherits setgid. Asking for it would fail under systemd's RestrictSUIDSGID.
+        var folder = Directory.CreateDirectory(path, permissions.Mode & ~UnixFileMode.SetGroup);
         // By handle, because the parent's owner could have replaced the new folder with a link.
         using var handle = new SafeFileHandle(DurableFolder.Open(path, FolderButNoLink), ownsHandle: true);
         if (!handle.IsInvalid) permissions.ApplyTo(handle);
