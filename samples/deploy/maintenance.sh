@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Stops and restores the cluster of kubernetes.yaml, in kubectl's current context. docs/restore.md has all steps.
-# If a verb fails or is interrupted, start again with "begin".
 set -euo pipefail
 
 data=/var/lib/orders/raft
 usage="Usage:
   $0 begin                        restart all pods without the service
-  $0 restore NEW_ID POD FILE...   restore all pods from backup files in POD, one for each group, and start the service
+  $0 restore NEW_ID POD FILE...   restore all pods from backup files in POD, and start the service
   $0 end                          start the service without a restore
+With several groups, write GROUP=FILE for each.
 NEW_ID is a cluster id that was never used before. It may have lowercase letters, digits and hyphens."
 
 kubectl() { command kubectl --namespace orders "$@"; }
@@ -55,9 +55,11 @@ restore() {
     # A pod that is not an initial member starts empty, and joins.
     [[ $members == *"$pod="* ]] || continue
     for file; do
+      group=
+      [[ ! $file =~ ^([^/=]+)=(.+) ]] || group=${BASH_REMATCH[1]} file=${BASH_REMATCH[2]}
       kubectl exec "$source" -- cat "$file" | kubectl exec --stdin "$pod" -- sh -ec "
         umask 077; trap 'rm $data.backup' EXIT; cat > $data.backup
-        Raft__ClusterId=$cluster Raft__DataDir=$data.new akkaraft restore $data.backup"
+        Raft__ClusterId=$cluster Raft__DataDir=$data.new akkaraft restore $data.backup ${group:+--group $group}"
     done
     restored=$((restored + 1))
   done

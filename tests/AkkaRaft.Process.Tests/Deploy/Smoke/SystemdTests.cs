@@ -96,10 +96,12 @@ public sealed class SystemdTests(ServiceImage image, ITestOutputHelper output) :
         await drill.FoldBeforeTheBadCommand();
         await IsRefused(hosts[0], restore.Replace("restore.backup", "mistyped.backup"), "mistyped.backup");
         await IsRefused(hosts[0], restore.Replace("orders-20300131", "orders"), "an id of its own");
+        await IsRefused(hosts[0], "/opt/orders/restore-host.sh orders-2 --join", "is an initial member");
 
         // This host has also lost its disk.
         await hosts[2].Succeeds("mv /var/lib/orders /var/lib/lost");
-        foreach (var host in hosts) await host.Succeeds(restore);
+        await hosts[2].Succeeds(restore.Replace(" /var/backups", " default=/var/backups"));
+        foreach (var host in hosts[..2]) await host.Succeeds(restore);
         await drill.OnlyTheBadCommandIsUndone();
         (await hosts[0].Succeeds("ls /var/lib/orders")).ShouldMatch(@"^raft\nraft\.before-\w+$");
     }

@@ -6,7 +6,9 @@ set -euo pipefail
 # A subshell, so that the cgroup is also removed if this script is killed.
 (
   trap : HUP INT TERM
-  cgroup=$(mktemp --directory "$(findmnt --types cgroup2 --first-only --noheadings --output TARGET)/akkaraft-XXXXXX")
+  # Below this process's own cgroup, so that its limits apply to the guests too.
+  own=$(findmnt --types cgroup2 --first-only --noheadings --output TARGET)$(sed -n 's/^0:://p' /proc/self/cgroup)
+  cgroup=$(mktemp --directory "$own/akkaraft-XXXXXX")
   trap 'find "$cgroup" -depth -type d -delete' EXIT
   echo "$cgroup" > cgroup
   unshare --mount --propagation private --pid --net --uts --ipc --fork --kill-child bash -ec '
