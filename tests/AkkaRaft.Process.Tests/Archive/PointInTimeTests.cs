@@ -19,7 +19,7 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
         await using var pods = await Machines.OfStatefulSet(folder);
         UseSecret(pods, s3);
         (pods.Environment["DrainTime"], pods.Environment["Release"]) = ("00:00:00", "cancels");
-        pods.Environment["Raft__RequestTimeout"] = "1m";
+        pods.Environment["Raft__RequestTimeout"] = "20s";
         pods.Start(All);
         await pods.WhenReady(All);
 
@@ -75,6 +75,8 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
 
     async Task LoseAllDisksUnderLoad(Machines pods, SeatLoad earlier)
     {
+        await Eventually.Holds("the restored cluster's first range", () => pods.Tool(0, "archive"),
+            run => run.ExitCode == 0);
         var load = new SeatLoad(pods, afterSeat: 1_000_000);
         DateTime lostAt;
         await using (load)
