@@ -11,6 +11,9 @@ internal sealed class LogCommand(OperatorProgram app)
     const string NoWrites = "Some commands were not searched: only a TransactionalStateMachine logs its writes. Find "
         + "the commands of another machine with --type.";
 
+    const string NoFragments = "Some large transactions were not searched, because their beginning is no longer in "
+        + "this log. Without --table, their lines say \"compacted\".";
+
     const string UseOriginal = "An entry with \"repeats: INDEX\" is a copy of that command. To undo the command, "
         + "restore the state before INDEX.";
 
@@ -133,6 +136,8 @@ internal sealed class LogCommand(OperatorProgram app)
 
             if (entry.Time < result.GetValue(_since) || !StoredText.IsOf(entry, result.GetValue(_type))) continue;
             if (filter is not null && entry is { IsTransaction: false, Kind: "command" }) notes.Add(NoWrites);
+            if (filter is not null && entry.IsTransaction
+                && entry.Json.EndsWith("\"compacted\":true}", StringComparison.Ordinal)) notes.Add(NoFragments);
             if (filter is not null && !(entry.IsTransaction && TransactionLines.HasWrite(entry.Json, filter))) continue;
             if ((original ?? ResentCommands.KeyedOriginalOf(entry)) is not null) notes.Add(UseOriginal);
             else if (ResentCommands.IsSkipped(entry)) notes.Add(NoOriginal);

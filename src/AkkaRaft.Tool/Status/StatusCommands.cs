@@ -70,7 +70,7 @@ public static class StatusCommands
         "No node answers. Either no node runs at these addresses, or one of these does not match the nodes: cluster "
         + $"{options.Cluster} (--cluster), group {options.Group} (--group), ActorSystem {options.SystemName} "
         + "(--system), their addresses exactly as in their member lists (--peers), and with TLS its settings "
-        + "(--config).";
+        + "(--config). On a busy machine, try a longer --timeout.";
 
     static Command Create(OperatorProgram app, string name, string description,
         Func<OperatorProgram, ClientOptions, bool, Task<int>> run)

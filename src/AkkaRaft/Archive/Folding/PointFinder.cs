@@ -16,6 +16,7 @@ internal sealed class PointFinder(ArchiveCatalog catalog, string subject)
            where one.Run.First <= end && !catalog.IsExpired(one.History, end)
                && (one.Run.Bases.Count == 0 || catalog.RunsOf(one.Run.Chain)[0] != one.Run)
            let before = catalog.RunsOf(one.Run.Chain).FindLast(run => run.Last < one.Run.First)
+           where !IsReplaced(before, end)
            select $"The entries {one.Run.First} to {end} of chain {one.Run.Chain} cannot be restored: "
                + (before is null ? "no backup precedes them."
                    : $"no usable segment has the entries {before.Last + 1} to {one.Run.First - 1}."),
@@ -53,6 +54,11 @@ internal sealed class PointFinder(ArchiveCatalog catalog, string subject)
                 + "failed, and a fixed build would apply them. Restore an earlier point, or fold with the build that "
                 + "ran then and --accept-changed-replay");
     }
+
+    // After a loss of segments the leader uploads its log again, as another chain.
+    bool IsReplaced(SegmentRun? before, long end) => before is not null && !catalog.IsForked
+        && catalog.Ranges.Any(one => one.Run == before
+            && one.ContinuedBy.Exists(other => other.First.Value <= before.Last + 1 && end <= other.Last.Value));
 
     Restorable Only(RaftRestorePoint point, List<Restorable> ranges, Predicate<RaftArchiveRange> has) =>
         ranges.FindAll(one => has(one.Range) && (point.Chain is not null || !one.ContinuedBy.Exists(has))) switch

@@ -96,6 +96,9 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
             [.. Expired(Unprotected([.. backups.Where(own.ContainsKey)])).Where(name => name.Name != audited)];
         // The evidence of an earlier history's loss stays too, but without its segments.
         await Delete(old.Intersect(Unprotected([.. backups.Except(ofOtherChains)])), cancellation).NoContext();
+        // With fewer backups than Keep, no point has expired. If the store has lost its earlier backups, they may come
+        // back, and they then need the segments before the first new one.
+        if (backups.DistinctBy(backup => plan.After(backup.Time)).Count() < plan.Keep) return;
         var needed = own.Keys.Except(old).Min(backup => own[backup]);
         await Delete(folder.OwnFilesBefore(Math.Min(needed, required)), cancellation).NoContext();
     }

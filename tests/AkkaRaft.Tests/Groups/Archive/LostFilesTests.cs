@@ -34,6 +34,22 @@ public sealed class LostFilesTests : IAsyncLifetime
         (await _group.AccountsAt(Latest)).Split(' ').Length.ShouldBe(25);
     }
 
+    [Fact]
+    public async Task A_lost_segment_that_the_log_still_has_leaves_no_problem()
+    {
+        await using var group = new ArchivedCluster();
+        await group.Start<Bank>(1);
+        await group.Archived();
+        var bob = (await group.OpenAccounts("ann", "bob", "cy"))[1];
+
+        File.Delete(group.SegmentWith(bob));
+        await Eventually.Holds("a gap", () => group.ArchiverOf(1).Gaps > 0);
+        await group.Archived();
+
+        (await group.Open()).Problems.ShouldBeEmpty();
+        (await group.AccountsAt(At(bob))).ShouldBe("ann=10 bob=10");
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task A_share_that_is_away_is_an_outage_and_leaves_no_gap(bool leavesMountPoint)
     {

@@ -45,6 +45,24 @@ public sealed class RetentionTests : IAsyncLifetime
         await _group.Logs($"could not delete {Unfinished}");
     }
 
+    [Fact]
+    public async Task The_segments_of_a_backup_that_is_away_stay_until_it_would_have_expired()
+    {
+        _group.Plan = _group.Plan with { Keep = 3 };
+        await _group.Start<Bank>(1);
+        await _group.Archived();
+        var ann = (await _group.OpenAccounts("ann", "bob"))[0];
+        var (backup, away) = (_group.Backups.Single(), _group.Cluster.FileNamed("away"));
+
+        File.Move(backup, away);
+        await Eventually.Holds("a gap", () => _group.ArchiverOf(1).Gaps > 0);
+        await TakeBackups("cy");
+        await _group.Stop();
+        File.Move(away, backup);
+
+        (await _group.AccountsAt(At(ann))).ShouldBe("ann=10");
+    }
+
     [Theory, InlineData(true, true), InlineData(true, false), InlineData(false, true)]
     public async Task A_lower_Keep_frees_a_full_folder(bool hasArchive, bool isBackupDue)
     {
