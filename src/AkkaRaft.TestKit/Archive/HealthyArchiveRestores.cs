@@ -32,6 +32,7 @@ internal sealed class HealthyArchiveRestores(SimulatedWorld world, SimulatedArch
     {
         if (archive.Archiver?.Chain is not { } chain || chain.Next <= due) return $"entry {due} is not archived";
         if (archive.Catalog() is not { } catalog) return "the store lists no backup";
+        if (catalog.IsForked && archive.Faults.Copy is null) return "a leader has reported a copy, and there is none";
         try
         {
             var point = RaftRestorePoint.Latest with { Chain = chain.Id };

@@ -100,8 +100,8 @@ public sealed class CertificateWatchTests : IAsyncLifetime
     {
         var both = $"{_systems.Authority.Pem}\n{_systems.Foreign.Pem}";
         Task<TestTransport> Start(TestAuthority issuer, string name) => TestTransport.Start(
-            _systems.Start(_systems.Hocon(issuer.Issue(name), Write($"{name}.ca", both), more: "handshake-timeout = 1m"),
-                _time).System, hasTls: true);
+            _systems.Start(_systems.Hocon(issuer.Issue(name), Write($"{name}.ca", both),
+                more: "handshake-timeout = 1m"), _time).System, hasTls: true);
         await using var node = await Start(_systems.Authority, "node");
         await using var kept = await Start(_systems.Authority, "kept");
         await using var removed = await Start(_systems.Foreign, "removed");
