@@ -33,6 +33,9 @@ internal sealed class HealthyArchiveRestores(SimulatedWorld world, SimulatedArch
         if (archive.Archiver?.Chain is not { } chain || chain.Next <= due) return $"entry {due} is not archived";
         if (archive.Catalog() is not { } catalog) return "the store lists no backup";
         if (catalog.IsForked && archive.Faults.Copy is null) return "a leader has reported a copy, and there is none";
+        // While the leader's log is empty, a backup alone has everything.
+        if (!chain.HasSegments && catalog.Ranges.Any(one => one.History == chain.History
+            && one.Bases.Any(backup => backup.Index == chain.Next.Value - 1))) return null;
         try
         {
             var point = RaftRestorePoint.Latest with { Chain = chain.Id };

@@ -78,6 +78,25 @@ public sealed class ArchiveHealthTests : IDisposable
         Backups().ShouldBeLessThanOrEqualTo(2);
     }
 
+    [Fact]
+    public void A_leader_with_an_empty_log_replaces_its_lost_backup()
+    {
+        _cluster = new SimulatedCluster(1, new ClusterOptions
+        {
+            StateMachine = () => new Ledger(), HasArchive = true,
+            Settings = settings => settings.WithSnapshotEntries(1).WithSnapshotTrailingEntries(0),
+        });
+        Archive.Store.HasFaults = false;
+        Archive.Plan = new(Archive.Plan.Store, time => time.AddDays(1), Keep: 7) { ArchiveBytes = 1 };
+        _cluster.Start();
+        _cluster.World.RunUntil("a complete archive", () => Archive.IsComplete);
+
+        Archive.Faults.Inject(StoreFault.IsEmptied);
+
+        Archive.Verify(isHealed: true);
+        (Archive.Archiver!.Chain!.HasSegments, Backups()).ShouldBe((false, 1));
+    }
+
     public void Dispose() => _cluster.Dispose();
 
     void Begin()
