@@ -70,7 +70,9 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         await machines.WhenReady(0, 1, 2);
         (await machines.Ask(1, HttpMethod.Put, "default/A1")).ShouldBe("true");
         (await machines.Ask(2, HttpMethod.Get, "default/A1")).ShouldBe("ann");
-        var status = await Eventually.Holds("a status", () => machines.Tool(0, "status"), run => run.ExitCode == 0);
+        // On a busy machine, the TLS handshakes of a cold tool take longer than the default of 2 s.
+        var status = await Eventually.Holds("a status", () => machines.Tool(0, "status", "--timeout", "20s"),
+            run => run.ExitCode == 0);
         status.Output.ShouldContain("Leader");
         await Eventually.Holds("the first backup", () => Directory.GetFiles(machines.Backups, "*.backup").Length > 0);
 

@@ -57,7 +57,7 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
     {
         pods.Start(2, 1);
         foreach (var pod in (int[])[1, 2]) await pods.When(pod, "ready", "Unhealthy");
-        await Eventually.Holds("an explanation", () => pods.Tool(2, "explain"),
+        await Eventually.Holds("an explanation", () => pods.Tool(2, "explain", "--timeout", "6s"),
             run => run.Output.Contains("waits for node orders-0", StringComparison.Ordinal));
         pods.Start(0);
         await pods.WhenReady(0, 1, 2);
@@ -102,7 +102,7 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
         pods.Start(4);
         await pods.When(4, "ready", "Unhealthy");
         await Eventually.Holds("its removal", () =>
-            pods.Tool(4, "explain", "--peers", "orders-4=orders-4.nodes.orders.svc:4051"),
+            pods.Tool(4, "explain", "--timeout", "6s", "--peers", "orders-4=orders-4.nodes.orders.svc:4051"),
             run => run.Output.Contains("was removed", StringComparison.Ordinal));
         await pods.Stop(4);
         (await VotersAt(pods, 2)).Keys.ShouldBe(Names(0, 1, 2));
@@ -122,7 +122,7 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
         foreach (var pod in (int[])[0, 1, 2]) await Succeed(pods, pod, "restore", $"/var/backups/orders/{backup}");
         pods.Start(0, 1, 2);
         await pods.WhenReady(0, 1, 2);
-        await Succeed(pods, 0, "status");
+        await Succeed(pods, 0, "status", "--timeout", "20s");
     }
 
     /// <summary>Their storages, by name; none without a leader.</summary>
