@@ -17,6 +17,9 @@ internal sealed class ArchiveAudit(LogArchiver archiver, BackupPlan plan, RaftSe
     /// <summary>With more segments the audits are less frequent, because a cloud charges for each 1,000.</summary>
     const double SegmentsPerInterval = 10_000;
 
+    /// <summary>The longest pause, in intervals. A damaged archive passes for healthy during a pause.</summary>
+    const double MaxCost = 5;
+
     const int MaxDoublings = 6;
 
     double _cost = 1;
@@ -24,6 +27,9 @@ internal sealed class ArchiveAudit(LogArchiver archiver, BackupPlan plan, RaftSe
     (ArchiveChain Chain, long Last, long Since)? _suspect;
 
     TimeSpan Grace => plan.ListingInterval / 2 * (1 << Math.Min(_damagedChains, MaxDoublings));
+
+    /// <summary>The pause after an audit that has listed so many segments, in intervals.</summary>
+    public static double CostOf(int segments) => Math.Clamp(segments / SegmentsPerInterval, 1, MaxCost);
 
     [SuppressMessage("Design", "CA1031", Justification = "No failure may end the audits.")]
     public async Task Run(CancellationToken stop)
@@ -59,7 +65,7 @@ internal sealed class ArchiveAudit(LogArchiver archiver, BackupPlan plan, RaftSe
         var (check, horizon) = (new ChainCheck(plan.Store, chain, last, stop), time.GetUtcNow() + BackupPlan.MaxSkew);
         var damage = await check.Run(
             backups.OrderByDescending(name => (name == candidate, name.Time <= horizon, name.Time))).NoContext();
-        _cost = Math.Max(1, check.Listed / SegmentsPerInterval);
+        _cost = CostOf(check.Listed);
         if (damage is null)
         {
             if (_suspect is null && check.Base is not null) _damagedChains = 0;

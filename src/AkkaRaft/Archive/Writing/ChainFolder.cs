@@ -4,6 +4,8 @@ namespace AkkaRaft.Archive;
 /// <remarks>
 /// Normally all are: the other chains have ended with a gap. But a copy of the disks has the same history as its
 /// original, so the folder may be shared with another cluster. A leader then owns only the files of its current chain.
+/// If the copy was the first to upload, it has continued the original's chain, and neither cluster can tell which of
+/// them is the copy. So the files from before the <see cref="ForkMarker"/> belong to both, and neither deletes them.
 /// </remarks>
 internal sealed class ChainFolder
 {
@@ -16,6 +18,8 @@ internal sealed class ChainFolder
     /// <summary>Whether it has a <see cref="ForkMarker"/>, or another chain has grown beside the leader's.</summary>
     public bool IsShared { get; private set; }
 
+    public ForkMarker? Marker { get; private set; }
+
     public static async Task<ChainFolder> List(IBackupStore store, ArchiveChain chain, CancellationToken cancellation)
     {
         var (folder, complete) = (new ChainFolder(chain), new List<SegmentName>());
@@ -25,11 +29,12 @@ internal sealed class ChainFolder
             if (segment is not null) complete.Add(segment);
             segment ??= SegmentName.ParseUnfinished(chain.Folder, name);
             if (segment is not null) folder._files.Add((name, segment));
-            else folder.IsShared |= name == ForkMarker.NameIn(chain.Folder);
+            else folder.Marker ??= ForkMarker.Parse(chain.Folder, name);
         }
 
         var began = complete.Find(segment => segment.Chain == chain.Id)?.Uploaded;
-        folder.IsShared |= complete.Exists(segment => segment.Chain != chain.Id && segment.Uploaded > began);
+        folder.IsShared = folder.Marker is not null
+            || complete.Exists(segment => segment.Chain != chain.Id && segment.Uploaded > began);
         if (folder.IsShared) folder._runs = SegmentRun.Of(store, complete);
         return folder;
     }
@@ -52,6 +57,7 @@ internal sealed class ChainFolder
 
     /// <summary>The leader's own segments, also unfinished ones, that end before an index.</summary>
     public IEnumerable<string> OwnFilesBefore(long index) => _files
-        .Where(file => file.Segment.Last < index && (!IsShared || file.Segment.Chain == _chain.Id))
+        .Where(file => file.Segment.Last < index && (!IsShared || file.Segment.Chain == _chain.Id)
+            && !(file.Segment.Uploaded < Marker?.Time.ToUnixTimeMilliseconds()))
         .Select(file => file.Name);
 }

@@ -211,7 +211,7 @@ internal sealed class LogArchiver(IArchivedNode group, BackupPlan plan, RaftSetu
             break;
         }
 
-        if (isForked) await ForkMarker.Write(plan.Store, folder, stop).NoContext();
+        if (isForked) await ForkMarker.Write(plan.Store, folder, _time.GetUtcNow(), stop).NoContext();
         if (continued is not null) return continued;
         var chain = new ArchiveChain(folder, own.History, $"{(uint)setup.Entropy():x8}", own.Term, own.First);
         if (_damage is not null || own.UnarchivedSince is not null || await HasSegments(folder, stop).NoContext())

@@ -70,7 +70,7 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
                 var backup = await BaseBackup.Read(plan.Store, name.Name, cancellation).NoContext();
                 var chains = await folder.ChainsOf(backup, cancellation).NoContext();
                 if (chains.Contains(chain.Id)) own[name] = backup.Index;
-                if (chains.Exists(id => id != chain.Id)) ofOtherChains.Add(name);
+                if (chains.Exists(id => id != chain.Id) || name.Time < folder.Marker?.Time) ofOtherChains.Add(name);
             }
             catch (Exception unusable) when (unusable is RaftBackupException or UnusableFileException)
             {
@@ -88,9 +88,9 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
         if (folder.IsShared)
             log.Warning("{0}", $"{Subject} deletes only the files of its own chain {chain.Id}, because a copy of the "
                 + "cluster may need the others. Give each copy its own Backup:Folder. Once no other chain is needed, "
-                + "delete the segments with other chain ids, "
-                + string.Concat(ofOtherChains.Except(own.Keys).Select(name => $"{name.Name}, "))
-                + $"and {ForkMarker.NameIn(chain.Folder)}.");
+                + "delete the segments with other chain ids"
+                + string.Concat(ofOtherChains.Except(own.Keys).Select(name => $", {name.Name}"))
+                + (folder.Marker is { } marker ? $", and {marker.Name}, which also keeps all older files." : "."));
         if (own.Count == 0) return;
         List<BackupName> old =
             [.. Expired(Unprotected([.. backups.Where(own.ContainsKey)])).Where(name => name.Name != audited)];

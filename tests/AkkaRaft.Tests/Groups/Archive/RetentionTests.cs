@@ -112,6 +112,37 @@ public sealed class RetentionTests : IAsyncLifetime
         await _group.Logs("deletes only the files of its own chain");
     }
 
+    [Fact]
+    public async Task A_copy_that_has_continued_the_original_chain_deletes_nothing_from_before_the_fork()
+    {
+        var (data, production) = (_group.Cluster.FileNamed("1"), _group.Cluster.FileNamed("production"));
+        await _group.Start<Bank>(1);
+        await _group.Archived();
+        await TakeBackups("ann");
+        await _group.Stop();
+        var files = _group.Segments.Concat(_group.Backups).ToList();
+        _group.CopyDataTo(production);
+        // The copy runs first, and production notices it.
+        await _group.Start<Bank>(1);
+        await _group.OpenAccounts("t1");
+        await _group.Stop();
+        Directory.Move(data, _group.Cluster.FileNamed("copy"));
+        Directory.Move(production, data);
+        await _group.Start<Bank>(1);
+        await _group.OpenAccounts("bob");
+        await _group.Stop();
+
+        _group.Cluster.DeleteFolderOf(1);
+        Directory.Move(_group.Cluster.FileNamed("copy"), data);
+        _group.Plan = _group.Plan with { Keep = 1 };
+        await _group.Start<Bank>(1);
+        var own = _group.SegmentWith((await _group.OpenAccounts("t2", "t3", "t4", "t5"))[^1]);
+        await TakeBackups("t6", "t7", "t8");
+        await Eventually.Holds("the copy's own retention", () => !File.Exists(own));
+
+        files.ShouldAllBe(file => File.Exists(file));
+    }
+
     // Each backup follows the opening of one account.
     async Task TakeBackups(params string[] accounts)
     {
