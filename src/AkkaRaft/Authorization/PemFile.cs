@@ -23,6 +23,9 @@ internal sealed partial class PemFile
     public IEnumerable<PemBlock> Blocks => Block().Matches(Text).Select(found => new PemBlock(
         found.Groups["label"].Value, found.Groups["body"].Value, found.Index, found.Index + found.Length));
 
+    public bool HasDamagedCertificate =>
+        Blocks.Any(block => block.IsCertificate && !IsCommentedOut(block) && block.ReadCertificate(out _) is null);
+
     /// <exception cref="IOException">The file cannot be read, or is far too large.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
     public static PemFile Read(string path)

@@ -137,6 +137,23 @@ public sealed class CertificateWatchTests : IAsyncLifetime
         await Eventually.Holds("the other connection works", () => heard.Payloads.Count == 1);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_CA_file_that_is_cut_short_removes_no_CA_until_it_is_repaired(bool isHalfRenewed)
+    {
+        var both = $"{_systems.Authority.Pem}\n{_systems.Foreign.Pem}";
+        var (system, log) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("node"), Write("ca", both)), _time);
+        var files = AkkaRaft.Transport.TlsTransport.FilesOf(system)!;
+        if (isHalfRenewed) Write("node.key", _systems.Foreign.KeyPem);
+
+        Write("ca", both[..^100]);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        files.Current.AuthorityKeys.Count.ShouldBe(2);
+        await log.Has("Warning", "is damaged or incomplete", "also trusts its previous CAs");
+
+        Write("ca", _systems.Authority.Pem);
+        files.Current.AuthorityKeys.Count.ShouldBe(1);
+    }
+
     Lines StartWithDenyList(TestCertificate own) =>
         _systems.Start(_systems.Hocon(own, more: $"deny-list = \"{Write("denied.txt", "")}\""), _time).Lines;
 

@@ -110,7 +110,7 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
     {
         try
         {
-            var renewed = TlsCertificates.Load(Settings);
+            var renewed = _current.Reload(Settings);
             var problem = renewed.Problems(Settings, host, time.GetUtcNow()).FirstOrDefault()
                 ?? (_hasNode ? WhyNotForNode(renewed, _hasPeers) : null);
             if (problem is not null)

@@ -31,11 +31,17 @@ internal sealed class TlsCertificates(
     public IReadOnlyList<string> Skipped { get; private init; } = [];
 
     /// <exception cref="RaftSettingsException">A file is unusable; names file and key.</exception>
-    public static TlsCertificates Load(TlsSettings settings)
+    public static TlsCertificates Load(TlsSettings settings) => Load(settings, []);
+
+    /// <summary>Loads the files again, while this certificate is in use.</summary>
+    /// <exception cref="RaftSettingsException">A file is unusable; names file and key.</exception>
+    public TlsCertificates Reload(TlsSettings settings) => Load(settings, authorities);
+
+    static TlsCertificates Load(TlsSettings settings, X509Certificate2Collection trusted)
     {
         List<string> skipped = [];
-        var authorities = AllIn(TlsSettings.AuthorityKey, settings.Authority, skipped);
-        var chain = AllIn(TlsSettings.CertificateKey, settings.Certificate, skipped);
+        var authorities = AllIn(TlsSettings.AuthorityKey, settings.Authority, skipped, trusted);
+        var chain = AllIn(TlsSettings.CertificateKey, settings.Certificate, skipped, []);
         var own = Read(TlsSettings.PrivateKeyKey, settings.PrivateKey, () => WithKey(chain[0], settings));
         chain.RemoveAt(0);
         return new(own, chain, authorities, PeerIdentity.Of(own, settings.SubjectRoles)) { Skipped = skipped };
@@ -47,7 +53,7 @@ internal sealed class TlsCertificates(
         try
         {
             List<string> skipped = [];
-            var trusted = AllIn(TlsSettings.AuthorityKey, settings.Authority, skipped);
+            var trusted = AllIn(TlsSettings.AuthorityKey, settings.Authority, skipped, authorities);
             var changed = new TlsCertificates(own, intermediates, trusted, identity) { Skipped = skipped };
             return changed.Expiries.Count > 0 ? changed : null;
         }
@@ -136,9 +142,19 @@ internal sealed class TlsCertificates(
             : [];
     }
 
-    static X509Certificate2Collection AllIn(string key, string path, List<string> skipped) =>
-        Read(key, path, () => PemFile.Read(path).Certificates(why =>
-            skipped.Add($"{key} = {SettingText.Of(path)}: {why} Until then, only the other certificates are used.")));
+    // A damaged block may be any of the previous certificates, as when a full disk has cut the file short. If its CA
+    // counted as removed, this node would close its connections to healthy peers.
+    static X509Certificate2Collection AllIn(string key, string path, List<string> skipped,
+        X509Certificate2Collection previous) => Read(key, path, () =>
+    {
+        var file = PemFile.Read(path);
+        var keepsPrevious = previous.Count > 0 && file.HasDamagedCertificate;
+        var all = file.Certificates(why => skipped.Add($"{key} = {SettingText.Of(path)}: {why} Until then, "
+            + (keepsPrevious ? "this process also trusts its previous CAs, even those that you have removed."
+                : "only the other certificates are used.")));
+        if (keepsPrevious) all.AddRange(previous.Except(all).ToArray());
+        return all;
+    });
 
     static X509Certificate2 WithKey(X509Certificate2 certificate, TlsSettings settings)
     {
