@@ -59,7 +59,8 @@ internal static class ReplicaCommands
             var file = result.GetValue(save) ?? string.Create(CultureInfo.InvariantCulture,
                 $"node-{wrong}-{DateTimeOffset.UtcNow:yyyyMMddTHHmmssZ}.backup");
             StderrLogger.Say($"saves the state of node {wrong} to {file}, and replaces it by that of node {right}");
-            await client.Resync(wrong, right, file, timeout);
+            // Without a timeout, the backup may take as long as it makes progress.
+            await client.Resync(wrong, right, file, result.GetResult("--timeout") is null ? null : timeout);
             StderrLogger.Say($"node {wrong} has the state of node {right}");
             try
             {
