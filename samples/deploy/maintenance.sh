@@ -7,7 +7,7 @@ usage="Usage:
   $0 begin                        restart all pods without the service
   $0 restore NEW_ID POD FILE...   restore all pods from backup files in POD, and start the service
   $0 end                          start the service without a restore
-With several groups, write GROUP=FILE for each.
+With several groups, write GROUP=FILE for each, or GROUP=none for one that is to start empty.
 NEW_ID is a cluster id that was never used before. It may have lowercase letters, digits and hyphens."
 
 kubectl() { command kubectl --namespace orders "$@"; }
@@ -57,10 +57,19 @@ restore() {
     for file; do
       group=
       [[ ! $file =~ ^([^/=]+)=(.+) ]] || group=${BASH_REMATCH[1]} file=${BASH_REMATCH[2]}
+      if [[ $group && $file == none ]]; then
+        kubectl exec "$pod" -- mkdir -m 700 "$data.new/$group"
+        continue
+      fi
       kubectl exec "$source" -- cat "$file" | kubectl exec --stdin "$pod" -- sh -ec "
         umask 077; trap 'rm $data.backup' EXIT; cat > $data.backup
         Raft__ClusterId=$cluster Raft__DataDir=$data.new akkaraft restore $data.backup ${group:+--group $group}"
     done
+    missing=$(kubectl exec "$pod" -- sh -ec "for file in $data/*/journal.db; do
+      group=\$(basename \$(dirname \"\$file\"))
+      [ ! -e \"\$file\" ] || [ -d \"$data.new/\$group\" ] || echo \"\$group\"; done")
+    [ -z "$missing" ] || fail "Nothing was changed, because these groups would start empty: ${missing//$'\n'/, }.
+Add GROUP=FILE for each, or GROUP=none if you want that."
     restored=$((restored + 1))
   done
   [ $restored -ge 3 ] || fail "Nothing was changed, because only $restored of the pods are in Raft__Members."
@@ -86,5 +95,8 @@ end() {
 
 [[ $* =~ ^(begin|end)$ || ($# -ge 4 && $1 == restore && $2 =~ ^[a-z0-9][a-z0-9-]*$) ]] || fail "$usage"
 load_saved
+[[ $1 != restore || ${template:-$(field .spec.template)} != *'"Raft__ClusterId","value":"'$2\"* ]] \
+  || fail "Nothing was changed, because the cluster already has the id $2. If it has been restored, a second restore
+would lose the writes since the first: '$0 end' starts pods that are in maintenance. Otherwise choose an unused id."
 [[ $1 == begin || -n $template ]] || fail "The pods are not in maintenance, so nothing was changed. $usage"
 "$@"

@@ -25,6 +25,7 @@ public sealed class KubernetesTests(ServiceImage image, ITestOutputHelper output
         var seats = new SeatService(box);
         await seats.Reserve(0, "A1", "ann");
         await box.Succeeds(RolledOut);
+        (await box.Succeeds($"{Kubectl} get pod orders-0 -o json")).ShouldNotContain("kube-api-access");
         $"{await box.Run($"{Kubectl} run unrestricted --image orders:1")}".ShouldContain("violates PodSecurity");
 
         await box.Succeeds("sed --in-place s/@hourly/@daily/ kubernetes.yaml");
@@ -67,12 +68,15 @@ public sealed class KubernetesTests(ServiceImage image, ITestOutputHelper output
         await box.Succeeds(Restore["stop the pods"]);
         await drill.FoldBeforeTheBadCommand();
         (await box.Run(restore.Replace("restore.backup", "mistyped.backup"))).ExitCode.ShouldNotBe(0);
+        await box.Succeeds($"{Kubectl} exec orders-1 -- install -D /dev/null /var/lib/orders/raft/us/journal.db");
+        $"{await box.Run(restore)}".ShouldContain("would start empty: us.");
         (await box.Succeeds("ls data-orders-*")).ShouldNotContain("before");
-        await box.Succeeds(Restore["stop the pods"] + restore);
+        await box.Succeeds($"{Restore["stop the pods"]}{restore.TrimEnd()} us=none");
 
         await drill.OnlyTheBadCommandIsUndone();
         (await new SeatService(box).BuyerOf(3, "wrong")).ShouldBe("bob");
         (await Spec(box)).Replace("orders-20300131", "orders").ShouldBe(before);
+        $"{await box.Run(restore)}".ShouldContain("already has the id orders-20300131");
     });
 
     static Task<string> Spec(Sandbox box) => box.Succeeds($"{Kubectl} get statefulset orders -o jsonpath={{.spec}}");

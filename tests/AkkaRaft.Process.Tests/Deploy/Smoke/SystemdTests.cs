@@ -4,7 +4,7 @@ namespace AkkaRaft.Process.Tests.Deploy.Smoke;
 [Trait("Category", "Smoke"), Collection(ServiceImage.Users)]
 public sealed class SystemdTests(ServiceImage image, ITestOutputHelper output) : ClusterTest(output)
 {
-    const string Share = "var-backups-orders.mount";
+    const string Share = "var-backups-orders.mount", Settings = "/opt/orders/appsettings.Production.json";
 
     static readonly ManualPage Deployment = new("docs/deployment.md"), Restore = new("docs/restore.md");
 
@@ -95,14 +95,26 @@ public sealed class SystemdTests(ServiceImage image, ITestOutputHelper output) :
         foreach (var host in hosts) (await Show(host, "Result")).ShouldBe("success");
         await drill.FoldBeforeTheBadCommand();
         await IsRefused(hosts[0], restore.Replace("restore.backup", "mistyped.backup"), "mistyped.backup");
-        await IsRefused(hosts[0], restore.Replace("orders-20300131", "orders"), "an id of its own");
+        await IsRefused(hosts[0], restore.Replace("orders-20300131", "orders"), "already has the cluster id");
         await IsRefused(hosts[0], "/opt/orders/restore-host.sh orders-2 --join", "is an initial member");
+
+        // This host has a second group, and is a client of another cluster.
+        await hosts[1].Succeeds($$"""
+            mkdir /var/lib/orders/raft/us; touch /var/lib/orders/raft/us/journal.db
+            sed --in-place '1a "Stock": { "ClusterId": "stock" },' {{Settings}}
+            """);
+        await IsRefused(hosts[1], restore, "has the cluster ids orders, stock");
+        var ofOwnCluster = restore.Replace("sudo", "sudo OLD_ID=orders").TrimEnd();
+        await IsRefused(hosts[1], ofOwnCluster, "the group us would start empty");
+        await hosts[1].Succeeds($"{ofOwnCluster} us=none\ngrep '\"stock\"' {Settings}");
 
         // This host has also lost its disk.
         await hosts[2].Succeeds("mv /var/lib/orders /var/lib/lost");
         await hosts[2].Succeeds(restore.Replace(" /var/backups", " default=/var/backups"));
-        foreach (var host in hosts[..2]) await host.Succeeds(restore);
+        await hosts[0].Succeeds(restore);
         await drill.OnlyTheBadCommandIsUndone();
+        var repeated = await box.Run(hosts[0].Inside(Restore["stop a host"] + restore));
+        $"{repeated}".ShouldContain("a second restore would lose the writes");
         (await hosts[0].Succeeds("ls /var/lib/orders")).ShouldMatch(@"^raft\nraft\.before-\w+$");
     }
 
