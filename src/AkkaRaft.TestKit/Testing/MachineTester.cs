@@ -267,7 +267,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         var entry = make(NextId) with { Moment = Moment };
         var output = _hosted.Run(replica => replica.Entries.Apply([new CommittedEntry(entry, WantsResult: true)]));
         if (output.Fault is { } fault) ExceptionDispatchInfo.Throw(fault);
-        return output.Thrown is [var (failed, _, cause, failure)]
+        return output.Commands.Thrown is [var (failed, _, cause, failure)]
             ? throw CommandFailedException.Of(failure with { Effect = FailureEffect.RolledBack }, failed.Index, cause)
             : output;
     }

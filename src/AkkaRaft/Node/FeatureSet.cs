@@ -20,10 +20,21 @@ internal sealed class FeatureSet
     // A batch of proposals or reads yields a run of effects of one type.
     (Type? Type, INodeFeature Handler) _lastEffect;
 
+    /// <summary>In the order in which their hooks run.</summary>
+    public IReadOnlyList<INodeFeature> Features => _all;
+
+    /// <summary>The names of the hooks that a class of features implements.</summary>
+    public static string[] HooksOf(Type feature) => Hooks.GetOrAdd(feature, static type =>
+    {
+        var map = type.GetInterfaceMap(typeof(INodeFeature));
+        return [.. map.InterfaceMethods.Where((_, i) => map.TargetMethods[i].DeclaringType != typeof(INodeFeature))
+            .Select(hook => hook.Name)];
+    });
+
     public void Register(params INodeFeature[] features)
     {
         _all = features;
-        var byHook = features.SelectMany(feature => HooksOf(feature).Select(hook => (hook, feature)))
+        var byHook = features.SelectMany(feature => HooksOf(feature.GetType()).Select(hook => (hook, feature)))
             .ToLookup(pair => pair.hook, pair => pair.feature);
         _beforeEffects = [.. byHook[nameof(INodeFeature.BeforeEffects)]];
         _afterEffects = [.. byHook[nameof(INodeFeature.AfterEffects)]];
@@ -90,11 +101,4 @@ internal sealed class FeatureSet
     INodeFeature FindHandler(Effect effect, INodeFeature? declined) =>
         Array.Find(_all, feature => feature != declined && feature.OnEffect(effect))
         ?? throw new ArgumentOutOfRangeException(nameof(effect), effect, "No feature handles this effect.");
-
-    static string[] HooksOf(INodeFeature feature) => Hooks.GetOrAdd(feature.GetType(), static type =>
-    {
-        var map = type.GetInterfaceMap(typeof(INodeFeature));
-        return [.. map.InterfaceMethods.Where((_, i) => map.TargetMethods[i].DeclaringType != typeof(INodeFeature))
-            .Select(hook => hook.Name)];
-    });
 }

@@ -5,7 +5,8 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// A part of a running node. It implements the hooks that it needs, takes its dependencies in its constructor, and is
-/// registered in <see cref="NodeFeatures"/>. Hooks run on the node actor's thread, in registration order.
+/// registered in <see cref="NodeFeatures"/>. Hooks run on the node actor's thread, in registration order, which must
+/// satisfy <see cref="FeatureOrder"/>.
 /// </summary>
 /// <remarks>
 /// <see cref="BeforeEffects"/>, <see cref="OnEffect"/>, <see cref="OnLeadershipLost"/> and <see cref="AfterEffects"/>
@@ -31,7 +32,7 @@ internal interface INodeFeature
     /// <summary>The core has handled a tick. A quiescent node gets about one per second.</summary>
     void OnTick() { }
 
-    /// <summary>The state machine has applied a batch, and <see cref="OutputGate"/> has released it.</summary>
+    /// <summary>The state machine has applied a batch, and <see cref="MachineOutput"/> has released it.</summary>
     void OnApplied(EntriesApplied applied) { }
 
     /// <summary>The state machine has replaced its state by a leader's snapshot.</summary>

@@ -40,31 +40,27 @@ internal sealed class NodeFeatures
         Resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
         var digests = new ReplicaDigests(context, node);
-        var build = new MachineBuild(context.Options.Machine.Type, types);
-        var checks = new StateChecks(context, node, proposals, peers, hints, agreement, digests, types.Machine, build);
-        var failures = new CommandFailures(context, node, proposals, checks);
-        Doubt = new StateDoubt(context, node, checks, Resync, Transfers, retained.Replays);
-        Replay = new ReplayCheck(context, node, requests, checks, digests, Doubt, build);
-        var confirmations = new FailureConfirmations(context, node, peers, failures, Doubt, retained.Replays);
-        var witness = new FailureWitness(context, node, peers, confirmations, Doubt);
+        var checks = new StateChecks(context, node, proposals, peers, hints, agreement, digests, types.Machine,
+            all => DeterministicReplica.DigestOf(all, context.Options.Machine.Type, types));
+        var deterministic = Deterministic = new DeterministicReplica(context, node, retained.Deterministic, types,
+            proposals, requests, peers, checks, digests, Resync, Transfers);
         var replies = new ClientReplies(context, retained.Connections, node.State.Seed);
-        var writes = new PendingWrites(context, replies, retained.Connections, failures);
+        var writes = new PendingWrites(context, replies, retained.Connections, deterministic);
         var reads = new PendingReads(context, node, replies, retained.Connections, handover,
             new QueryScheduler(context, node, () => waiting.Count + writes.Buffered));
         var large = new LargeRequests(context, replies);
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
         var fragments = new FragmentFeed(context, node, proposals, writes);
-        var health = new MachineHealth(context, node, Doubt, checks, confirmations, Snapshots, reads, Transfers,
-            retained.Replays, fatal, peers);
+        var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers, fatal, peers);
+        var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
-        // Every hook runs in this order. The comments name the orders that matter.
+        // Every hook runs in this order. FeatureOrder says where it matters, and why.
         All.Register(
             new NodeTelemetry(context, core, retained.MembershipEvents),
             Quiescence,
             new StorageDriver(context, node, peerAdmission, Resync, Snapshots, ready),
             history,
             autoJoin,
-            // Start: its handshakes carry the history that the two above have set.
             PeerTraffic,
             hints,
             new LeaderWatch(context, node, peers),
@@ -72,41 +68,32 @@ internal sealed class NodeFeatures
             requests,
             members,
             upgrades,
-            // OnApplied: answer the clients before the core's step. That step may end the leadership, and with it
-            // every unanswered write as "outcome unknown".
             writes,
             reads,
             large,
             admission,
-            // OnApplied: steps the core, so the features below see the new applied index.
-            new ApplyDriver(context, node, writes, new LogLookahead(retained.KnownCommitted), Replay),
-            // AfterMessage: decide failures, tell the core if the state is now suspect, and only then release the
-            // machine's output. The features below act on what was released.
-            confirmations,
+            new ApplyDriver(context, node, writes, lookahead, deterministic),
+            deterministic.Confirmations,
             health,
-            new OutputGate(context, All, confirmations, witness, Doubt, health, reads, Replay),
-            witness,
-            new BackupTraffic(context, node, requests, hints, Doubt),
+            new MachineOutput(context, All, deterministic.Gate, health, reads),
+            deterministic.Witness,
+            new BackupTraffic(context, node, requests, hints, deterministic),
             new ArchiveFeed(context, node, requests, peers),
             Transfers,
-            failures,
+            deterministic.Failures,
             fragments,
             checks,
             digests,
-            Replay,
-            Doubt,
+            deterministic.Replay,
+            deterministic.Doubt,
             Resync,
-            // DelayStop: the outbox appends its last entries before the final snapshot is taken.
             new NodeActions(context, node, proposals, peers, hints, upgrades, types, fatal, retained.SurvivedAttempts),
-            new ExtraSnapshots(context, node, requests, failures),
-            // OnRestored: steps the core, after all others have adopted the restored state.
+            new ExtraSnapshots(context, node, requests, deterministic),
             Snapshots,
             handover,
-            // AfterMessage: takes what all others have proposed.
             new LeaderEvaluation(context, node, waiting, handover, fatal),
-            // AfterMessage and Close: last, because it sends the replies that all others have produced.
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
-                failures, replies, retained.Connections, Quiescence));
+                deterministic, replies, retained.Connections, Quiescence));
     }
 
     public FeatureSet All { get; } = new();
@@ -128,9 +115,7 @@ internal sealed class NodeFeatures
 
     public Resync Resync { get; }
 
-    public StateDoubt Doubt { get; }
-
-    public ReplayCheck Replay { get; }
+    public DeterministicReplica Deterministic { get; }
 
     static RaftCore CreateCore(NodeContext context, StartupStep.Ready ready)
     {

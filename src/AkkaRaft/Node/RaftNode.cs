@@ -224,8 +224,8 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
             return OnJournalFailed(new NodeFault(JournalKind.Snapshots, FaultType.Transient,
                 "it cannot flush its tables"));
         active.All.AfterMessage();
-        if (active.Replay.Refusal is { } rewritten) return BeginStopping(rewritten);
-        if (active.Doubt.WhyReplay() is { } doubt) return Replay(node, doubt);
+        if (active.Deterministic.Refusal is { } rewritten) return BeginStopping(rewritten);
+        if (active.Deterministic.WhyReplay() is { } doubt) return Replay(node, doubt);
         var role = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot
             : node.State.Role;

@@ -20,7 +20,7 @@ internal sealed class RetainedState(NodeContext context)
 
     public FatalHandlers FatalHandlers { get; } = new(context.Id, context.Options.Marker, context.Options.Time);
 
-    public ReplayHistory Replays { get; } = new();
+    public DeterministicReplica.Retained Deterministic { get; } = new();
 
     /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>
     public string? SnapshotError { get; set; }

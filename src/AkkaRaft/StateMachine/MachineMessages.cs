@@ -15,7 +15,7 @@ internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerif
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <inheritdoc cref="EntryApplier.FailsCommands" />
+    /// <inheritdoc cref="CommandApplier.FailsCommands" />
     public bool FailsCommands { get; init; }
 
     public bool TablesOnDisk { get; init; }
@@ -113,8 +113,6 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
 
     /// <summary>How long the machine took for an entry of this batch, on average.</summary>
     public TimeSpan TimePerEntry { get; init; }
-
-    public RecentWrites? Writes { get; init; }
 
     public ActionView Actions { get; init; } = ActionView.Empty;
 }

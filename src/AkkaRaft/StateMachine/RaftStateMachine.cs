@@ -295,7 +295,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         var began = NodeTime.GetTimestamp();
         var output = Replica.Entries.Apply(apply.Entries);
         Replica.EndReads();
-        foreach (var (entry, cause) in output.UnwritableResults)
+        foreach (var (entry, cause) in output.Commands.UnwritableResults)
             Context.GetLogger().Warning(cause, "the result of entry {0} cannot be serialized: {1}", entry,
                 cause.Message);
         if (output.Fault is { } fault) throw fault;
@@ -311,7 +311,6 @@ public abstract partial class RaftStateMachine : UntypedActor
             HasShrunk = Replica.Disk?.HasShrunk == true,
             Output = output,
             TimePerEntry = NodeTime.GetElapsedTime(began) / Math.Max(1, apply.Entries.Count),
-            Writes = Replica.Entries.Writes,
         });
     }
 

@@ -11,6 +11,7 @@ internal sealed class Replica
     readonly ReplicatedState _state;
     readonly StartMachine _start;
     readonly ActionScope _actions;
+    readonly CommandApplier _commands;
 
     // Created at the first batch, when the codec knows the machine's types.
     readonly Lazy<BatchEvaluator> _evaluator;
@@ -22,11 +23,10 @@ internal sealed class Replica
         actions.Codec = start.Codec;
         if (start.TablesOnDisk) machine.Tables?.UseDisk();
         Disk = machine.Tables?.Disk;
-        Entries = new EntryApplier(machine, scope, state, start.Codec, actions)
-        {
-            Observer = start.Observer, FailsCommands = start.FailsCommands, Capture = CaptureForCheck, Disk = Disk,
-            Activity = start.Activity, Time = start.Time,
-        };
+        _commands = new CommandApplier(machine, scope, state, start.Codec, actions)
+            { Observer = start.Observer, FailsCommands = start.FailsCommands, Disk = Disk, Activity = start.Activity };
+        Entries = new EntryApplier(machine, scope, state, actions, _commands)
+            { Observer = start.Observer, Capture = CaptureForCheck, Activity = start.Activity, Time = start.Time };
         _evaluator = new(() => new BatchEvaluator(machine, state, start,
             new CommandEvaluator(machine, scope, state, start, actions)));
         Queries = new QueryRunner(machine, state, start.Codec, start.MaxAnswerBytes);
@@ -87,7 +87,7 @@ internal sealed class Replica
         await form.Restore(header, reader, _start.Codec);
         RestoredGap = _machine.Tables?.RestoredGap?.Why ?? lacking;
         _state.Applied = last.Index;
-        Entries.Writes.Forget(last.Index);
+        _commands.OnRestored(last.Index);
         _start.Observer?.Restored(last);
     }
 

@@ -76,6 +76,13 @@ internal sealed class ReplicatedState
     }
 
     /// <summary>
+    /// Keeps a result in its session, for retries. An oversized one is forgotten at once: it would evict all others,
+    /// and then be evicted itself.
+    /// </summary>
+    public void RecordResult(SessionStamp stamp, SessionResult result) => Sessions.Record(stamp,
+        Format < Formats.Tables || !Sessions.IsTooLarge(stamp, result) ? result : result.Forgotten());
+
+    /// <summary>
     /// The <see cref="Clock"/> of an entry from format 2 on. It is truncated to milliseconds, as in a snapshot: a node
     /// that restores one must decide like the others.
     /// </summary>

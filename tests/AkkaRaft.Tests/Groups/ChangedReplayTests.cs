@@ -183,7 +183,7 @@ public sealed class ChangedReplayTests
     }
 
     /// <summary>The fee changes by configuration, which shows whether the replay was verified.</summary>
-    [Theory, InlineData(1, true), InlineData(MachineBuild.SmallState, false)]
+    [Theory, InlineData(1, true), InlineData(ReplayDigests.SmallState, false)]
     public async Task The_same_build_verifies_only_a_small_state(int rows, bool isVerified)
     {
         await using var cluster = await Paid(rows: rows);
@@ -199,7 +199,7 @@ public sealed class ChangedReplayTests
     [Fact]
     public async Task Another_build_verifies_a_large_state()
     {
-        await using var cluster = await Paid(rows: MachineBuild.SmallState);
+        await using var cluster = await Paid(rows: ReplayDigests.SmallState);
         await cluster.Stop(1);
 
         await Refusal(cluster.Start<DearerWallet>(1));

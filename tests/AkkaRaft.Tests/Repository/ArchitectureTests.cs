@@ -33,6 +33,14 @@ public sealed partial class ArchitectureTests
         "AkkaRaft.Sockets.SocketTransport", "AkkaRaft.Actions.ChangePositionConverter",
     ];
 
+    /// <summary>The only types of the folders named Deterministic that code outside them may use.</summary>
+    static readonly string[] DeterministicFacade =
+    [
+        nameof(DeterministicReplica), nameof(CommandApplier),
+        // What CommandApplier returns and throws.
+        nameof(CommandReport), nameof(ThrownCommand), nameof(ReplayRequiredException),
+    ];
+
     static readonly Architecture Library = new ArchLoader().LoadAssembly(typeof(Raft).Assembly).Build();
 
     /// <summary>Public types share one namespace, so a type's folder comes from its source file.</summary>
@@ -72,8 +80,32 @@ public sealed partial class ArchitectureTests
         .Select(file => file.Path).ShouldBeEmpty();
 
     [Fact]
-    public void The_consensus_core_and_the_applier_use_nothing_of_Akka() => Types().That()
-        .FollowCustomPredicate(type => FolderOf(type) == "Consensus" || type.Name == nameof(EntryApplier), "are pure")
+    public void What_serves_only_deterministic_machines_is_used_through_its_facade()
+    {
+        var hidden = Files.Where(file => file.IsDeterministic).SelectMany(file => file.Types).ToHashSet();
+
+        var used = Library.Types.Where(type => !hidden.Contains(OutermostOf(type)))
+            .SelectMany(type => type.Dependencies).Select(one => OutermostOf(one.Target)).Where(hidden.Contains);
+
+        used.Select(name => name.Split('.')[^1]).Distinct().ShouldBe(DeterministicFacade, ignoreOrder: true);
+    }
+
+    [Theory, InlineData("A write"), InlineData("A linearizable read")]
+    public void The_path_of_a_transactional_request_has_no_file_for_deterministic_machines(string section)
+    {
+        var page = RepositoryRoot.Read("docs/architecture.md");
+        var path = page.Split($"\n## {section}\n")[1].Split("\n#")[0];
+
+        var files = Files.FindAll(file => path.Contains($" {Path.GetFileName(file.Path)}", StringComparison.Ordinal));
+
+        files.Count.ShouldBeGreaterThan(10);
+        files.Where(file => file.IsDeterministic).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void The_consensus_core_and_the_appliers_use_nothing_of_Akka() => Types().That()
+        .FollowCustomPredicate(type => FolderOf(type) == "Consensus"
+            || type.Name is nameof(EntryApplier) or nameof(TransactionApplier) or nameof(CommandApplier), "are pure")
         .Should().FollowCustomCondition(
             type => !type.Dependencies.Any(used => used.Target.FullName.StartsWith("Akka.", StringComparison.Ordinal)),
             "use nothing of Akka", "uses Akka")
@@ -88,13 +120,17 @@ public sealed partial class ArchitectureTests
         select $"{type.Name} -> {used.Target.Name}").Distinct();
 
     // A nested or generic type is in the folder of its outermost type.
-    static string FolderOf(IType type) => FolderByType.GetValueOrDefault(type.FullName.Split('+', '/', '`')[0], "");
+    static string FolderOf(IType type) => FolderByType.GetValueOrDefault(OutermostOf(type), "");
+
+    static string OutermostOf(IType type) => type.FullName.Split('+', '/', '`')[0];
 
     sealed partial record SourceFile(string Path, string Namespace, string[] Types, bool HasPublicType)
     {
         string[] Folders => Path[(Source.Length + 1)..].Split('/')[..^1];
 
         public string Folder => Folders.FirstOrDefault() ?? Root;
+
+        public bool IsDeterministic => Folders.Contains("Deterministic");
 
         /// <summary>That of the top-level folder, or of a subfolder on the way to the file.</summary>
         public bool IsInNamespaceOfFolder =>

@@ -58,6 +58,6 @@ public sealed class LocalMessagesTests
         "SessionResult", "SnapshotDirectory", "SnapshotOptions", "SnapshotSlot", "StoredRow", "TableFlush",
         "TableImage", "TableVersion", "TermChanged", "TimerView", "VoteCopy",
         "BuildGap", "EvaluationRules", "FailedEvaluation", "IdempotencyLimits", "RepeatedCommand",
-        "DeliveryResult", "KeyReview", "WithheldRuns",
+        "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint",
     ];
 }

@@ -130,7 +130,7 @@ internal sealed class FoldMachine : IDisposable
                 ? $"{_hosted.Machine.GetType()} cannot apply entry {failed.Entry.Index}, {failed.CommandType}"
                     + (cause is null ? "." : $": {cause.Message.TrimEnd('.')}.")
                 : $"{fault.Message}.", fault);
-        foreach (var thrown in output.Thrown)
+        foreach (var thrown in output.Commands.Thrown)
         {
             if (Unrecorded is not [.., var last] || last.Entry.Term != thrown.Entry.Term
                 || last.Failure.Effect != thrown.Failure.Effect) Unrecorded.Add(thrown);
@@ -149,9 +149,10 @@ internal sealed class FoldMachine : IDisposable
 
     void Verify(CapturedState captured, StateDigest expected)
     {
-        var build = new MachineBuild(_hosted.Machine.GetType(), new MachineTypes(_hosted.Started, _codec));
+        var types = new MachineTypes(_hosted.Started, _codec);
         var index = captured.Check.Index;
-        if (captured.State is not { } state || build.ContractsOf(state.Contracts) != expected.Contracts)
+        if (captured.State is not { } state
+            || DeterministicReplica.ContractsOf(state, _hosted.Machine.GetType(), types) != expected.Contracts)
         {
             Unverified = $"The state was not compared with the group's at index {index}, because this build "
                 + $"{captured.WhyNone ?? "has other types"}. An edited handler would go unnoticed.";

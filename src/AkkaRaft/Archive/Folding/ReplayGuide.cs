@@ -1,6 +1,6 @@
 namespace AkkaRaft.Archive;
 
-/// <summary>What later entries record about those that a fold applies. A node has <c>LogLookahead</c>.</summary>
+/// <summary>What later entries record about those that a fold applies. A node reads its log ahead.</summary>
 /// <param name="Failures">The commands whose callers were told that they failed. A fixed build must skip them.</param>
 /// <param name="Check">The last state check with a digest. It shows each earlier difference that has lasted.</param>
 internal sealed record ReplayGuide(IReadOnlyDictionary<LogIndex, CommandFailure> Failures, CheckEnded? Check)

@@ -1,7 +1,7 @@
 namespace AkkaRaft.StateMachine;
 
 /// <summary>The results and side effects of applying a batch of entries. The receiver owns it.</summary>
-internal sealed class ApplyOutput
+internal sealed class ApplyOutput(CommandReport commands)
 {
     /// <summary>The results of the entries that clients wait for, in log order.</summary>
     public List<EntryResult> Results { get; } = [];
@@ -12,20 +12,11 @@ internal sealed class ApplyOutput
     /// <summary>The last version step of a transactional group, which no build should replay; zero if none.</summary>
     public LogIndex UpgradedAt { get; set; }
 
-    /// <summary>Commands whose handler threw here.</summary>
-    public ImmutableList<ThrownCommand> Thrown { get; set; } = [];
-
-    /// <summary>Commands that an applied <see cref="FailureRecord"/> lists as failed on their leader.</summary>
-    public ImmutableList<FailedCommand> Recorded { get; set; } = [];
-
-    /// <summary>Set if it is unknown whether a command that is recorded as failed changed this replica.</summary>
-    public bool IsInDoubt { get; set; }
+    /// <inheritdoc cref="CommandReport" />
+    public CommandReport Commands => commands;
 
     /// <summary>The state at the entry that began a state check (a comparison of the replicas).</summary>
     public CapturedState? Captured { get; set; }
-
-    /// <summary>Why results were not serializable. Only logged, since the cause may differ by node.</summary>
-    public ImmutableList<(EntryId Entry, Exception Cause)> UnwritableResults { get; set; } = [];
 
     /// <summary>How many timers or outbox messages each resume or drop by an operator has selected.</summary>
     public ImmutableList<(EntryId Entry, long Selected)> Orders { get; set; } = [];
@@ -37,18 +28,9 @@ internal sealed class ApplyOutput
     public Exception? Fault { get; set; }
 }
 
-internal readonly record struct ThrownCommand(CommandEntry Entry, Type Type, Exception Cause, CommandFailure Failure);
-
 /// <summary>The state for a state check, or why there is none, in words such as "has no tables".</summary>
 internal readonly record struct CapturedState(EntryId Check, ComparableState? State, string? WhyNone)
 {
     /// <summary>How long the capture delayed commands.</summary>
     public TimeSpan Took { get; init; }
 }
-
-/// <summary>
-/// A command has changed this replica, and the log now records it as failed. The node must replay from its snapshot,
-/// and skip the command.
-/// </summary>
-internal sealed class ReplayRequiredException(LogIndex command) : Exception(
-    $"the command at index {command} succeeded here, and failed on its leader, which runs another build");

@@ -63,7 +63,7 @@ internal sealed class BareMachine<T> where T : notnull
             return null;
         });
         output.Fault.ShouldBeNull();
-        return output.Thrown is [var thrown] ? thrown.Cause.Message : null;
+        return output.Commands.Thrown is [var thrown] ? thrown.Cause.Message : null;
     }
 
     public async Task RestoreFrom<TOther>(BareMachine<TOther> other) where TOther : notnull

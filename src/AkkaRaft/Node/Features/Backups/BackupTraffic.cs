@@ -5,7 +5,7 @@ namespace AkkaRaft.Node;
 
 /// <summary>Connects <see cref="BackupRequests"/> to the core and the snapshot store, on any node.</summary>
 internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnRequests requests, LeaderHints hints,
-    StateDoubt doubt) : INodeFeature
+    DeterministicReplica deterministic) : INodeFeature
 {
     readonly BackupRequests _backups = new(context.Id, context.Settings.SnapshotChunkBytes);
 
@@ -30,7 +30,7 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
 
     void OnRequest(BackupRequest request, IActorRef sender)
     {
-        if (request.IsForAnyNode == false) doubt.KeepState();
+        if (request.IsForAnyNode == false) deterministic.KeepState();
         if (!node.State.Options.TakesSnapshots)
             sender.Tell(new BackupReply(context.Id, request.RequestId, BackupOutcome.NoSnapshots, ""), context.Self);
         else if (IsUnfitFor(request))

@@ -9,7 +9,7 @@ namespace AkkaRaft.Node;
 /// <summary>Starts a hashing job, and cancels the last. Answered by <see cref="DigestMade"/>.</summary>
 internal sealed record MakeDigest(DigestReply Empty, ComparableState State) : INoSerializationVerificationNeeded
 {
-    /// <summary>Whether it is for <see cref="ReplayCheck"/>, and not for a leader.</summary>
+    /// <summary>Whether it verifies this node's replay, and is not for a leader.</summary>
     public bool IsOfReplay { get; init; }
 }
 

@@ -9,8 +9,8 @@ namespace AkkaRaft.Node;
 /// digests, and appends the result. Nothing is repaired automatically, because the majority may be the wrong side.
 /// </summary>
 internal sealed class StateChecks(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
-    LeaderHints hints, Agreement agreement, ReplicaDigests digests, MachineStarted machine, MachineBuild build)
-    : INodeFeature
+    LeaderHints hints, Agreement agreement, ReplicaDigests digests, MachineStarted machine,
+    Func<DigestReply, StateDigest> digestForReplay) : INodeFeature
 {
     /// <summary>The pause after a check, as a multiple of its duration: checks use at most 2 % of a core.</summary>
     const int IdleFactor = 50;
@@ -66,8 +66,9 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
         || context.Settings.OnHandlerError == RaftHandlerError.FailCommand));
 
     /// <summary>
-    /// Whether the log gets digests for <see cref="ReplayCheck"/>. A false alarm there stops a node, so a snapshot of
-    /// fields counts only if the user has promised that it is equal for equal states, and a custom serializer never.
+    /// Whether the log gets digests, which a replay must reproduce. A false alarm there stops a node, so a
+    /// snapshot of fields counts only if the user has promised that it is equal for equal states, and a custom
+    /// serializer never.
     /// </summary>
     bool StoresDigests => node.State.LastMoment.Format >= Formats.Containment && !_isTransactional
         && !_hasCustomSerializer && context.Settings.StateCheck switch
@@ -231,7 +232,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
         // failure records decide which commands a replay skips.
         var digest = _storesDigest && status.Divergence is null && _running?.Common is { } common
             && result.Compared.Contains(context.Id) && node.State.Quorum.Holds(result.Compared.Contains)
-            ? build.DigestOf(common)
+            ? digestForReplay(common)
             : null;
         (_running, _ended, _idleSince) = (null, result, Now);
         _uncompared = RunsInBackground && result.Skipped.FirstOrDefault(IsPersistent) is { } skipped

@@ -6,7 +6,7 @@ namespace AkkaRaft.Node;
 /// <summary>Receives commands and queries, passes them to the core in batches, and sends the replies.</summary>
 internal sealed class ClientTraffic(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints,
     TransferRequests transfers, GroupUpgrades upgrades, Admission admission, PendingWrites writes, PendingReads reads,
-    FragmentFeed fragments, CommandFailures failures, ClientReplies replies, ClientConnections connections,
+    FragmentFeed fragments, DeterministicReplica deterministic, ClientReplies replies, ClientConnections connections,
     QuiescenceDriver quiescence) : INodeFeature
 {
     bool _watchesConnections;
@@ -80,7 +80,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
         var queries = reads.TakeBatch();
         if (fragments.TakeLarge(writes.Batch) is { IsEmpty: false } commands)
         {
-            failures.AddRecords();
+            deterministic.AddFailureRecords();
             proposals.Add(commands, writes);
         }
 

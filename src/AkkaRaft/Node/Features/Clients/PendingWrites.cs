@@ -9,7 +9,7 @@ namespace AkkaRaft.Node;
 /// applied, or with an unknown outcome.
 /// </summary>
 internal sealed class PendingWrites(NodeContext context, ClientReplies replies, ClientConnections connections,
-    CommandFailures failures) : INodeFeature, IProposer
+    DeterministicReplica deterministic) : INodeFeature, IProposer
 {
     readonly Queue<(Proposal Proposal, PendingRequest Request, long Bytes)> _admitted = [];
     readonly List<Proposal> _batch = [];
@@ -151,7 +151,8 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
 
     public void OnApplied(EntriesApplied applied)
     {
-        var results = failures.ReleaseResults(applied);
+        // All of them in a transactional group, where a failure is an entry like any other.
+        var results = deterministic.ReleaseResults(applied);
         var now = context.Monotonic;
         replies.Rate.Count(results.Count, now);
         foreach (var result in results)

@@ -4,14 +4,15 @@ namespace AkkaRaft.Node;
 
 /// <summary>Sends committed entries to the state machine, and its progress to the core.</summary>
 internal sealed class ApplyDriver(NodeContext context, ActiveNode node, PendingWrites writes, LogLookahead lookahead,
-    ReplayCheck replay) : INodeFeature
+    DeterministicReplica deterministic) : INodeFeature
 {
     public bool OnEffect(Effect effect)
     {
         if (effect is not ApplyCommitted apply) return false;
         var entries = writes.Annotate(apply.Entries);
         lookahead.Annotate(entries, node.State);
-        var checkedPart = replay.Prepare(entries, lookahead.LastCheck);
+        // Always 0 in a transactional group, whose entries go to the machine as one batch.
+        var checkedPart = deterministic.Prepare(entries);
         if (checkedPart > 0) context.Machine.Apply(entries[..checkedPart]);
         if (checkedPart < entries.Length) context.Machine.Apply(checkedPart == 0 ? entries : entries[checkedPart..]);
         return true;

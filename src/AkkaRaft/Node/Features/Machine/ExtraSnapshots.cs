@@ -7,7 +7,7 @@ namespace AkkaRaft.Node;
 /// which a later build must not replay; after tables on disk have shrunk; and before a clean stop.
 /// </summary>
 internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRequests requests,
-    CommandFailures failures) : INodeFeature
+    DeterministicReplica deterministic) : INodeFeature
 {
     /// <summary>
     /// Tables up to this size, about a second of writing, get a snapshot at a stop: the tool reads a stopped node's
@@ -24,7 +24,7 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRe
     ActionView? _actions;
     bool _isStopping;
 
-    LogIndex Wanted => LogIndex.Max(_wanted, failures.NeedsSnapshot);
+    LogIndex Wanted => LogIndex.Max(_wanted, deterministic.NeedsSnapshot);
 
     public void OnApplied(EntriesApplied applied)
     {
@@ -42,7 +42,7 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRe
 
     public TimeSpan? DelayStop(Action resume)
     {
-        var wanted = LogIndex.Max(Wanted, failures.LastUnrecorded);
+        var wanted = LogIndex.Max(Wanted, deterministic.LastUnrecorded);
         if (_bytes + _actions?.Bytes <= SmallTables && node.State.LastMoment.Format >= Formats.Tables)
             wanted = LogIndex.Max(wanted, _lastRun);
         if (_isStopping || !IsUncovered(wanted) || node.State.Machine != RaftMachineCondition.Healthy) return null;

@@ -14,9 +14,9 @@ namespace AkkaRaft.Node;
 /// transactional handler is slow on each leader too: its stall counts as a death in <see cref="FatalHandlers"/>,
 /// until it returns.
 /// </remarks>
-internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateDoubt doubt, StateChecks checks,
-    FailureConfirmations confirmations, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
-    ReplayHistory replays, FatalHandlers fatal, PeerLinks peers) : INodeFeature
+internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
+    StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers, FatalHandlers fatal,
+    PeerLinks peers) : INodeFeature
 {
     static readonly TimeSpan MaxTransferAfter = TimeSpan.FromMinutes(5);
     static readonly TimeSpan BackoffResetAfter = TimeSpan.FromHours(1);
@@ -29,12 +29,10 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
     TimeSpan _lastStall;
     bool _hasTransferred;
 
-    RaftMachineCondition Condition => doubt.IsInDoubt ? RaftMachineCondition.InDoubt
+    RaftMachineCondition Condition => deterministic.WhyInDoubt is not null ? RaftMachineCondition.InDoubt
         : checks.IsInMinority ? RaftMachineCondition.Diverged
         : _stalledFor >= context.Settings.StallTimeout ? RaftMachineCondition.Stalled
         : RaftMachineCondition.Healthy;
-
-    bool IsReplaying => node.State.Applied < replays.Last;
 
     public void OnTick()
     {
@@ -75,7 +73,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
         // A replay that has failed before will probably fail again. If its node passed for healthy meanwhile, it would
         // take the leadership after every replay, and hold all output as soon as it got to that command.
         var condition = Condition;
-        var announced = condition == RaftMachineCondition.Healthy && IsReplaying && replays.IsRepeated
+        var announced = condition == RaftMachineCondition.Healthy && deterministic.RepeatsReplay
             ? RaftMachineCondition.Stalled
             : condition;
         if (announced != node.State.Machine)
@@ -127,7 +125,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
         var before = context.Machine.Status;
         var problem = condition switch
         {
-            RaftMachineCondition.InDoubt => doubt.Problem,
+            RaftMachineCondition.InDoubt => deterministic.WhyInDoubt,
             RaftMachineCondition.Diverged => "a state check has found this replica in the minority, so it serves no "
                 + "linearizable read and no snapshot. Run akkaraft verify, which says how to repair that.",
             RaftMachineCondition.Stalled => before.Condition == condition ? before.Trouble
@@ -135,8 +133,8 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, StateD
                 + $"{Phrase.Time(context.Settings.StallTimeout)}. The node applies no entry and answers no query "
                 + "meanwhile. If that code never returns, fix it and restart the process.",
             // The replay has yet to show whether the cause is gone.
-            _ when IsReplaying => before.Trouble,
-            _ => confirmations.Problem ?? snapshots.Problem ?? checks.Problem ?? fatal.Problem,
+            _ when deterministic.IsReplaying => before.Trouble,
+            _ => deterministic.Problem ?? snapshots.Problem ?? checks.Problem ?? fatal.Problem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

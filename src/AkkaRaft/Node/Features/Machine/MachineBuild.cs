@@ -4,32 +4,10 @@ using System.Reflection;
 
 namespace AkkaRaft.Node;
 
-/// <summary>
-/// Identifies the application's code. Hashing a large state takes longer than recovering it, so a replay verifies one
-/// only if the code has changed.
-/// </summary>
-internal sealed class MachineBuild(Type machine, MachineTypes types)
+/// <summary>Identifies the application's code.</summary>
+internal static class MachineBuild
 {
-    /// <summary>A state of up to this many rows is hashed in about a tenth of a second.</summary>
-    public const int SmallState = 10_000;
-
     static readonly ConcurrentDictionary<Type, ulong> Known = [];
-
-    ulong Id => Identify(machine);
-
-    public StateDigest DigestOf(DigestReply all) =>
-        new(ContractsOf(all.Contracts), all.Rows, all.Hashes[0], all.Rows > SmallState ? Id : 0);
-
-    /// <summary>
-    /// The contracts of a stored digest. The application's own checksum has no types that would show that it covers a
-    /// new field, so any change of the machine's version, commands or types makes it incomparable.
-    /// </summary>
-    public ulong ContractsOf(ulong ofState) => !types.Machine.HasChecksum ? ofState
-        : XxHash3.HashToUInt64(Google.Protobuf.MessageExtensions.ToByteArray(
-            Serialization.EntryFormat.Write(types.Capabilities)), (long)ofState);
-
-    /// <summary>Whether it is the digest of a large state that this very build has computed.</summary>
-    public bool IsExempt(StateDigest digest) => digest.Build != 0 && digest.Build == Id;
 
     /// <summary>
     /// A value that changes with the machine, its host and their libraries: a handler may call any of them. The

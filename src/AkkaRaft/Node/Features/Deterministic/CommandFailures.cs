@@ -43,12 +43,12 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
     /// <returns>The results that may be sent now.</returns>
     public IReadOnlyList<EntryResult> ReleaseResults(EntriesApplied applied)
     {
-        if (applied.Output is not { } output) return applied.Results;
-        if (output.IsInDoubt) checks.RequestCheck();
-        if (!output.Thrown.IsEmpty) _awaitsCommands = applied.Results.Count > output.Thrown.Count;
+        if (applied.Output is not { Commands: var report } output) return applied.Results;
+        if (report.IsInDoubt) checks.RequestCheck();
+        if (!report.Thrown.IsEmpty) _awaitsCommands = applied.Results.Count > report.Thrown.Count;
         // The records must precede the result of a state check, whose digest lacks those commands.
         if (output.Captured is not null) _awaitsCommands = false;
-        if (_answers.Count == 0 && output.Recorded.IsEmpty) return applied.Results;
+        if (_answers.Count == 0 && report.Recorded.IsEmpty) return applied.Results;
 
         List<EntryResult> ready = new(applied.Results.Count);
         foreach (var result in applied.Results)
@@ -58,7 +58,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
             else ready.Add(result);
         }
 
-        foreach (var failed in output.Recorded)
+        foreach (var failed in report.Recorded)
         {
             _unrecorded.Remove(failed.Index);
             if (!_answers.Remove(failed.Index, out var held)) continue;

@@ -17,13 +17,16 @@ namespace AkkaRaft.Node;
 /// it missed, the next check finds it in the minority, and it stays up for a resync.</para>
 /// </remarks>
 internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnRequests requests, StateChecks checks,
-    ReplicaDigests digests, StateDoubt doubt, MachineBuild build) : INodeFeature
+    ReplicaDigests digests, StateDoubt doubt, ReplayDigests stored) : INodeFeature
 {
     // The check to verify, and whether the machine has been told to capture its state there.
     CheckEnded? _expected;
     bool _isRequested;
     bool _isHashing;
     DigestReply? _found;
+
+    // The last check with a digest in the committed log.
+    CheckEnded? _lastCommitted;
 
     // Up to here the state is from a snapshot, or needs no further verification.
     LogIndex _settled = node.State.Applied;
@@ -45,25 +48,26 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
             if (entry is not NoteEntry { Note: CheckEnded ended }) continue;
             last = ended.Superseding(last);
             // All of them: after a rolling deployment, the last is of this build, and older commands are not.
-            isExempt &= ended.Digest is not { } digest || build.IsExempt(digest);
+            isExempt &= ended.Digest is not { } digest || stored.IsExempt(digest);
         }
 
         if (!isExempt) Expect(last);
     }
 
+    public void OnCommitted(CheckEnded check) => _lastCommitted = check.Superseding(_lastCommitted);
+
     /// <summary>Called before entries go to the machine.</summary>
     /// <param name="entries">The entries. The one that begins the check is marked for a capture.</param>
-    /// <param name="lastCommitted">The last check with a digest in the committed log.</param>
     /// <returns>How many of them to send as a batch of their own, which ends at the check; 0 for none.</returns>
-    public int Prepare(CommittedEntry[] entries, CheckEnded? lastCommitted)
+    public int Prepare(CommittedEntry[] entries)
     {
         if (_isRequested) return 0;
         var first = entries[0].Entry.Index;
         // A new member learns of checks as the log arrives, until it takes part in one.
         if (node.OpenedWith == LogIndex.Zero && !digests.WasChecked)
         {
-            Expect(lastCommitted is { Digest: { } digest } && lastCommitted.Status.CheckedAt >= first
-                && !build.IsExempt(digest) ? lastCommitted : null);
+            Expect(_lastCommitted is { Digest: { } digest } && _lastCommitted.Status.CheckedAt >= first
+                && !stored.IsExempt(digest) ? _lastCommitted : null);
         }
 
         if (_expected?.Status.CheckedAt is not { } check || check > entries[^1].Entry.Index) return 0;
@@ -82,7 +86,7 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
         if (IsUnverified && !doubt.IsInDoubt && batch.Output?.Captured is { } captured)
         {
             if (captured.State is not { } state) Skip(captured.WhyNone);
-            else if (build.ContractsOf(state.Contracts) != expected.Contracts) Skip(Comparison.NotComparable);
+            else if (stored.ContractsOf(state.Contracts) != expected.Contracts) Skip(Comparison.NotComparable);
             else if (_found is null) return Hash(captured.Check, state);
             else if (_found.WhyNone is { } why) Skip(why);
             else if ((_found.Rows, _found.Hashes[0]) != (expected.Rows, expected.Hash) && !WillReplayAgain(batch))
@@ -138,7 +142,8 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
         {
             if (!log.IsPacked(index) && log[index] is NoteEntry { Note: FailureRecord record }
                 && record.Commands.Any(failed => failed.Index < batch.UpTo
-                    && batch.Writes?.HasWritten(failed.Index, node.State.Applying) == true)) return true;
+                    && batch.Output?.Commands.Writes.HasWritten(failed.Index, node.State.Applying) == true))
+                return true;
         }
 
         return false;
