@@ -218,7 +218,7 @@ public sealed class PowerCuts
             {
                 var bytes = new byte[place.Length];
                 place.Segment.File.Read(bytes, place.Offset);
-                Expect(LogRecord.TryRead(bytes, out var record),
+                Expect(WalRecord.TryRead(bytes, out var record),
                     () => $"{name}: event {place.Sequence} cannot be read");
                 var read = EventRecord.Read(record);
                 Expect(read.Sequence == place.Sequence && _written.TryGetValue(place.Sequence, out var text)

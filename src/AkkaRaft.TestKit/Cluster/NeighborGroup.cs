@@ -23,8 +23,8 @@ internal sealed class NeighborGroup(SimulatedNode node, SimulationRandom random,
     public void StartIn(ActorSystem system)
     {
         var files = node.Disk.Data.Group(Id);
-        var owner = LogMarker.OwnerOf(new ClusterId("simulation"), Id, node.Id);
-        LogStorage.Open(system, node.Disk.Data, LogMarker.Read(files) ?? LogMarker.Begin(files, owner, random.Bits),
+        var owner = WalMarker.OwnerOf(new ClusterId("simulation"), Id, node.Id);
+        WalStorage.Open(system, node.Disk.Data, WalMarker.Read(files) ?? WalMarker.Begin(files, owner, random.Bits),
             null);
         system.ActorOf(Props.Create(() => new Writer(this, PersistenceIds.PrefixOf(owner) + "log")), "neighbor");
     }

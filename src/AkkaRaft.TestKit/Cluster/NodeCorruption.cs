@@ -38,7 +38,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
         _corrupted.Add(folder == Data.Log ? NodeFile.Log : name switch
         {
             VoteFile.FileName => NodeFile.Vote,
-            LogMarker.FileName => NodeFile.LogGroup,
+            WalMarker.FileName => NodeFile.LogGroup,
             SnapshotNames.Directory => NodeFile.SnapshotDirectory,
             _ => NodeFile.Snapshot,
         });
@@ -86,7 +86,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
         if (BlocksOf(NodeFile.Log).Blocks is not [.., var (name, block)]) return false;
         var last = Data.Log.Find(name)!.Bytes[(block * SegmentLayout.Block)..];
         return SegmentWitness.In(Data.Log) is [.., var witness] && SegmentLayout.NameOf(witness.Segment) == name
-            && LogBatch.ReadHead(last) is not null && LogRecord.TryRead(last[LogBatch.HeadBytes..], out var first)
+            && WalBatch.ReadHead(last) is not null && WalRecord.TryRead(last[WalBatch.HeadBytes..], out var first)
             && BatchNote.Of(first) is { IsClosing: true };
     }
 
@@ -107,7 +107,7 @@ internal sealed class NodeCorruption(SimulatedNode node, GroupId group, Simulati
                 .Select(slot => SnapshotNames.OfSlot(slot.Number)),
             NodeFile.SnapshotDirectory => [SnapshotNames.Directory],
             NodeFile.Vote => [VoteFile.FileName],
-            _ => [LogMarker.FileName],
+            _ => [WalMarker.FileName],
         };
         return (folder, [.. names.SelectMany(name => Enumerable.Range(0, UsedBlocks(name)).Select(at => (name, at)))]);
 

@@ -48,7 +48,7 @@ internal sealed class SimulatedWorld : IDisposable
             Roles = new RolesSuffice(GroupId, why => Fail("roles", why)),
         };
         foreach (var node in Nodes)
-            (node.History, node.Disk.Owner) = (History, LogMarker.OwnerOf(Settings.ClusterId, GroupId, node.Id));
+            (node.History, node.Disk.Owner) = (History, WalMarker.OwnerOf(Settings.ClusterId, GroupId, node.Id));
         Clients = [.. MakeClients()];
         Archive = options.HasArchive ? new SimulatedArchive(this) : null;
         History.View.Transactions.KeyRetention = Settings.IdempotencyRetention;

@@ -25,14 +25,14 @@ internal sealed class LogWatcher(SimulatedDisk disk)
     public bool Read(SimulatedFile file, long offset)
     {
         var bytes = file.Bytes[(int)Math.Min(offset, file.Length)..];
-        if (LogBatch.ReadHead(bytes) is not var (length, _, logId) || length > bytes.Length
+        if (WalBatch.ReadHead(bytes) is not var (length, _, logId) || length > bytes.Length
             || !IsIntact(bytes[..length])) return false;
         // A log that was lost entirely begins again with the first event.
         if (logId != _logId) Forget();
         _logId = logId;
-        for (var at = LogBatch.HeadBytes; at < length;)
+        for (var at = WalBatch.HeadBytes; at < length;)
         {
-            LogRecord.TryRead(bytes[at..], out var record);
+            WalRecord.TryRead(bytes[at..], out var record);
             Report(record);
             at += record.Bytes.Length;
         }
@@ -48,22 +48,22 @@ internal sealed class LogWatcher(SimulatedDisk disk)
 
     static bool IsIntact(ReadOnlySpan<byte> batch)
     {
-        for (var at = LogBatch.HeadBytes; at < batch.Length;)
+        for (var at = WalBatch.HeadBytes; at < batch.Length;)
         {
-            if (!LogRecord.TryRead(batch[at..], out var record)) return false;
+            if (!WalRecord.TryRead(batch[at..], out var record)) return false;
             at += record.Bytes.Length;
         }
 
         return true;
     }
 
-    void Report(LogRecord record)
+    void Report(WalRecord record)
     {
-        if (record.Kind == LogRecordKind.Group && Encoding.UTF8.GetString(record.Rest) == Owner) _group = record.Group;
-        if (record.Kind == LogRecordKind.Group || record.Group != _group || _group == 0) return;
+        if (record.Kind == WalRecordKind.Group && Encoding.UTF8.GetString(record.Rest) == Owner) _group = record.Group;
+        if (record.Kind == WalRecordKind.Group || record.Group != _group || _group == 0) return;
         var id = PersistenceIds.PrefixOf(Owner) + record.Name;
         var (highest, deleted) = _reported.GetValueOrDefault(id);
-        if (record.Kind == LogRecordKind.Event)
+        if (record.Kind == WalRecordKind.Event)
         {
             var stored = EventRecord.Read(record);
             var hash = XxHash3.HashToUInt64(record.Bytes);

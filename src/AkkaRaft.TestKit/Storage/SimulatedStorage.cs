@@ -7,7 +7,7 @@ internal static class SimulatedStorage
 {
     public const string JournalPluginId = "akka.persistence.journal.simulated";
     /// <summary>The real plug-in, on simulated files.</summary>
-    public static readonly string LogPluginId = LogStorage.PluginIdOf(SimulatedDataFolder.LogPath);
+    public static readonly string LogPluginId = WalStorage.PluginIdOf(SimulatedDataFolder.LogPath);
 
     public const string SnapshotPluginId = "akka.persistence.snapshot-store.simulated";
 

@@ -17,7 +17,7 @@ internal static class ArchiveCommands
 
     /// <summary>Whether a path of <c>log</c> names scheduled backups, and not a node's data or one backup.</summary>
     public static bool IsArchive(string path) => BackupStore.IsUrl(path) || (Directory.Exists(path)
-        && !Directory.Exists(Storage.LogStorage.FolderIn(path))
+        && !Directory.Exists(Storage.WalStorage.FolderIn(path))
         && Directory.EnumerateFiles(path, "*+*.backup", new EnumerationOptions { IgnoreInaccessible = true }).Any());
 
     static Command List()

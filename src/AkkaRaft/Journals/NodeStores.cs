@@ -39,9 +39,9 @@ internal sealed class NodeStores : IDisposable
     public JournalClaim Claim { get; }
 
     /// <summary>Starts a pass that verifies the stored data; null unless the journals are in the WAL.</summary>
-    public Func<LogScrub>? BeginScrub => _folder is LogStorage log ? log.BeginScrub : null;
+    public Func<WalScrub>? BeginScrub => _folder is WalStorage log ? log.BeginScrub : null;
 
-    public NodeFault? FoundAtOpen => (_folder as LogStorage)?.FoundAtOpen;
+    public NodeFault? FoundAtOpen => (_folder as WalStorage)?.FoundAtOpen;
 
     /// <summary>The data folder or plug-in, for messages.</summary>
     public string DataPath { get; }
@@ -73,8 +73,8 @@ internal sealed class NodeStores : IDisposable
             {
                 JournalPluginId = SqlPlugins.Replace(system, plugin),
                 Claim = claim,
-                DeletionIsFree = folder is LogStorage,
-                Vote = (folder as LogStorage)?.Vote,
+                DeletionIsFree = folder is WalStorage,
+                Vote = (folder as WalStorage)?.Vote,
                 MaxEventBytes = settings.JournalMaxEventBytes,
                 BytesPerSecond = settings.TestingJournalBytesPerSecond,
                 Time = time,

@@ -59,7 +59,7 @@ internal sealed record RaftNodeOptions
     public AddressFile? Addresses { get; init; }
 
     /// <summary>Begins a pass that verifies the write-ahead log; null if the journals are elsewhere.</summary>
-    public Func<LogScrub>? BeginScrub { get; init; }
+    public Func<WalScrub>? BeginScrub { get; init; }
 
     /// <summary>Corruption that was found, and is being rewritten, when the folder was opened.</summary>
     public NodeFault? FoundAtOpen { get; init; }

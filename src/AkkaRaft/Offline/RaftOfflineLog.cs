@@ -36,13 +36,13 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     public static RaftOfflineLog Read(string dataDir)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(dataDir);
-        var walFolder = LogStorage.FolderIn(dataDir);
-        var exists = LogStorage.ExistsIn(dataDir);
-        if (!exists && !(Directory.Exists(dataDir) && GoneFrom(new LogContents(), dataDir).Any()))
+        var walFolder = WalStorage.FolderIn(dataDir);
+        var exists = WalStorage.ExistsIn(dataDir);
+        if (!exists && !(Directory.Exists(dataDir) && GoneFrom(new WalContents(), dataDir).Any()))
             throw new RaftStorageException($"There is no log in {Path.GetFullPath(dataDir)}. Name the folder that "
                 + "akka.raft.data-dir names. A node that has its data in SQLite files or in a database has no log.");
         using var held = exists ? FolderLock.Take(walFolder) : null;
-        LogScan? found = null;
+        WalScan? found = null;
         try
         {
             var data = new DataFolder(dataDir);
@@ -79,36 +79,36 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     public override string ToString() => FormattableString.Invariant(
         $"{Place}: {Bytes} bytes, {NeededBytes} of them needed; {string.Join("; ", Journals)}");
 
-    static IEnumerable<RaftOfflineJournal> JournalsOf(LogContents contents, string dataDir) =>
+    static IEnumerable<RaftOfflineJournal> JournalsOf(WalContents contents, string dataDir) =>
         contents.Streams.Where(stream => contents.Groups.ContainsKey(stream.Group))
             .Select(stream => (Owner: contents.Groups[stream.Group], Stream: stream))
             .OrderBy(one => one.Owner, StringComparer.Ordinal).ThenBy(one => one.Stream.Name, StringComparer.Ordinal)
             .Select(one => Of(one.Owner, one.Stream.Name, one.Stream.DeletedTo + 1, LastOf(one.Stream)) with
             {
                 Bytes = one.Stream.Events.ToArray().Sum(location => (long)location.Length),
-                Damage = one.Stream.Corruption ?? MissingMarker(dataDir, LogMarker.IdsOf(one.Owner).Group),
+                Damage = one.Stream.Corruption ?? MissingMarker(dataDir, WalMarker.IdsOf(one.Owner).Group),
             });
 
     // If the end is unknown, Highest is only a bound far beyond it.
     static long LastOf(EventStream stream) => stream.Events is [.., var last] ? last.Sequence : stream.DeletedTo;
 
     static string? MissingMarker(string dataDir, GroupId group) =>
-        Path.Combine(GroupFolder.PathOf(dataDir, group), LogMarker.FileName) is var path && File.Exists(path)
+        Path.Combine(GroupFolder.PathOf(dataDir, group), WalMarker.FileName) is var path && File.Exists(path)
             ? null
             : $"{path} is gone";
 
     /// <summary>The nodes whose marker file says that their data is in the WAL, which has none of it.</summary>
-    static IEnumerable<LogMarker> GoneFrom(LogContents contents, string dataDir) =>
+    static IEnumerable<WalMarker> GoneFrom(WalContents contents, string dataDir) =>
         Directory.EnumerateDirectories(Path.GetFullPath(dataDir)).Order(StringComparer.Ordinal)
-            .Select(folder => MarkerIn(dataDir, folder)).OfType<LogMarker>()
-            .Where(marker => marker.State == LogMarkerState.There && !contents.Groups.ContainsKey(marker.Number));
+            .Select(folder => MarkerIn(dataDir, folder)).OfType<WalMarker>()
+            .Where(marker => marker.State == WalMarkerState.There && !contents.Groups.ContainsKey(marker.Number));
 
     /// <summary>The folder's marker file; null for a foreign folder, such as lost+found or a renamed copy.</summary>
-    static LogMarker? MarkerIn(string dataDir, string folder)
+    static WalMarker? MarkerIn(string dataDir, string folder)
     {
         try
         {
-            return LogMarker.Read(new DiskFolder(folder)) is { } marker && marker.Owner.Split('/') is [_, var group, _]
+            return WalMarker.Read(new DiskFolder(folder)) is { } marker && marker.Owner.Split('/') is [_, var group, _]
                 && GroupFolder.PathOf(dataDir, new GroupId(group)) == folder ? marker : null;
         }
         catch (RaftStorageException)
@@ -117,16 +117,16 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
         }
     }
 
-    static RaftOfflineCheck Check(DataFolder data, LogScan found, string owner, ulong number)
+    static RaftOfflineCheck Check(DataFolder data, WalScan found, string owner, ulong number)
     {
-        var (cluster, group, node) = LogMarker.IdsOf(owner);
+        var (cluster, group, node) = WalMarker.IdsOf(owner);
         var check = new StoredDataCheck(data, found, number, group);
         return new RaftOfflineCheck(cluster, group, node, check.Run()) { Corruption = check.Corruption };
     }
 
     static RaftOfflineJournal Of(string owner, string name, long first, long last)
     {
-        var (cluster, group, node) = LogMarker.IdsOf(owner);
+        var (cluster, group, node) = WalMarker.IdsOf(owner);
         return new RaftOfflineJournal(cluster, group, node, name, first, last);
     }
 }

@@ -99,17 +99,17 @@ public sealed class RaftStoredData : IDisposable
 
     static RaftStoredData OpenFolder(string path, GroupId? wanted)
     {
-        var walFolder = LogStorage.FolderIn(path);
-        if (!LogStorage.ExistsIn(path))
+        var walFolder = WalStorage.FolderIn(path);
+        if (!WalStorage.ExistsIn(path))
             throw new RaftStorageException($"{path} is neither a backup nor a folder with a log. Name a backup, or "
                 + "the folder in akka.raft.data-dir. For a node in SQLite files or a database, make a backup.");
         var held = Lock(walFolder, path);
-        LogScan? wal = null;
+        WalScan? wal = null;
         try
         {
             var data = new DataFolder(path);
             wal = StoredNode.Scan(data);
-            var groups = wal.Contents.Groups.Select(one => (Number: one.Key, Id: LogMarker.IdsOf(one.Value).Group))
+            var groups = wal.Contents.Groups.Select(one => (Number: one.Key, Id: WalMarker.IdsOf(one.Value).Group))
                 .OrderBy(one => one.Id.Value, StringComparer.Ordinal).ToList();
             if (groups.FindAll(one => wanted is null || one.Id == wanted) is not [var (number, group)])
                 throw new RaftStorageException($"The groups in {path} are [{string.Join(", ", groups.Select(

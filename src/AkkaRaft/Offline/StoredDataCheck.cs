@@ -7,7 +7,7 @@ namespace AkkaRaft.Offline;
 /// <summary>
 /// Verifies a stopped node's data without writing, and asks <see cref="RepairPlan" /> what a start would do.
 /// </summary>
-internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number, GroupId group)
+internal sealed class StoredDataCheck(DataFolder data, WalScan wal, ulong number, GroupId group)
 {
     readonly StoredNode _node = new(wal, number, group);
     readonly List<string> _corruption = [];
@@ -23,7 +23,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         var files = data.Group(group);
         var marker = VerifyMarker(files);
         // The SQLite file is still authoritative, and an interrupted migration starts again.
-        if (marker?.State == LogMarkerState.Moving) return RaftCheckOutcome.Intact;
+        if (marker?.State == WalMarkerState.Moving) return RaftCheckOutcome.Intact;
         var (term, hasVoteFile) = ReadTerm(files);
         var log = _node.ReadLog();
         var (snapshot, unreadable) = VerifySnapshot(new DiskFolder(data.SnapshotsOf(group)));
@@ -47,12 +47,12 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
     }
 
     /// <summary>Checks the file that links the node to its data in the WAL; null if that link is lost.</summary>
-    LogMarker? VerifyMarker(IDiskFolder files)
+    WalMarker? VerifyMarker(IDiskFolder files)
     {
-        var path = Path.Combine(files.Path, LogMarker.FileName);
+        var path = Path.Combine(files.Path, WalMarker.FileName);
         try
         {
-            var marker = LogMarker.Read(files);
+            var marker = WalMarker.Read(files);
             var fault = marker is null ? $"{path} is gone"
                 : marker.Number != number ? $"{path} refers to data other than that in the write-ahead log"
                 : marker.Fault;
@@ -83,7 +83,7 @@ internal sealed class StoredDataCheck(DataFolder data, LogScan wal, ulong number
         var term = _node.ReadTerm(file.Copy, path);
         if (file.IsCorrupt) _corruption.Add($"{path} is corrupt");
         else if (file.Copy is null && term.Basis is not null) _corruption.Add($"{path} is gone");
-        // A start decides from the file alone whether a corrupt WAL may be repaired (LogStore).
+        // A start decides from the file alone whether a corrupt WAL may be repaired (WalStore).
         return (term with { Basis = file.Copy?.State.Basis ?? term.Basis }, file.Copy is not null);
     }
 

@@ -9,13 +9,13 @@ namespace AkkaRaft.Offline;
 /// Unlike <see cref="OfflineStores" />, it needs no actor system and never writes: opening the WAL through its plug-in
 /// would begin a new segment.
 /// </summary>
-internal sealed class StoredNode(LogScan wal, ulong number, GroupId group)
+internal sealed class StoredNode(WalScan wal, ulong number, GroupId group)
 {
     const int StepBytes = 1024 * 1024;
 
     /// <summary>Scans the WAL as a start would, without its abandoned groups. The caller closes the scan.</summary>
-    public static LogScan Scan(DataFolder data) => LogScan.Read(data.Log,
-        contents => contents.Remove((owner, number) => LogStorage.IsAbandoned(data, owner, number)));
+    public static WalScan Scan(DataFolder data) => WalScan.Read(data.Log,
+        contents => contents.Remove((owner, number) => WalStorage.IsAbandoned(data, owner, number)));
 
     /// <summary>The snapshot that a start would use: a table file may be newer than the listed one.</summary>
     public static SnapshotSlot? Newest(IDiskFolder folder, SnapshotSlot? named)

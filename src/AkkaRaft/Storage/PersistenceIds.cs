@@ -4,7 +4,7 @@ namespace AkkaRaft.Storage;
 internal static class PersistenceIds
 {
     public static string Of(JournalKind kind, ClusterId cluster, GroupId group, NodeId node) =>
-        PrefixOf(LogMarker.OwnerOf(cluster, group, node)) + NameOf(kind);
+        PrefixOf(WalMarker.OwnerOf(cluster, group, node)) + NameOf(kind);
 
     public static string PrefixOf(string owner) => $"raft/{owner}/";
 

@@ -57,7 +57,7 @@ internal static class LongLog
                 ledger is null ? Command(number) : (object)Ledger.DepositTo(number % LoadRequest.Keys))));
         var seconds = Stopwatch.GetElapsedTime(begun).TotalSeconds;
         if (archive is not null) await ArchivingNode.WhenArchived(archive, (await group.GetStatus()).CommitIndex);
-        var bytes = FileSizes.Under(LogStorage.FolderIn(data));
+        var bytes = FileSizes.Under(WalStorage.FolderIn(data));
         await Console.Out.WriteLineAsync(JsonSerializer.Serialize(new WrittenLog(seconds, bytes)));
         await End(group, hasTables: ledger is not null);
         await system.Terminate();

@@ -18,16 +18,16 @@ internal sealed record JournalUse(long Events, long FileBytes)
         LogOf(Read(dataFolder)).Events.ToArray().Where(place => place.Sequence > before.Events)
             .Select(place => (double)place.Length).DefaultIfEmpty(double.NaN).Average();
 
-    static EventStream LogOf(LogScan found) => found.Contents.Streams.Single(stream => stream.Name == "log");
+    static EventStream LogOf(WalScan found) => found.Contents.Streams.Single(stream => stream.Name == "log");
 
     // A segment may be deleted while it is read.
-    static LogScan Read(string dataFolder)
+    static WalScan Read(string dataFolder)
     {
         for (var left = 20; ; left--)
         {
             try
             {
-                var found = LogScan.Read(new DiskFolder(LogStorage.FolderIn(dataFolder)));
+                var found = WalScan.Read(new DiskFolder(WalStorage.FolderIn(dataFolder)));
                 found.Close();
                 return found;
             }

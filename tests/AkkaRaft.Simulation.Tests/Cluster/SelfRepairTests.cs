@@ -187,7 +187,7 @@ public sealed class SelfRepairTests : IDisposable
         {
             NodeFile.Log => (node.Disk.Data.Log, "0"),
             NodeFile.Snapshot => (node.Disk.Data.Snapshots(group), "snapshot-"),
-            _ => (node.Disk.Data.Group(group), file == NodeFile.Vote ? VoteFile.FileName : LogMarker.FileName),
+            _ => (node.Disk.Data.Group(group), file == NodeFile.Vote ? VoteFile.FileName : WalMarker.FileName),
         };
         foreach (var name in Files()) node.Corruption.Do(folder, name, 0, Corruption.Deletion);
         Write(2);

@@ -14,7 +14,7 @@ public sealed class CorruptFolderTests
     public async Task A_flipped_bit_in_the_groups_number_deletes_nothing(bool hasChecksum)
     {
         await using var cluster = await Written("akka.raft.max-format = 4");
-        var mark = Path.Combine(cluster.FolderOf(1), LogMarker.FileName);
+        var mark = Path.Combine(cluster.FolderOf(1), WalMarker.FileName);
         var intact = string.Concat(File.ReadLines(mark).Where(line => hasChecksum || line[0] != '#')
             .Select(line => line + '\n'));
         var at = intact.IndexOfAny([.. "0123456789"], intact.IndexOf("number=", StringComparison.Ordinal));
@@ -27,7 +27,7 @@ public sealed class CorruptFolderTests
         (await File.ReadAllTextAsync(mark)).ShouldContain("# crc32");
     }
 
-    [Theory, InlineData(LogMarker.FileName), InlineData(VoteFile.FileName)]
+    [Theory, InlineData(WalMarker.FileName), InlineData(VoteFile.FileName)]
     public async Task A_single_node_writes_a_lost_small_file_again(string name)
     {
         await using var cluster = await Written();
@@ -43,7 +43,7 @@ public sealed class CorruptFolderTests
     public async Task A_groups_number_that_has_lost_its_checksum_is_taken_from_the_vote_file()
     {
         await using var cluster = await Written();
-        var mark = Path.Combine(cluster.FolderOf(1), LogMarker.FileName);
+        var mark = Path.Combine(cluster.FolderOf(1), WalMarker.FileName);
         Flip(mark, bytes => bytes.AsSpan().IndexOf("crc32"u8));
         Flip(mark, bytes => bytes.AsSpan().IndexOfAnyInRange((byte)'2', (byte)'9'));
 
@@ -188,7 +188,7 @@ public sealed class CorruptFolderTests
     }
 
     static string LogOf(LocalCluster cluster, int node) =>
-        LogStorage.FolderIn(Path.GetDirectoryName(cluster.FolderOf(node))!);
+        WalStorage.FolderIn(Path.GetDirectoryName(cluster.FolderOf(node))!);
 
     static void FlipMarker(LocalCluster cluster, int node)
     {

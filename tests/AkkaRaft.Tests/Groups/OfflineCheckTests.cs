@@ -79,7 +79,7 @@ public sealed class OfflineCheckTests
         }
 
         // Unreadable for root as well.
-        await File.WriteAllTextAsync(Path.Combine(locked[0].FullName, LogMarker.FileName), "foreign");
+        await File.WriteAllTextAsync(Path.Combine(locked[0].FullName, WalMarker.FileName), "foreign");
         SetMode(UnixFileMode.None);
         try
         {

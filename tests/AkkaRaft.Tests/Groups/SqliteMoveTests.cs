@@ -50,8 +50,8 @@ public sealed class SqliteMoveTests
         }
 
         var files = new DiskFolder(cluster.FolderOf(1));
-        var mark = isGivenUp ? LogMarker.Read(files)! : new LogMarker("test/default/1", 7, LogMarkerState.New);
-        (mark with { State = LogMarkerState.Moving }).Store(files);
+        var mark = isGivenUp ? WalMarker.Read(files)! : new WalMarker("test/default/1", 7, WalMarkerState.New);
+        (mark with { State = WalMarkerState.Moving }).Store(files);
 
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(isGivenUp ? 7 : 6);
         IsInTheLog(cluster).ShouldBeTrue();
@@ -102,7 +102,7 @@ public sealed class SqliteMoveTests
         Should.Throw<RaftStorageException>(() => cluster.Start(1)).Message.ShouldContain("two places");
 
         await cluster.Stop(1);
-        File.Delete(Path.Combine(cluster.FolderOf(1), LogMarker.FileName));
+        File.Delete(Path.Combine(cluster.FolderOf(1), WalMarker.FileName));
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(6);
     }
 
@@ -133,7 +133,7 @@ public sealed class SqliteMoveTests
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(6);
 
         IsInTheLog(cluster).ShouldBeFalse();
-        Directory.EnumerateFiles(LogStorage.FolderIn(cluster.Groups[1].Settings.DataDir), "*.log").ShouldBeEmpty();
+        Directory.EnumerateFiles(WalStorage.FolderIn(cluster.Groups[1].Settings.DataDir), "*.log").ShouldBeEmpty();
         await cluster.Stop(1);
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(7);
         IsInTheLog(cluster).ShouldBeTrue();
@@ -172,5 +172,5 @@ public sealed class SqliteMoveTests
     static RaftSettings Small(RaftSettings settings) => settings.WithSnapshotEntries(8).WithSnapshotTrailingEntries(2);
 
     static bool IsInTheLog(LocalCluster cluster) =>
-        LogMarker.Read(new DiskFolder(cluster.FolderOf(1)))?.State == LogMarkerState.There;
+        WalMarker.Read(new DiskFolder(cluster.FolderOf(1)))?.State == WalMarkerState.There;
 }

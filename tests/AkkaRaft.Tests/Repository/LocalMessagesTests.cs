@@ -52,8 +52,8 @@ public sealed class LocalMessagesTests
     [
         "ActionView", "Attempt", "AutopilotDecision", "AutopilotMemory", "AutopilotRules", "AutopilotStep",
         "AutopilotView", "BootstrapOffer", "ChangeBatch", "ClientBatch", "ClientReply", "Confirmed", "EntriesAppended",
-        "FeedView", "IdentityRecorded", "JoinReport", "JournalOptions", "LeaderHint", "LogCompacted", "LogGroup",
-        "LogMarker", "LogRestarted", "LogStarted", "LostRows", "MovedMember", "NodeAddress", "NodeClaim", "NodeData",
+        "FeedView", "IdentityRecorded", "JoinReport", "JournalOptions", "LeaderHint", "LogCompacted", "WalGroup",
+        "WalMarker", "LogRestarted", "LogStarted", "LostRows", "MovedMember", "NodeAddress", "NodeClaim", "NodeData",
         "NodeIdentity", "OutboxView", "PeerHeader", "QueryOptions", "RaftNodeOptions", "SegmentLogOptions",
         "SessionResult", "SnapshotDirectory", "SnapshotOptions", "SnapshotSlot", "StoredRow", "TableFlush",
         "TableImage", "TableVersion", "TermChanged", "TimerView", "VoteCopy",

@@ -8,7 +8,7 @@ namespace AkkaRaft.Node;
 /// Periodically verifies a running node's data, so that corruption is found while memory and peers still have an intact
 /// copy. It reports a fault in the log as a <see cref="NodeFault"/>; the snapshot store reports its own.
 /// </summary>
-internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSpan first, TimeSpan interval)
+internal sealed class Scrubber(Func<WalScrub> begin, IActorRef snapshots, TimeSpan first, TimeSpan interval)
     : UntypedActor, IWithTimers
 {
     const int StepBytes = 256 * 1024;
@@ -18,7 +18,7 @@ internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSp
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(Func<LogScrub> begin, IActorRef snapshots, TimeSpan first, TimeSpan interval) =>
+    public static Props Props(Func<WalScrub> begin, IActorRef snapshots, TimeSpan first, TimeSpan interval) =>
         RaftDispatcher.Run(Akka.Actor.Props.Create(typeof(Scrubber), begin, snapshots, first, interval));
 
     protected override void PreStart() => Later(first, () => Verify(begin()));
@@ -45,7 +45,7 @@ internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSp
         }
     }
 
-    void Verify(LogScrub log)
+    void Verify(WalScrub log)
     {
         var fault = Step(log);
         if (fault is not null) Context.Parent.Tell(fault);
@@ -53,7 +53,7 @@ internal sealed class Scrubber(Func<LogScrub> begin, IActorRef snapshots, TimeSp
         else Self.Tell(new SnapshotVerified(snapshots.IsNobody() ? null : 0));
     }
 
-    static NodeFault? Step(LogScrub log)
+    static NodeFault? Step(WalScrub log)
     {
         DiskWait.Begin();
         try

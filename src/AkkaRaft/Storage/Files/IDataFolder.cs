@@ -20,7 +20,7 @@ internal interface IDataFolder
     /// <exception cref="IOException">It cannot be created.</exception>
     IDiskFolder Snapshots(GroupId group);
 
-    /// <summary>For a group's folder without a <see cref="LogMarker"/>: whether an operator emptied it.</summary>
+    /// <summary>For a group's folder without a <see cref="WalMarker"/>: whether an operator emptied it.</summary>
     /// <exception cref="RaftStorageException">Access is denied.</exception>
     bool IsEmptied(GroupId group);
 }
@@ -28,7 +28,7 @@ internal interface IDataFolder
 /// <summary>The <see cref="IDataFolder"/> of the real file system.</summary>
 internal sealed class DataFolder(string path) : IDataFolder
 {
-    public IDiskFolder Log { get; } = new DiskFolder(LogStorage.FolderIn(path));
+    public IDiskFolder Log { get; } = new DiskFolder(WalStorage.FolderIn(path));
 
     public SegmentLogOptions LogOptions { get; } = new();
 

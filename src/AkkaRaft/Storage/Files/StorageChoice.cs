@@ -9,14 +9,14 @@ internal static class StorageChoice
     /// <exception cref="RaftStorageException">The folder is in use, another node's, or not writable.</exception>
     public static INodeStorage Open(ActorSystem system, RaftSettings settings, bool isRestoring, bool isOffline = false)
     {
-        var owner = LogMarker.OwnerOf(settings.ClusterId, settings.GroupId, settings.NodeId);
+        var owner = WalMarker.OwnerOf(settings.ClusterId, settings.GroupId, settings.NodeId);
         var setup = RaftSetup.Of(system);
         // A simulated data folder has no SQLite files and no other process.
         if (StorageSetup.Of(system).DataFolder is { } simulated)
         {
             var files = simulated.Group(settings.GroupId);
-            return LogStorage.Open(system, simulated,
-                ReadMarker(settings, files, owner) ?? LogMarker.Begin(files, owner, setup.Entropy), null, isOffline);
+            return WalStorage.Open(system, simulated,
+                ReadMarker(settings, files, owner) ?? WalMarker.Begin(files, owner, setup.Entropy), null, isOffline);
         }
 
         var folder = GroupFolder.Open(settings.DataDir, settings.GroupId, settings.NodeId, isRestoring);
@@ -36,18 +36,18 @@ internal static class StorageChoice
         }
     }
 
-    static LogStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMarker marker,
+    static WalStorage OpenLog(ActorSystem system, RaftSettings settings, GroupFolder folder, WalMarker marker,
         bool isEmpty, bool isOffline)
     {
         try
         {
-            return LogStorage.Open(system, new DataFolder(settings.DataDir), marker, folder, isOffline);
+            return WalStorage.Open(system, new DataFolder(settings.DataDir), marker, folder, isOffline);
         }
-        catch (RaftStorageException) when (isEmpty && marker.State == LogMarkerState.New)
+        catch (RaftStorageException) when (isEmpty && marker.State == WalMarkerState.New)
         {
             // Another process may hold the WAL. Undo, so that the node can still start with SQLite.
             File.Delete(SqliteStorage.FileIn(folder.Path));
-            File.Delete(Path.Combine(folder.Path, LogMarker.FileName));
+            File.Delete(Path.Combine(folder.Path, WalMarker.FileName));
             throw;
         }
     }
@@ -56,15 +56,15 @@ internal static class StorageChoice
         settings.JournalStore == RaftJournalStore.Log && settings.MaxFormat >= Formats.OwnLog;
 
     /// <summary>Finds or creates the marker of data in the WAL; null if the node is to use SQLite.</summary>
-    static LogMarker? FindLog(RaftSettings settings, GroupFolder folder, string owner, Func<ulong> entropy)
+    static WalMarker? FindLog(RaftSettings settings, GroupFolder folder, string owner, Func<ulong> entropy)
     {
         var file = SqliteStorage.FileIn(folder.Path);
         var marker = ReadMarker(settings, folder.Files, owner);
-        if (marker?.State == LogMarkerState.Moving)
+        if (marker?.State == WalMarkerState.Moving)
         {
             if (!new SqliteJournalFile(file).IsMigrated()) return null;
             // The migration was complete except for this update.
-            marker = marker with { State = LogMarkerState.There };
+            marker = marker with { State = WalMarkerState.There };
             marker.Store(folder.Files);
         }
 
@@ -72,7 +72,7 @@ internal static class StorageChoice
         if (marker is null)
         {
             if (!isNew || !UsesLog(settings)) return null;
-            marker = LogMarker.Begin(folder.Files, owner, entropy);
+            marker = WalMarker.Begin(folder.Files, owner, entropy);
         }
 
         if (isNew || (MovedFile.HasItsSize(file) && !MovedFile.IsAt(file))) MovedFile.Store(file);
@@ -80,16 +80,16 @@ internal static class StorageChoice
         return marker;
     }
 
-    static LogMarker? ReadMarker(RaftSettings settings, IDiskFolder files, string owner) =>
-        LogMarker.Read(files) is not { } marker ? null
+    static WalMarker? ReadMarker(RaftSettings settings, IDiskFolder files, string owner) =>
+        WalMarker.Read(files) is not { } marker ? null
         : marker.Owner == owner ? marker
-        : throw SqliteJournalFile.OfAnother(settings.NodeId, Path.Combine(files.Path, LogMarker.FileName), marker.Owner,
+        : throw SqliteJournalFile.OfAnother(settings.NodeId, Path.Combine(files.Path, WalMarker.FileName), marker.Owner,
             owner);
 
     static RaftStorageException InBothStores(RaftSettings settings, string file) => new(
         $"Node \"{settings.NodeId}\" refuses to start: it has data in two places, in the write-ahead log "
-        + $"{LogStorage.FolderIn(settings.DataDir)} and in {file}, which was put back, or made by an earlier release. "
+        + $"{WalStorage.FolderIn(settings.DataDir)} and in {file}, which was put back, or made by an earlier release. "
         + "Nothing was changed. Keep a copy of the data folder. If the node last ran with that file, delete "
-        + $"{LogMarker.FileName} and {VoteFile.FileName} beside it; if it last ran with the write-ahead log, delete "
+        + $"{WalMarker.FileName} and {VoteFile.FileName} beside it; if it last ran with the write-ahead log, delete "
         + "the file.");
 }

@@ -30,22 +30,22 @@ internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings,
 
     /// <summary>Returns the storage with the migrated data; null if the data stays in SQLite for now.</summary>
     /// <exception cref="RaftStorageException">The file is another node's, or cannot be read.</exception>
-    public LogStorage? Run(string owner)
+    public WalStorage? Run(string owner)
     {
         var file = new SqliteJournalFile(File);
         file.Prepare(settings.ClusterId, settings.GroupId, settings.NodeId);
         using var connection = new SqliteConnection($"{file.ConnectionString};Pooling=False");
         connection.Open();
         if (!IsDue(connection)) return null;
-        var marker = new LogMarker(owner, Math.Max(1, RaftSetup.Of(system).Entropy()), LogMarkerState.Moving);
-        LogStorage? storage = null;
+        var marker = new WalMarker(owner, Math.Max(1, RaftSetup.Of(system).Entropy()), WalMarkerState.Moving);
+        WalStorage? storage = null;
         var isCopied = false;
         DiscardCopy();
         try
         {
             RequireFreeSpace();
             marker.Store(folder.Files);
-            storage = LogStorage.Open(system, new DataFolder(settings.DataDir), marker, folder);
+            storage = WalStorage.Open(system, new DataFolder(settings.DataDir), marker, folder);
             storage.AddTo(system);
             Copy(connection, Persistence.Instance.Apply(system).JournalFor(storage.JournalPluginId));
             if (FileErrors.Exists(SqliteStorage.SnapshotsIn(folder.Path)))
@@ -79,8 +79,8 @@ internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings,
     {
         try
         {
-            if (LogMarker.Read(folder.Files) is { State: LogMarkerState.Moving } unfinished)
-                LogStorage.Discard(system, settings, folder, unfinished);
+            if (WalMarker.Read(folder.Files) is { State: WalMarkerState.Moving } unfinished)
+                WalStorage.Discard(system, settings, folder, unfinished);
         }
         catch (Exception failure)
             when (IsOfStorage(failure) || failure is RaftInvariantException or JournalRefusedException)

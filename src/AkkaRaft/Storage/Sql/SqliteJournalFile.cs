@@ -139,12 +139,12 @@ internal sealed class SqliteJournalFile(string path, int pageBytes = SqliteJourn
         Run(connection,
             "CREATE TABLE IF NOT EXISTS raft_owner (one INTEGER PRIMARY KEY CHECK (one = 1), owner TEXT NOT NULL, "
             + "starts INTEGER NOT NULL)");
-        var ours = LogMarker.OwnerOf(cluster, group, node);
+        var ours = WalMarker.OwnerOf(cluster, group, node);
         Run(connection, "INSERT INTO raft_owner VALUES (1, $owner, 0) ON CONFLICT DO NOTHING", ours);
         var owner = OwnerIn(connection) as string;
         if (owner == MovedFile.Owner)
             throw new RaftStorageException($"Node \"{node}\" refuses to start: its data is in the write-ahead log of "
-                + $"the data folder, and the file {LogMarker.FileName} beside {path}, which says where, is missing. "
+                + $"the data folder, and the file {WalMarker.FileName} beside {path}, which says where, is missing. "
                 + "Nothing was changed. Restore the entire data-dir, or remove the node and add it again with an empty "
                 + "one.");
         if (owner != ours) throw OfAnother(node, path, owner, ours);

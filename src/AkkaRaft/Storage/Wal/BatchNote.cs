@@ -5,7 +5,7 @@ namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Metadata of a batch (one synced write) of the write-ahead log that distinguishes a torn write from corruption
-/// (<see cref="LogTail" />). It is stored as a stream record of the unused group 0 with trailing bytes; release 0.2
+/// (<see cref="WalTail" />). It is stored as a stream record of the unused group 0 with trailing bytes; release 0.2
 /// ignores both.
 /// </summary>
 /// <param name="IsClosing">The batch has no event and no deletion: nothing is lost with it.</param>
@@ -24,7 +24,7 @@ internal readonly record struct BatchNote(bool IsClosing, int Blankness)
     public static byte[] Key { get; } = EventStream.KeyOf(0, "");
 
     /// <summary>Parses a record as a note; null if it is not one.</summary>
-    public static BatchNote? Of(LogRecord record) => record is { Group: 0, Rest: { Length: RestBytes } rest }
+    public static BatchNote? Of(WalRecord record) => record is { Group: 0, Rest: { Length: RestBytes } rest }
         ? new BatchNote(rest[At] != 0, ~BinaryPrimitives.ReadInt32LittleEndian(rest[(At + 1)..]))
         : null;
 

@@ -23,7 +23,7 @@ internal sealed class EventReplay
 
     public long Bytes => _reader.Locations.Sum(location => (long)location.Length);
 
-    IEnumerable<LogSegment> Segments => _reader.Locations.Select(location => location.Segment).Distinct();
+    IEnumerable<WalSegment> Segments => _reader.Locations.Select(location => location.Segment).Distinct();
 
     public void Run(ActorSystem system, IActorRef journal) => Read(step => step(), system, journal);
 

@@ -5,7 +5,7 @@ internal sealed class PendingBatch
 {
     readonly List<Action<Exception?>> _waiting = [];
 
-    public LogBatch Batch { get; } = new();
+    public WalBatch Batch { get; } = new();
 
     /// <summary><c>From</c> is the old location of an event that is being moved.</summary>
     public List<(EventStream Stream, long Sequence, int At, int Length, EventLocation? From)> Events { get; } = [];

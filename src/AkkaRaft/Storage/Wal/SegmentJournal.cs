@@ -29,7 +29,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
     // Requests that wait until the log is open.
     readonly List<object> _waiting = [];
 
-    LogStore? _store;
+    WalStore? _store;
     Exception? _failure;
     bool _isOpening;
     bool _isWriteRequested;
@@ -48,7 +48,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
 
     protected override bool Receive(object message)
     {
-        _store ??= LogStores.Of(Context.System)[_folder];
+        _store ??= WalStores.Of(Context.System)[_folder];
         lock (_store.Gate)
         {
             if (!Handle(message)) return false;
@@ -179,7 +179,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
     {
         var self = Self;
         List<Exception?>? rejections = null;
-        LogGroup? beginning = null;
+        WalGroup? beginning = null;
         var ordinal = 0;
         foreach (var write in request.Messages.OfType<AtomicWrite>())
         {
@@ -196,7 +196,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
         log.WhenStored(failure => JournalReplies.Tell(request, failure ?? Begin(beginning), rejections, self));
     }
 
-    static Exception? Begin(LogGroup? group)
+    static Exception? Begin(WalGroup? group)
     {
         if (group is null || group.HasMarker) return null;
         if (FileErrors.Try(group.WhenBegun) is { } failure) return failure;
@@ -233,7 +233,7 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
         });
     }
 
-    LogGroup Find(string persistenceId, SegmentLog log, out EventStream stream)
+    WalGroup Find(string persistenceId, SegmentLog log, out EventStream stream)
     {
         if (!_store!.TryFind(persistenceId, out var group, out var name))
             throw new RaftInvariantException($"{persistenceId} belongs to no node that runs here.");

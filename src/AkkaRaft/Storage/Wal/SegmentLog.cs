@@ -35,14 +35,14 @@ internal sealed class SegmentLog : IDisposable
     readonly SegmentLogOptions _options;
     readonly Action<Action> _later;
     readonly ulong _walId;
-    readonly List<LogSegment> _segments;
+    readonly List<WalSegment> _segments;
     readonly SegmentMover _mover;
     readonly List<EventStream> _recent = [];
 
     PendingBatch _pending = new();
     PendingBatch _writing = new();
     ISet<(int Segment, int At)>? _failedWrites;
-    LogSegment? _next;
+    WalSegment? _next;
     int _lastFile;
     long _number;
     bool _isWriting;
@@ -52,7 +52,7 @@ internal sealed class SegmentLog : IDisposable
     // A batch is due although nothing was added: it begins a new segment, or lets the mover choose one.
     bool _mustWrite;
 
-    SegmentLog(IDiskFolder folder, LogScan found, ulong walId, SegmentLogOptions options, Action<Action> later)
+    SegmentLog(IDiskFolder folder, WalScan found, ulong walId, SegmentLogOptions options, Action<Action> later)
     {
         _folder = folder;
         _options = options;
@@ -66,7 +66,7 @@ internal sealed class SegmentLog : IDisposable
         _mover = new SegmentMover(_segments, Contents, options);
     }
 
-    public LogContents Contents { get; }
+    public WalContents Contents { get; }
 
     /// <summary>Where the last write before this opening was torn; null if it was intact.</summary>
     public string? TornAt { get; }
@@ -81,11 +81,11 @@ internal sealed class SegmentLog : IDisposable
     /// <summary>The number of the last batch, unless that is a closing batch (<see cref="Close"/>).</summary>
     public long? Unclosed { get; private set; }
 
-    LogSegment Current => _segments[^1];
+    WalSegment Current => _segments[^1];
 
     bool HasLargeBatches => _segments is [.., { Batches: > 0 } last] && last.End / last.Batches >= _options.LargeBatch;
 
-    int ClosingBytes => LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + _recent.Sum(LogBatch.MaxBytesOf);
+    int ClosingBytes => WalBatch.HeadBytes + (2 * WalBatch.NoteBytes) + _recent.Sum(WalBatch.MaxBytesOf);
 
     // Space for the next batch, and for the closing batch after it, which also names that batch's streams.
     bool HasSpace => !Current.IsDeleted && ClosingBytes is var closing && Current.Bytes - Current.End
@@ -99,16 +99,16 @@ internal sealed class SegmentLog : IDisposable
     /// <param name="entropy">For the id of a new WAL.</param>
     /// <param name="later">Runs the continuation of a disk operation, never concurrently with another call.</param>
     /// <param name="done">Gets the WAL, or the failure.</param>
-    /// <param name="read">Replaces the plain <see cref="LogScan" />.</param>
+    /// <param name="read">Replaces the plain <see cref="WalScan" />.</param>
     /// <param name="failedWrites">Collects the offsets of batches whose write failed, for the next scan.</param>
     public static void Open(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy, Action<Action> later,
-        Action<SegmentLog?, Exception?> done, Func<LogScan>? read = null,
+        Action<SegmentLog?, Exception?> done, Func<WalScan>? read = null,
         ISet<(int Segment, int At)>? failedWrites = null)
     {
-        LogScan found;
+        WalScan found;
         try
         {
-            found = read?.Invoke() ?? LogScan.Read(folder);
+            found = read?.Invoke() ?? WalScan.Read(folder);
         }
         catch (Exception failure) when (IsOfDisk(failure)
             || failure is RaftInvariantException or JournalRefusedException)
@@ -253,7 +253,7 @@ internal sealed class SegmentLog : IDisposable
 
     static bool IsOfDisk(Exception failure) => failure is IOException or UnauthorizedAccessException;
 
-    void CopyLastEvents(LogScan found)
+    void CopyLastEvents(WalScan found)
     {
         foreach (var (stream, location) in found.LastEvents.Where(last => last.Stream.Has(last.Location)))
         {
@@ -261,7 +261,7 @@ internal sealed class SegmentLog : IDisposable
         }
     }
 
-    void Begin(LogScan found, Action<SegmentLog?, Exception?> done)
+    void Begin(WalScan found, Action<SegmentLog?, Exception?> done)
     {
         // Only for diagnosis, so a failure is ignored.
         if (found.Dropped.Length > 0) _folder.Replace(DroppedName, found.Dropped, _ => { });
@@ -300,11 +300,11 @@ internal sealed class SegmentLog : IDisposable
     /// <summary>Bytes of a segment that begins with a batch of this length.</summary>
     int BytesFor(int batch)
     {
-        var checkpoint = LogBatch.HeadBytes + (2 * LogBatch.NoteBytes) + Contents.CheckpointBytes;
+        var checkpoint = WalBatch.HeadBytes + (2 * WalBatch.NoteBytes) + Contents.CheckpointBytes;
         return SegmentLayout.Block + SegmentLayout.Blocks(batch + checkpoint) + SegmentLayout.Blocks(checkpoint);
     }
 
-    void Enter(LogBatch first)
+    void Enter(WalBatch first)
     {
         _segments.Add(_next!);
         _next = null;
@@ -338,7 +338,7 @@ internal sealed class SegmentLog : IDisposable
         {
             _isCreating = false;
             if (_isDisposed) file?.Dispose();
-            else if (file is not null) _next = new LogSegment(number, file, bytes);
+            else if (file is not null) _next = new WalSegment(number, file, bytes);
             done(_isDisposed ? failure ?? new ObjectDisposedException(nameof(SegmentLog)) : failure);
         });
     }
@@ -415,7 +415,7 @@ internal sealed class SegmentLog : IDisposable
 
     bool IsForgotten(EventStream stream)
     {
-        if (stream.LastBatch > _number - LogScan.RecentBatches) return false;
+        if (stream.LastBatch > _number - WalScan.RecentBatches) return false;
         stream.IsRecent = false;
         return true;
     }
@@ -432,7 +432,7 @@ internal sealed class SegmentLog : IDisposable
     }
 
     /// <summary>Deletes a segment's file. After a failure, the next batch retries it.</summary>
-    bool TryDelete(LogSegment segment)
+    bool TryDelete(WalSegment segment)
     {
         if (FileErrors.Try(() => _folder.Delete(segment.Name)) is not null) return false;
         segment.Release();

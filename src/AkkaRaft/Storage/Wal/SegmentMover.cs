@@ -5,9 +5,9 @@ namespace AkkaRaft.Storage;
 /// copied to the end, a few with each batch; the segment is deleted once the copies are durable. Segments whose file
 /// another program has deleted come first.
 /// </summary>
-internal sealed class SegmentMover(List<LogSegment> segments, LogContents contents, SegmentLogOptions options)
+internal sealed class SegmentMover(List<WalSegment> segments, WalContents contents, SegmentLogOptions options)
 {
-    LogSegment? _from;
+    WalSegment? _from;
     int _at;
 
     /// <summary>Whether a segment has events that must move.</summary>
@@ -21,7 +21,7 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
         if (_from is { Live: > 0 } && segments.Contains(_from)) _from.IsKept = true;
         _from = null;
         long bytes = 0, live = 0;
-        LogSegment? emptiest = null;
+        WalSegment? emptiest = null;
         for (var i = 0; i < segments.Count - 1; i++)
         {
             var segment = segments[i];
@@ -64,11 +64,11 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
     void MoveSome(PendingBatch target)
     {
         var before = target.Batch.Length;
-        Span<byte> head = stackalloc byte[LogBatch.HeadBytes];
+        Span<byte> head = stackalloc byte[WalBatch.HeadBytes];
         while (HasWork && target.Batch.Length - before < options.MovedAtOnce)
         {
             _from!.File.Read(head, _at);
-            if (LogBatch.ReadHead(head) is not var (length, _, _))
+            if (WalBatch.ReadHead(head) is not var (length, _, _))
             {
                 _at += SegmentLayout.Block;
                 continue;
@@ -80,14 +80,14 @@ internal sealed class SegmentMover(List<LogSegment> segments, LogContents conten
     }
 
     /// <summary>Adds those events of a batch that are not deleted.</summary>
-    void MoveBatch(LogSegment from, int at, int length, PendingBatch target)
+    void MoveBatch(WalSegment from, int at, int length, PendingBatch target)
     {
         var bytes = new byte[length];
         from.File.Read(bytes, at);
-        for (var next = LogBatch.HeadBytes; LogRecord.TryRead(bytes.AsSpan(next), out var record);
+        for (var next = WalBatch.HeadBytes; WalRecord.TryRead(bytes.AsSpan(next), out var record);
             next += record.Bytes.Length)
         {
-            if (record.Kind != LogRecordKind.Event || contents.Find(record) is not { } stream) continue;
+            if (record.Kind != WalRecordKind.Event || contents.Find(record) is not { } stream) continue;
             var location = new EventLocation(EventRecord.SequenceOf(record), from, at + next, record.Bytes.Length);
             if (stream.Has(location)) target.AddCopy(stream, location, record.Bytes);
         }

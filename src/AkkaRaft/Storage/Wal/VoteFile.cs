@@ -60,7 +60,7 @@ internal sealed class VoteFile(IDiskFolder folder, ulong group)
     /// <exception cref="JournalRefusedException">It is of another node's data.</exception>
     public VoteCopy? Read() => Read(folder) is not { } copy ? null
         : copy.Group == group ? copy
-        : throw new JournalRefusedException($"{Path} and {LogMarker.FileName} beside it are of different nodes' data",
+        : throw new JournalRefusedException($"{Path} and {WalMarker.FileName} beside it are of different nodes' data",
             Remedies.OfLostEnd);
 
     /// <summary>

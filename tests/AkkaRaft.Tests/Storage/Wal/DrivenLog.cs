@@ -24,7 +24,7 @@ internal sealed class DrivenLog : IDisposable
 
     public EventStream this[ulong group, string name] => _log.Contents.Stream(group, name);
 
-    public LogContents Contents => _log.Contents;
+    public WalContents Contents => _log.Contents;
 
     public long NeededBytes =>
         _log.Contents.Streams.Sum(stream => stream.Events.ToArray().Sum(place => (long)place.Length));
@@ -63,7 +63,7 @@ internal sealed class DrivenLog : IDisposable
     {
         var bytes = new byte[place.Length];
         place.Segment.File.Read(bytes, place.Offset);
-        LogRecord.TryRead(bytes, out var record).ShouldBeTrue();
+        WalRecord.TryRead(bytes, out var record).ShouldBeTrue();
         return Encoding.ASCII.GetString(EventRecord.Read(record).Payload);
     })];
 

@@ -160,7 +160,7 @@ public sealed class LogCorruptionTests : IDisposable
         {
             log.Write(1, "term", "vote 2");
             log.Contents.Remove((_, number) => number == 1);
-            for (var i = 0; i < 2 * LogScan.RecentBatches; i++) log.Write(2, "log", $"entry {i}");
+            for (var i = 0; i < 2 * WalScan.RecentBatches; i++) log.Write(2, "log", $"entry {i}");
         }
 
         using var next = Open();

@@ -4,7 +4,7 @@ using AkkaRaft.Tests.Journals;
 namespace AkkaRaft.Tests.Storage.Wal;
 
 /// <summary>A torn last batch is dropped; a corrupt one never is.</summary>
-public sealed class LogTailTests : IDisposable
+public sealed class WalTailTests : IDisposable
 {
     const int Sector = BatchNote.SectorBytes;
     const string First = "00000001.log";
@@ -29,7 +29,7 @@ public sealed class LogTailTests : IDisposable
         for (var bit = 0; bit < 8 * length; bit++)
         {
             tail[bit / 8] ^= (byte)(1 << (bit % 8));
-            Judge(tail).ShouldBe(bit < 8 * LogBatch.HeadBytes ? TailState.Salvageable : TailState.Corrupt, $"{bit}");
+            Judge(tail).ShouldBe(bit < 8 * WalBatch.HeadBytes ? TailState.Salvageable : TailState.Corrupt, $"{bit}");
             tail[bit / 8] ^= (byte)(1 << (bit % 8));
         }
     }
@@ -59,7 +59,7 @@ public sealed class LogTailTests : IDisposable
     {
         for (var size = 0; size < Sector; size++)
         {
-            var (batch, stream) = (new LogBatch(), new EventStream(1, "log"));
+            var (batch, stream) = (new WalBatch(), new EventStream(1, "log"));
             batch.AddEvent(stream, 1, 1, "", "", Encoding.ASCII.GetBytes(new string('t', Sector + size)));
             batch.AddStream(stream, 1, 0);
             batch.AddStream(stream, 1, 1);
@@ -84,7 +84,7 @@ public sealed class LogTailTests : IDisposable
     [Fact]
     public void A_flipped_bit_in_a_closing_batch_loses_nothing()
     {
-        var batch = new LogBatch();
+        var batch = new WalBatch();
         batch.AddStream(new EventStream(1, "log"), 7, 0);
         var (tail, length) = Finished(batch, isClosing: true);
 
@@ -107,7 +107,7 @@ public sealed class LogTailTests : IDisposable
             if (isFollowed) bytes.AsSpan(3 * SegmentLayout.Block, 100).Fill(0xaa);
         });
 
-        var found = LogScan.Read(new DiskFolder(_folder.Path));
+        var found = WalScan.Read(new DiskFolder(_folder.Path));
         found.Close();
 
         (isFollowed ? found.LostEnd : found.TornAt).ShouldEndWith($"{First} at byte 8192");
@@ -143,7 +143,7 @@ public sealed class LogTailTests : IDisposable
             bytes[bytes.AsSpan().IndexOf("third"u8)] ^= 1;
         });
 
-        var found = LogScan.Read(new DiskFolder(_folder.Path));
+        var found = WalScan.Read(new DiskFolder(_folder.Path));
         found.Close();
 
         found.Contents.Stream(1, "log").Highest.ShouldBeGreaterThan(int.MaxValue);
@@ -169,23 +169,23 @@ public sealed class LogTailTests : IDisposable
             else next[next.IndexOf("log"u8)] ^= 1;
         });
 
-        var found = LogScan.Read(new DiskFolder(_folder.Path));
+        var found = WalScan.Read(new DiskFolder(_folder.Path));
         found.Close();
 
         found.LostEnd.ShouldEndWith($"{First} at byte 12288");
         found.Contents.Stream(1, "log").Corruption.ShouldNotBeNull();
     }
 
-    static TailState Judge(byte[] tail) => LogTail.Of(tail, LogBatch.ReadHead(tail)?.Length);
+    static TailState Judge(byte[] tail) => WalTail.Of(tail, WalBatch.ReadHead(tail)?.Length);
 
     static (byte[] Tail, int Length) BatchOf(string payload)
     {
-        var batch = new LogBatch();
+        var batch = new WalBatch();
         batch.AddEvent(new EventStream(1, "log"), 1, 1, "", "", Encoding.ASCII.GetBytes(payload));
         return Finished(batch);
     }
 
-    static (byte[] Tail, int Length) Finished(LogBatch batch, bool isClosing = false)
+    static (byte[] Tail, int Length) Finished(WalBatch batch, bool isClosing = false)
     {
         var tail = new byte[2 * SegmentLayout.Block];
         batch.Finish(1, 7, isClosing).CopyTo(tail);

@@ -3,9 +3,9 @@ namespace AkkaRaft.Storage;
 /// <summary>
 /// Reads a WAL as a crash or a power failure left it. It holds a stream of events per journal, written in batches of
 /// one sync each. Only the last batch can be torn; it was never acknowledged, and is dropped entirely
-/// (<see cref="LogTail" />). Anything else that is unreadable was once stored, and is corrupt.
+/// (<see cref="WalTail" />). Anything else that is unreadable was once stored, and is corrupt.
 /// </summary>
-internal sealed class LogScan
+internal sealed class WalScan
 {
     /// <summary>Each batch repeats the state of the streams that this many preceding batches wrote to.</summary>
     public const int RecentBatches = 16;
@@ -13,7 +13,7 @@ internal sealed class LogScan
     const int MaxReported = 4;
 
     readonly IDiskFolder _folder;
-    readonly List<LogSegment> _segments = [];
+    readonly List<WalSegment> _segments = [];
     readonly List<string> _unused = [];
 
     // Files that have data, but no valid batch head.
@@ -28,7 +28,7 @@ internal sealed class LogScan
     readonly HashSet<ulong> _unnamed = [];
 
     // Corrupt ends of files. Their intact records count, unless a later batch supersedes them.
-    readonly List<(LogSegment Segment, int At, byte[] Bytes)> _tails = [];
+    readonly List<(WalSegment Segment, int At, byte[] Bytes)> _tails = [];
 
     readonly List<(EventStream Stream, EventLocation Location)> _lastEvents = [];
 
@@ -41,15 +41,15 @@ internal sealed class LogScan
     // Where events may have been lost since the last intact batch. Only a later intact batch can tell which ones.
     string? _unaccounted;
 
-    LogScan(IDiskFolder folder) => _folder = folder;
+    WalScan(IDiskFolder folder) => _folder = folder;
 
     /// <summary>The segment files that have batches, oldest first.</summary>
-    public IReadOnlyList<LogSegment> Segments => _segments;
+    public IReadOnlyList<WalSegment> Segments => _segments;
 
     /// <summary>Files without any batch, which can be deleted.</summary>
     public IReadOnlyList<string> Unused => _unused;
 
-    public LogContents Contents { get; } = new();
+    public WalContents Contents { get; } = new();
 
     /// <summary>The WAL's random id; 0 if there is no WAL.</summary>
     public ulong WalId { get; private set; }
@@ -90,10 +90,10 @@ internal sealed class LogScan
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     /// <exception cref="RaftInvariantException">A file is of another log.</exception>
     /// <exception cref="JournalRefusedException">A newer release wrote a file.</exception>
-    public static LogScan Read(IDiskFolder folder, Action<LogContents>? forget = null,
+    public static WalScan Read(IDiskFolder folder, Action<WalContents>? forget = null,
         IReadOnlySet<(int Segment, int At)>? failedWrites = null)
     {
-        var scan = new LogScan(folder) { _failedWrites = failedWrites };
+        var scan = new WalScan(folder) { _failedWrites = failedWrites };
         try
         {
             var numbers = folder.List().Select(SegmentLayout.NumberOf).OfType<int>().Order().ToList();
@@ -128,7 +128,7 @@ internal sealed class LogScan
             var bytes = _bytes.AsSpan(0, Read(file, _bytes.AsSpan(0, length)));
             if (Accept(bytes, name))
             {
-                _segments.Add(new LogSegment(number, file, length));
+                _segments.Add(new WalSegment(number, file, length));
                 Read(_segments[^1], bytes);
                 return;
             }
@@ -187,10 +187,10 @@ internal sealed class LogScan
         var head = SegmentLayout.LogOf(bytes, PathOf(name));
         ulong? batches = null;
         for (var at = SegmentLayout.Block; at < bytes.Length && batches is null; at += SegmentLayout.Block)
-            batches = LogBatch.ReadHead(bytes[at..])?.Log;
+            batches = WalBatch.ReadHead(bytes[at..])?.Log;
         // Its only batch has a corrupt head.
         if (head is not null && bytes.Length > SegmentLayout.Block
-            && LogTail.Of(bytes[SegmentLayout.Block..], null) != TailState.Torn) batches ??= head;
+            && WalTail.Of(bytes[SegmentLayout.Block..], null) != TailState.Torn) batches ??= head;
         if (batches is not { } walId) return false;
         if (WalId == 0) WalId = walId;
         if (WalId != walId || (head ?? walId) != walId)
@@ -200,14 +200,14 @@ internal sealed class LogScan
         return true;
     }
 
-    void Read(LogSegment segment, ReadOnlySpan<byte> bytes)
+    void Read(WalSegment segment, ReadOnlySpan<byte> bytes)
     {
         _unreadable.Clear();
         var before = 0L;
         (int At, int Length)? broken = null;
         for (var at = SegmentLayout.Block; at < bytes.Length;)
         {
-            if (LogBatch.ReadHead(bytes[at..]) is not var (length, number, walId) || walId != WalId || number <= before)
+            if (WalBatch.ReadHead(bytes[at..]) is not var (length, number, walId) || walId != WalId || number <= before)
             {
                 at = Skip(bytes, at, at + SegmentLayout.Block);
                 continue;
@@ -231,7 +231,7 @@ internal sealed class LogScan
             _lastEvents.Clear();
             _tails.Clear();
             _unaccounted = null;
-            for (var next = at + LogBatch.HeadBytes; next < at + length;)
+            for (var next = at + WalBatch.HeadBytes; next < at + length;)
                 next += ReadRecord(segment, bytes[..(at + length)], next);
             (_lastStored, broken) = (segment.Number, null);
             segment.End = at = end;
@@ -242,9 +242,9 @@ internal sealed class LogScan
         ReadTail(segment, bytes, broken?.At ?? segment.End, broken?.Length);
     }
 
-    void ReadTail(LogSegment segment, ReadOnlySpan<byte> bytes, int at, int? length)
+    void ReadTail(WalSegment segment, ReadOnlySpan<byte> bytes, int at, int? length)
     {
-        var state = LogTail.Of(bytes[at..], length);
+        var state = WalTail.Of(bytes[at..], length);
         // A short write followed by an error can end inside a sector, which no crash does. None of it was acknowledged,
         // and nothing was written after it. But after a read error the batch may be intact, and would reappear.
         if (ReadError is null && _failedWrites?.Contains((segment.Number, at)) == true) state = TailState.Torn;
@@ -268,7 +268,7 @@ internal sealed class LogScan
         {
             var end = bytes.AsSpan().LastIndexOfAnyExcept((byte)0);
             for (var at = 0; at < end;)
-                at += LogRecord.TryRead(bytes.AsSpan(at), out var record) ? Take(record, segment, offset + at) : 1;
+                at += WalRecord.TryRead(bytes.AsSpan(at), out var record) ? Take(record, segment, offset + at) : 1;
         }
 
         _tails.Clear();
@@ -285,9 +285,9 @@ internal sealed class LogScan
 
     static bool IsIntact(ReadOnlySpan<byte> batch)
     {
-        for (var at = LogBatch.HeadBytes; at < batch.Length;)
+        for (var at = WalBatch.HeadBytes; at < batch.Length;)
         {
-            if (!LogRecord.TryRead(batch[at..], out var record)) return false;
+            if (!WalRecord.TryRead(batch[at..], out var record)) return false;
             at += record.Bytes.Length;
         }
 
@@ -295,7 +295,7 @@ internal sealed class LogScan
     }
 
     /// <summary>The unreadable blocks were once stored, so each intact record in them counts.</summary>
-    void Salvage(LogSegment segment, ReadOnlySpan<byte> bytes)
+    void Salvage(WalSegment segment, ReadOnlySpan<byte> bytes)
     {
         foreach (var (from, to) in _unreadable)
         {
@@ -303,10 +303,10 @@ internal sealed class LogScan
             _tails.Clear();
             _lastStored = segment.Number;
             var batch = bytes[from..Math.Min(to, bytes.Length)];
-            if (LogTail.Of(batch, LogBatch.ReadHead(batch)?.Length) != TailState.Salvageable)
+            if (WalTail.Of(batch, WalBatch.ReadHead(batch)?.Length) != TailState.Salvageable)
                 _unaccounted ??= _corruptions[^1];
             for (var at = from; at < Math.Min(to, bytes.Length);)
-                at += LogRecord.TryRead(bytes[at..], out _) ? ReadRecord(segment, bytes, at) : 1;
+                at += WalRecord.TryRead(bytes[at..], out _) ? ReadRecord(segment, bytes, at) : 1;
         }
 
         _unreadable.Clear();
@@ -315,21 +315,21 @@ internal sealed class LogScan
     /// <summary>
     /// Entire batches are missing. Later ones name the affected streams, unless too many are missing.
     /// </summary>
-    void Miss(LogSegment segment, long count)
+    void Miss(WalSegment segment, long count)
     {
         if (!segment.IsKept) Quarantine(segment, segment.End);
         _unaccounted ??= _corruptions[^1];
         if (count > RecentBatches) _knowsAllStreams = false;
     }
 
-    int ReadRecord(LogSegment segment, ReadOnlySpan<byte> bytes, int at) =>
-        Take(LogRecord.ReadAgain(bytes[at..]), segment, at);
+    int ReadRecord(WalSegment segment, ReadOnlySpan<byte> bytes, int at) =>
+        Take(WalRecord.ReadAgain(bytes[at..]), segment, at);
 
-    int Take(LogRecord record, LogSegment segment, int at)
+    int Take(WalRecord record, WalSegment segment, int at)
     {
-        if (record.Kind == LogRecordKind.Group) _unnamed.Remove(record.Group);
+        if (record.Kind == WalRecordKind.Group) _unnamed.Remove(record.Group);
         Contents.Read(record, segment, at);
-        if (record.Kind == LogRecordKind.Event && Contents.Find(record) is { } stream)
+        if (record.Kind == WalRecordKind.Event && Contents.Find(record) is { } stream)
             _lastEvents.Add((stream, stream.Events[^1]));
         return record.Bytes.Length;
     }
@@ -363,7 +363,7 @@ internal sealed class LogScan
         _unused.AddRange(_headless);
     }
 
-    void Quarantine(LogSegment segment, int at)
+    void Quarantine(WalSegment segment, int at)
     {
         segment.IsKept = true;
         AddCorruption(segment.Name, at);

@@ -18,7 +18,7 @@ internal enum TailState
 /// batch, which has a sector of zeros in place of written bytes. Anything else is corruption of a batch that may have
 /// been acknowledged.
 /// </summary>
-internal static class LogTail
+internal static class WalTail
 {
     /// <param name="tail">From where the batch begins to the end of the file.</param>
     /// <param name="length">The batch's length according to its head; null if the head is invalid.</param>
@@ -30,9 +30,9 @@ internal static class LogTail
 
         var batch = tail[..bytes];
         var (blankness, isClosing, hasHole, checkedTo) = (0, false, false, 0);
-        for (var at = LogBatch.HeadBytes; at < bytes;)
+        for (var at = WalBatch.HeadBytes; at < bytes;)
         {
-            if (LogRecord.TryRead(batch[at..], out var record))
+            if (WalRecord.TryRead(batch[at..], out var record))
             {
                 if (BatchNote.Of(record) is { } note)
                     (blankness, isClosing) = (Math.Max(blankness, note.Blankness), isClosing || note.IsClosing);
@@ -66,9 +66,9 @@ internal static class LogTail
     static TailState WithoutHead(ReadOnlySpan<byte> tail)
     {
         if (BlanknessOfFirst(tail) > 0) return TailState.Torn;
-        var at = LogBatch.HeadBytes;
-        while (at < tail.Length && LogRecord.TryRead(tail[at..], out var record)) at += record.Bytes.Length;
-        return at > LogBatch.HeadBytes && !tail[at..].ContainsAnyExcept((byte)0)
+        var at = WalBatch.HeadBytes;
+        while (at < tail.Length && WalRecord.TryRead(tail[at..], out var record)) at += record.Bytes.Length;
+        return at > WalBatch.HeadBytes && !tail[at..].ContainsAnyExcept((byte)0)
             ? TailState.Salvageable
             : TailState.Corrupt;
     }

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>One pass that verifies a running node's events in the WAL, its vote file and its marker file.</summary>
-internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files, VoteFile vote)
+internal sealed class WalScrub(WalStore store, WalGroup group, IDiskFolder files, VoteFile vote)
 {
     readonly Queue<JournalKind> _left = new([JournalKind.Term, JournalKind.Log]);
 
@@ -56,7 +56,7 @@ internal sealed class LogScrub(LogStore store, LogGroup group, IDiskFolder files
         // Read twice, because the first read may overlap a write.
         if ((VoteFile.TryRead(files) ?? VoteFile.Read(files)) is null && mustExist)
             return new NodeFault(JournalKind.Term, FaultType.Corrupt, $"{vote.Path} is gone");
-        if (LogMarker.Read(files) is not { Fault: { } fault } rebuilt) return null;
+        if (WalMarker.Read(files) is not { Fault: { } fault } rebuilt) return null;
         rebuilt.Store(files);
         return new NodeFault(JournalKind.Log, FaultType.Rewritten, fault);
     }

@@ -10,8 +10,8 @@ namespace AkkaRaft.Storage;
 /// The WAL storage engine. The journals are in the WAL that all groups of the data folder share; the snapshots and the
 /// vote file are in the group's own folder.
 /// </summary>
-internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, LogMarker marker,
-    LogStore store, LogGroup group) : INodeStorage
+internal sealed class WalStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, WalMarker marker,
+    WalStore store, WalGroup group) : INodeStorage
 {
     /// <summary>The WAL's folder in the data folder. No group id can collide with it.</summary>
     const string LogFolder = "+log";
@@ -28,7 +28,7 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
 
     public VoteFile Vote { get; } = new(files, marker.Number);
 
-    /// <summary>The fault of a <see cref="LogMarker"/> that had to be rebuilt; null if it was intact.</summary>
+    /// <summary>The fault of a <see cref="WalMarker"/> that had to be rebuilt; null if it was intact.</summary>
     public NodeFault? FoundAtOpen =>
         marker.Fault is { } fault ? new(JournalKind.Log, FaultType.Rewritten, fault) : null;
 
@@ -48,21 +48,21 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
     /// <summary>Joins the WAL. The result owns <paramref name="held"/>, the lock of the group's folder.</summary>
     /// <exception cref="RaftStorageException">Another process uses the data folder, or it cannot be
     /// written.</exception>
-    public static LogStorage Open(ActorSystem system, IDataFolder data, LogMarker marker, GroupFolder? held,
+    public static WalStorage Open(ActorSystem system, IDataFolder data, WalMarker marker, GroupFolder? held,
         bool isOffline = false)
     {
         var files = data.Group(GroupOf(marker.Owner));
         var store = StoreOf(system, data);
-        var group = new LogGroup(marker.Owner, marker.Number)
+        var group = new WalGroup(marker.Owner, marker.Number)
         {
-            HasBegun = marker.State == LogMarkerState.There,
+            HasBegun = marker.State == WalMarkerState.There,
             // A file without a checksum gets one with the first write, when the log has confirmed its number.
-            HasMarker = marker is { State: LogMarkerState.There, IsChecked: true },
+            HasMarker = marker is { State: WalMarkerState.There, IsChecked: true },
             IsOffline = isOffline,
             ReadVote = () => VoteFile.Read(files),
             // Migrated data counts only once it is complete.
-            WhenBegun = marker.State == LogMarkerState.Moving ? () => { }
-                : () => (marker with { State = LogMarkerState.There }).Store(files),
+            WhenBegun = marker.State == WalMarkerState.Moving ? () => { }
+                : () => (marker with { State = WalMarkerState.There }).Store(files),
         };
         try
         {
@@ -75,7 +75,7 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
             }
 
             store.Join(group, data.LockLog);
-            return new LogStorage(held, files, snapshots, marker, store, group);
+            return new WalStorage(held, files, snapshots, marker, store, group);
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException)
         {
@@ -87,9 +87,9 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
     /// <summary>Deletes what an unfinished migration has copied.</summary>
     /// <exception cref="IOException">A file cannot be deleted or written.</exception>
     /// <exception cref="RaftStorageException">Another process uses the data folder.</exception>
-    public static void Discard(ActorSystem system, RaftSettings settings, GroupFolder folder, LogMarker moving)
+    public static void Discard(ActorSystem system, RaftSettings settings, GroupFolder folder, WalMarker moving)
     {
-        Invariant.Holds(moving.State == LogMarkerState.Moving);
+        Invariant.Holds(moving.State == WalMarkerState.Moving);
         var data = new DataFolder(settings.DataDir);
         var snapshots = data.SnapshotsOf(settings.GroupId);
         if (Directory.Exists(snapshots)) Directory.Delete(snapshots, recursive: true);
@@ -115,10 +115,10 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
     public void Restored() => held?.Restored();
 
     /// <summary>Records that the migration is complete. If that fails, the next start does it.</summary>
-    public void Moved() => FileErrors.Try(() => (marker with { State = LogMarkerState.There }).Store(files));
+    public void Moved() => FileErrors.Try(() => (marker with { State = WalMarkerState.There }).Store(files));
 
     /// <summary>Begins to verify the node's files in the data folder, except for its snapshots.</summary>
-    public LogScrub BeginScrub() => new(store, group, files, Vote);
+    public WalScrub BeginScrub() => new(store, group, files, Vote);
 
     /// <summary>Leaves the WAL, but keeps the lock of the group's folder.</summary>
     public void Leave() => store.Leave(group);
@@ -135,8 +135,8 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
         try
         {
             // Without a checksum, another number may be this one with a flipped bit.
-            return LogMarker.Read(data.Group(GroupOf(owner))) is { } marker
-                ? marker.Number != number && (marker.IsChecked || marker.State != LogMarkerState.There)
+            return WalMarker.Read(data.Group(GroupOf(owner))) is { } marker
+                ? marker.Number != number && (marker.IsChecked || marker.State != WalMarkerState.There)
                 : data.IsEmptied(GroupOf(owner));
         }
         catch (RaftStorageException)
@@ -147,8 +147,8 @@ internal sealed class LogStorage(GroupFolder? held, IDiskFolder files, IDiskFold
 
     static GroupId GroupOf(string owner) => new(owner.Split('/')[1]);
 
-    static LogStore StoreOf(ActorSystem system, IDataFolder data) => LogStores.Of(system).Get(data.Log.Path,
-        _ => new LogStore(data.Log, data.LogOptions, RaftSetup.Of(system).Entropy)
+    static WalStore StoreOf(ActorSystem system, IDataFolder data) => WalStores.Of(system).Get(data.Log.Path,
+        _ => new WalStore(data.Log, data.LogOptions, RaftSetup.Of(system).Entropy)
         {
             IsAbandoned = (owner, number) => IsAbandoned(data, owner, number), Time = RaftSetup.Of(system).TimeProvider,
         });

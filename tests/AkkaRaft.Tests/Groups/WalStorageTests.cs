@@ -3,7 +3,7 @@ using AkkaRaft.Tests.Journals;
 namespace AkkaRaft.Tests.Groups;
 
 /// <summary>Groups of one process share a log.</summary>
-public sealed class LogStorageTests
+public sealed class WalStorageTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -42,7 +42,7 @@ public sealed class LogStorageTests
         Should.Throw<RaftStorageException>(() =>
             Raft.Get(second).Start(Props.Create(() => new Tally()), group.Settings.WithGroupId(new GroupId("other"))))
             .Message.ShouldContain("in use");
-        LogMarker.Read(new DiskFolder(Path.Combine(group.Settings.DataDir, "other"))).ShouldBeNull();
+        WalMarker.Read(new DiskFolder(Path.Combine(group.Settings.DataDir, "other"))).ShouldBeNull();
     }
 
     /// <summary>As when a node is started while its folder is still being copied.</summary>
@@ -56,7 +56,7 @@ public sealed class LogStorageTests
             await cluster.Stop(1);
         }
 
-        var log = LogStorage.FolderIn(Path.GetDirectoryName(cluster.FolderOf(1))!);
+        var log = WalStorage.FolderIn(Path.GetDirectoryName(cluster.FolderOf(1))!);
         var away = Directory.GetFiles(log, missing).ToList();
         away.ForEach(file => File.Move(file, $"{file}.away"));
         var left = Directory.GetFiles(log);
@@ -77,14 +77,14 @@ public sealed class LogStorageTests
     {
         using var data = new TempFolder();
         var group = Path.Combine(data.Path, "orders");
-        LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeTrue();
+        WalStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeTrue();
 
         Directory.CreateSymbolicLink(group, Path.Combine(data.Path, "unmounted"));
-        LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
+        WalStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
 
         File.Delete(group);
         Directory.CreateSymbolicLink(group, group);
-        LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
+        WalStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
     }
 
     /// <summary>Its node refuses to start, and says that the file can be put back.</summary>
@@ -94,7 +94,7 @@ public sealed class LogStorageTests
         using var data = new TempFolder();
         MovedFile.Store(SqliteStorage.FileIn(Directory.CreateDirectory(Path.Combine(data.Path, "orders")).FullName));
 
-        LogStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
+        WalStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class LogStorageTests
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(1);
         await cluster.Stop(1);
         var data = Path.GetDirectoryName(cluster.FolderOf(1))!;
-        var mark = Path.Combine(cluster.FolderOf(1), LogMarker.FileName);
+        var mark = Path.Combine(cluster.FolderOf(1), WalMarker.FileName);
         File.Move(mark, $"{mark}.away");
         RaftOfflineLog.Read(data).Journals.Select(journal => journal.Damage).Distinct().ShouldBe([$"{mark} is gone"]);
         File.Move($"{mark}.away", mark);

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Storage;
 
 /// <summary>One file of the WAL.</summary>
-internal sealed class LogSegment(int number, IDiskFile file, int bytes)
+internal sealed class WalSegment(int number, IDiskFile file, int bytes)
 {
     int _users = 1;
 
@@ -46,14 +46,14 @@ internal sealed class LogSegment(int number, IDiskFile file, int bytes)
 }
 
 /// <summary>The location of an event's record in the WAL.</summary>
-internal readonly record struct EventLocation(long Sequence, LogSegment Segment, int Offset, int Length)
+internal readonly record struct EventLocation(long Sequence, WalSegment Segment, int Offset, int Length)
 {
     /// <summary>Reads the event's record into a buffer that is large enough; false if it is corrupt.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public bool TryRead(Span<byte> buffer, out LogRecord record) =>
-        LogRecord.TryRead(buffer[..Segment.File.Read(buffer[..Length], Offset)], out record);
+    public bool TryRead(Span<byte> buffer, out WalRecord record) =>
+        WalRecord.TryRead(buffer[..Segment.File.Read(buffer[..Length], Offset)], out record);
 
-    public bool TryRead(out LogRecord record) => TryRead(new byte[Length], out record);
+    public bool TryRead(out WalRecord record) => TryRead(new byte[Length], out record);
 
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Segment.Name} at byte {Offset}");

@@ -3,7 +3,7 @@ using System.IO.Hashing;
 
 namespace AkkaRaft.Storage;
 
-internal enum LogRecordKind : byte
+internal enum WalRecordKind : byte
 {
     None,
 
@@ -20,7 +20,7 @@ internal enum LogRecordKind : byte
 /// A record of a WAL batch: length, checksum, kind, group, name, and a body that depends on the kind. It does not
 /// depend on its offset, so it can be copied unchanged.
 /// </summary>
-internal readonly ref struct LogRecord
+internal readonly ref struct WalRecord
 {
     /// <summary>The size of the length and the checksum.</summary>
     public const int HeadBytes = 8;
@@ -30,7 +30,7 @@ internal readonly ref struct LogRecord
 
     public ReadOnlySpan<byte> Bytes { get; private init; }
 
-    public LogRecordKind Kind => (LogRecordKind)Bytes[HeadBytes];
+    public WalRecordKind Kind => (WalRecordKind)Bytes[HeadBytes];
 
     /// <summary>Group and name, as <see cref="EventStream.Key"/> has them.</summary>
     public ReadOnlySpan<byte> Key => Bytes[GroupAt..RestAt];
@@ -44,21 +44,21 @@ internal readonly ref struct LogRecord
     int RestAt => NameAt + 1 + Bytes[NameAt];
 
     /// <summary>Parses and verifies a record; false if no intact one begins there.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> from, out LogRecord record)
+    public static bool TryRead(ReadOnlySpan<byte> from, out WalRecord record)
     {
         record = default;
         if (from.Length <= NameAt) return false;
         var length = BinaryPrimitives.ReadInt32LittleEndian(from);
         if (length <= NameAt || length > from.Length
-            || from[HeadBytes] is 0 or > (byte)LogRecordKind.Group) return false;
+            || from[HeadBytes] is 0 or > (byte)WalRecordKind.Group) return false;
         var bytes = from[..length];
         if (Crc32.HashToUInt32(bytes[HeadBytes..]) != BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..])) return false;
-        record = new LogRecord { Bytes = bytes };
+        record = new WalRecord { Bytes = bytes };
         return record.RestAt <= length;
     }
 
     /// <summary>Reads a record that <see cref="TryRead" /> has already verified.</summary>
-    public static LogRecord ReadAgain(ReadOnlySpan<byte> from) =>
+    public static WalRecord ReadAgain(ReadOnlySpan<byte> from) =>
         new() { Bytes = from[..BinaryPrimitives.ReadInt32LittleEndian(from)] };
 
     /// <summary>Writes the length and checksum of an otherwise complete record.</summary>
@@ -69,7 +69,7 @@ internal readonly ref struct LogRecord
     }
 }
 
-/// <summary>What a record of kind <see cref="LogRecordKind.Event"/> holds.</summary>
+/// <summary>What a record of kind <see cref="WalRecordKind.Event"/> holds.</summary>
 internal readonly ref struct EventRecord
 {
     public long Sequence { get; private init; }
@@ -82,14 +82,14 @@ internal readonly ref struct EventRecord
 
     public ReadOnlySpan<byte> Payload { get; private init; }
 
-    public static long SequenceOf(LogRecord record) => BinaryPrimitives.ReadInt64LittleEndian(record.Rest);
+    public static long SequenceOf(WalRecord record) => BinaryPrimitives.ReadInt64LittleEndian(record.Rest);
 
-    public static EventRecord Read(LogRecord record)
+    public static EventRecord Read(WalRecord record)
     {
         var rest = record.Rest;
         var manifest = BinaryPrimitives.ReadUInt16LittleEndian(rest[12..]);
         var writer = rest[14];
-        var texts = rest[LogBatch.EventHeadBytes..];
+        var texts = rest[WalBatch.EventHeadBytes..];
         return new EventRecord
         {
             Sequence = BinaryPrimitives.ReadInt64LittleEndian(rest),

@@ -4,19 +4,19 @@ using AkkaRaft.Tests.Journals;
 namespace AkkaRaft.Tests.Storage.Wal;
 
 /// <summary>Who may use the log's folder, and until when.</summary>
-public sealed class LogStoreTests : IDisposable
+public sealed class WalStoreTests : IDisposable
 {
     readonly TempFolder _folder = new();
-    readonly LogStore _store;
+    readonly WalStore _store;
 
-    public LogStoreTests() => _store = new LogStore(new DiskFolder(_folder.Path), DrivenLog.Sizes, () => 1);
+    public WalStoreTests() => _store = new WalStore(new DiskFolder(_folder.Path), DrivenLog.Sizes, () => 1);
 
     public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void Groups_that_leave_while_the_disk_hangs_release_the_folder_when_it_answers()
     {
-        var groups = new[] { new LogGroup("c/one/1", 1), new LogGroup("c/two/1", 2) };
+        var groups = new[] { new WalGroup("c/one/1", 1), new WalGroup("c/two/1", 2) };
         foreach (var group in groups) _store.Join(group, () => FolderLock.Take(_folder.Path));
 
         _store.Gate.Enter();   // as the plug-in does while it syncs
@@ -40,7 +40,7 @@ public sealed class LogStoreTests : IDisposable
     [Fact]
     public void A_log_that_is_being_opened_keeps_the_folder_locked()
     {
-        var group = new LogGroup("c/one/1", 1);
+        var group = new WalGroup("c/one/1", 1);
         var rest = new BlockingCollection<Action>();
         Exception? refused = null;
         _store.Join(group, () => FolderLock.Take(_folder.Path));

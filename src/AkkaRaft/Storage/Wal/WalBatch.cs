@@ -7,7 +7,7 @@ namespace AkkaRaft.Storage;
 /// Encodes WAL records that are written and synced together. The next batch begins only after that sync, so only the
 /// last one in a log can be torn.
 /// </summary>
-internal sealed class LogBatch
+internal sealed class WalBatch
 {
     /// <summary>The size of a batch's head: checksum, length, batch number, WAL id.</summary>
     public const int HeadBytes = 24;
@@ -19,7 +19,7 @@ internal sealed class LogBatch
     public const int NoteBytes = RecordBytes + sizeof(ulong) + 1 + BatchNote.RestBytes;
 
     const int EmptyBytes = HeadBytes + NoteBytes;
-    const int RecordBytes = LogRecord.HeadBytes + 1;
+    const int RecordBytes = WalRecord.HeadBytes + 1;
     const int FirstBytes = 16 * 1024;
     const int MaxKeptBytes = 4 * 1024 * 1024;
 
@@ -36,7 +36,7 @@ internal sealed class LogBatch
         var manifestBytes = Encoding.UTF8.GetByteCount(manifest);
         var writerBytes = Encoding.UTF8.GetByteCount(writer);
         var texts = manifestBytes + writerBytes;
-        var rest = Begin(LogRecordKind.Event, stream.Key, EventHeadBytes + texts + payload.Length, out var at);
+        var rest = Begin(WalRecordKind.Event, stream.Key, EventHeadBytes + texts + payload.Length, out var at);
         BinaryPrimitives.WriteInt64LittleEndian(rest, sequence);
         BinaryPrimitives.WriteInt32LittleEndian(rest[8..], serializer);
         BinaryPrimitives.WriteUInt16LittleEndian(rest[12..], checked((ushort)manifestBytes));
@@ -50,7 +50,7 @@ internal sealed class LogBatch
     public void AddStream(EventStream stream, long highest, long deletedTo)
     {
         var last = stream.LastEntryAfter(highest);
-        var rest = Begin(LogRecordKind.Stream, stream.Key, (last is null ? 2 : 4) * sizeof(long), out var at);
+        var rest = Begin(WalRecordKind.Stream, stream.Key, (last is null ? 2 : 4) * sizeof(long), out var at);
         BinaryPrimitives.WriteInt64LittleEndian(rest, highest);
         BinaryPrimitives.WriteInt64LittleEndian(rest[sizeof(long)..], deletedTo);
         if (last is { } entry)
@@ -64,7 +64,7 @@ internal sealed class LogBatch
 
     public void AddGroup(ulong group, string owner)
     {
-        var rest = Begin(LogRecordKind.Group, EventStream.KeyOf(group, ""), Encoding.UTF8.GetByteCount(owner),
+        var rest = Begin(WalRecordKind.Group, EventStream.KeyOf(group, ""), Encoding.UTF8.GetByteCount(owner),
             out var at);
         Encoding.UTF8.GetBytes(owner, rest);
         End(at);
@@ -128,24 +128,24 @@ internal sealed class LogBatch
     void Put(BatchNote note, int at)
     {
         var record = _bytes.AsSpan(at, NoteBytes);
-        record[LogRecord.HeadBytes] = (byte)LogRecordKind.Stream;
+        record[WalRecord.HeadBytes] = (byte)WalRecordKind.Stream;
         BatchNote.Key.CopyTo(record[RecordBytes..]);
         note.WriteTo(record[(RecordBytes + BatchNote.Key.Length)..]);
-        LogRecord.Seal(record);
+        WalRecord.Seal(record);
     }
 
-    Span<byte> Begin(LogRecordKind kind, ReadOnlySpan<byte> key, int restBytes, out int at)
+    Span<byte> Begin(WalRecordKind kind, ReadOnlySpan<byte> key, int restBytes, out int at)
     {
         at = Length;
         var record = Take(RecordBytes + key.Length + restBytes);
-        record[LogRecord.HeadBytes] = (byte)kind;
+        record[WalRecord.HeadBytes] = (byte)kind;
         key.CopyTo(record[RecordBytes..]);
         return record[(RecordBytes + key.Length)..];
     }
 
     int End(int at)
     {
-        LogRecord.Seal(_bytes.AsSpan(at, Length - at));
+        WalRecord.Seal(_bytes.AsSpan(at, Length - at));
         return at;
     }
 

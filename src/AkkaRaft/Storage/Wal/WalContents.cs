@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace AkkaRaft.Storage;
 
 /// <summary>The in-memory index of a WAL: its groups, and their streams (one per journal).</summary>
-internal sealed class LogContents
+internal sealed class WalContents
 {
     readonly Dictionary<(ulong Group, string Name), EventStream> _streams = [];
     readonly Dictionary<ulong, string> _groups = [];
@@ -26,7 +26,7 @@ internal sealed class LogContents
         _streams.GetValueOrDefault((group, PersistenceIds.NameOf(kind)));
 
     /// <summary>The stream of a record; null if it is unknown or was removed.</summary>
-    public EventStream? Find(LogRecord record)
+    public EventStream? Find(WalRecord record)
     {
         if (_last is null || !record.Key.SequenceEqual(_last.Key))
             _last = _streams.GetValueOrDefault((record.Group, record.Name));
@@ -52,9 +52,9 @@ internal sealed class LogContents
     }
 
     /// <summary>Adds a record to the index; <paramref name="at" /> is its offset in the segment.</summary>
-    public void Read(LogRecord record, LogSegment segment, int at)
+    public void Read(WalRecord record, WalSegment segment, int at)
     {
-        if (record.Kind == LogRecordKind.Group)
+        if (record.Kind == WalRecordKind.Group)
         {
             Name(record.Group, Encoding.UTF8.GetString(record.Rest));
             return;
@@ -62,7 +62,7 @@ internal sealed class LogContents
 
         if (record.Group == 0) return;   // a BatchNote
         var stream = Find(record) ?? Stream(record.Group, record.Name);
-        if (record.Kind == LogRecordKind.Event)
+        if (record.Kind == WalRecordKind.Event)
         {
             stream.Add(new EventLocation(EventRecord.SequenceOf(record), segment, at, record.Bytes.Length));
             return;
@@ -74,13 +74,13 @@ internal sealed class LogContents
             stream.NoteLastEntry(highest, new EntryId(new LogIndex(Number(record, 2)), new Term(Number(record, 3))));
     }
 
-    static long Number(LogRecord record, int ordinal) =>
+    static long Number(WalRecord record, int ordinal) =>
         BinaryPrimitives.ReadInt64LittleEndian(record.Rest[(ordinal * sizeof(long))..]);
 
     /// <summary>
     /// Adds the state of all groups and streams. Each segment begins with it, so that earlier ones can be deleted.
     /// </summary>
-    public void WriteCheckpoint(LogBatch batch)
+    public void WriteCheckpoint(WalBatch batch)
     {
         foreach (var (group, owner) in _groups) batch.AddGroup(group, owner);
         foreach (var stream in _streams.Values) batch.AddStream(stream, stream.Highest, stream.DeletedTo);
@@ -88,5 +88,5 @@ internal sealed class LogContents
 
     /// <summary>An upper bound on the size of <see cref="WriteCheckpoint" />.</summary>
     public int CheckpointBytes =>
-        _groups.Values.Sum(owner => LogBatch.MaxBytesOf(owner)) + _streams.Values.Sum(LogBatch.MaxBytesOf);
+        _groups.Values.Sum(owner => WalBatch.MaxBytesOf(owner)) + _streams.Values.Sum(WalBatch.MaxBytesOf);
 }

@@ -10,7 +10,7 @@ namespace AkkaRaft.Storage;
 /// Shares the WAL of one data folder among the groups of an ActorSystem. The plug-in opens it for the first replay; it
 /// is closed when the last group has left.
 /// </summary>
-internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy)
+internal sealed class WalStore(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy)
 {
     /// <summary>A hung disk must not block a node's shutdown.</summary>
     static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
@@ -21,9 +21,9 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     static readonly TimeSpan ReadErrorGrace = TimeSpan.FromSeconds(1);
 
     // The groups that use the WAL, by the prefix of their persistence ids.
-    readonly Dictionary<string, LogGroup> _groups = new(StringComparer.Ordinal);
+    readonly Dictionary<string, WalGroup> _groups = new(StringComparer.Ordinal);
 
-    readonly ConcurrentQueue<LogGroup> _leaving = [];
+    readonly ConcurrentQueue<WalGroup> _leaving = [];
 
     // The batches whose writes have failed since the WAL was last opened successfully.
     readonly HashSet<(int Segment, int At)> _failedWrites = [];
@@ -49,7 +49,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     public string Path => folder.Path;
 
     /// <summary>Adds a group. The first one locks the WAL's folder.</summary>
-    public void Join(LogGroup group, Func<IDisposable?> takeLock)
+    public void Join(WalGroup group, Func<IDisposable?> takeLock)
     {
         lock (Gate)
         {
@@ -60,7 +60,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     }
 
     /// <summary>Removes a group. Call it after the group's journals have stopped.</summary>
-    public void Leave(LogGroup group)
+    public void Leave(WalGroup group)
     {
         _leaving.Enqueue(group);
         // If the lock is not free, the plug-in removes the group when its disk call returns.
@@ -86,7 +86,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
             if (Log is { } log) Forget(log.Contents);
             if (_groups.Count > 0 || _isOpening) return;
             using var held = takeLock();
-            var found = LogScan.Read(folder);
+            var found = WalScan.Read(folder);
             found.Close();
             if (found.Contents.Streams.Any(stream => found.Contents.Groups.GetValueOrDefault(stream.Group) != owner))
                 return;
@@ -119,7 +119,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     }
 
     /// <summary>Finds the group and stream name of a persistence id. Needs the lock.</summary>
-    public bool TryFind(string persistenceId, [NotNullWhen(true)] out LogGroup? group, out string stream)
+    public bool TryFind(string persistenceId, [NotNullWhen(true)] out WalGroup? group, out string stream)
     {
         var end = persistenceId.LastIndexOf('/') + 1;
         stream = persistenceId[end..];
@@ -132,7 +132,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         if (_groups.Count == 0)
         {
             // Another process may have the folder by now.
-            done(new ObjectDisposedException(nameof(LogStore)));
+            done(new ObjectDisposedException(nameof(WalStore)));
             return;
         }
 
@@ -158,7 +158,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         if (_groups.Count == 0)
         {
             Close();
-            failure ??= new ObjectDisposedException(nameof(LogStore));
+            failure ??= new ObjectDisposedException(nameof(WalStore));
         }
         else if (log is not null)
         {
@@ -170,7 +170,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     }
 
     /// <summary>The error if the WAL has lost all data of a group; else null.</summary>
-    public string? WhyLost(LogGroup group, LogContents contents) =>
+    public string? WhyLost(WalGroup group, WalContents contents) =>
         group.HasBegun && !contents.Groups.ContainsKey(group.Number)
             ? $"the write-ahead log in {Path} has no data of {group.Owner}, whose folder says that its data is there"
             : null;
@@ -179,9 +179,9 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// Scans the WAL. Opening writes to it, so that is refused unless some group can start: until then, an operator can
     /// still put the missing files back.
     /// </summary>
-    LogScan Read()
+    WalScan Read()
     {
-        var found = LogScan.Read(folder, Forget, _failedWrites);
+        var found = WalScan.Read(folder, Forget, _failedWrites);
         _readError = found.ReadError;
         var refusal = Refusal(found);
         var now = Time.GetElapsedTime(0);
@@ -194,7 +194,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         throw refusal;
     }
 
-    Exception? Refusal(LogScan found)
+    Exception? Refusal(WalScan found)
     {
         var lost = found.LostEnd ?? (found.HasBatches ? null : "it has no segment file");
         if (found.Contents.Groups.Count == 0 && !_groups.Values.Any(group => group.HasBegun)) return null;
@@ -212,7 +212,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
                 : "Start the node: it repairs itself from its peers, and recover can read its data afterwards.");
     }
 
-    string? WhyCannotStart(LogGroup group, LogContents contents)
+    string? WhyCannotStart(WalGroup group, WalContents contents)
     {
         var logStream = contents.Find(group.Number, JournalKind.Log);
         var log = WhyLost(group, contents) ?? logStream?.Corruption;
@@ -222,7 +222,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
         return state is { Basis.IsOnlyVoter: true } && !IsRewritten(logStream) ? log : null;
     }
 
-    VoteCopy? VoteOf(LogGroup group)
+    VoteCopy? VoteOf(WalGroup group)
     {
         try
         {
@@ -245,7 +245,7 @@ internal sealed class LogStore(IDiskFolder folder, SegmentLogOptions options, Fu
     // If a running group has another number in the WAL, that data is of an earlier node whose folder was emptied. Trust
     // this only if the WAL has the new number, or the group has not written yet: otherwise the marker file may be
     // wrong.
-    void Forget(LogContents contents) => contents.Remove((owner, number) =>
+    void Forget(WalContents contents) => contents.Remove((owner, number) =>
         _groups.TryGetValue(PersistenceIds.PrefixOf(owner), out var known)
             ? known.Number != number && WhyLost(known, contents) is null
             : IsAbandoned(owner, number));

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Storage;
 
-internal enum LogMarkerState
+internal enum WalMarkerState
 {
     /// <summary>Nothing is stored yet.</summary>
     New,
@@ -16,7 +16,7 @@ internal enum LogMarkerState
 /// The marker file in a group's folder. It records that the node's data is in the shared WAL, and under which number:
 /// the random id in each of its records. Emptying the folder therefore abandons that data.
 /// </summary>
-internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState State)
+internal sealed record WalMarker(string Owner, ulong Number, WalMarkerState State)
 {
     public const string FileName = "log.group";
 
@@ -28,7 +28,7 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
 
     /// <summary>Reads the marker; null if there is none. The vote file replaces a corrupt or missing one.</summary>
     /// <exception cref="RaftStorageException">It cannot be read.</exception>
-    public static LogMarker? Read(IDiskFolder folder)
+    public static WalMarker? Read(IDiskFolder folder)
     {
         var path = Path.Combine(folder.Path, FileName);
         try
@@ -48,8 +48,8 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
                     + (unreadable is IOException ? Remedies.OfReadError : Remedies.OfLostEnd), unreadable);
         }
 
-        LogMarker? FromVote(string fault) => VoteFile.TryRead(folder) is { Identity: var node } copy
-            ? new LogMarker(OwnerOf(node.Cluster, node.Group, node.Node), copy.Group, LogMarkerState.There)
+        WalMarker? FromVote(string fault) => VoteFile.TryRead(folder) is { Identity: var node } copy
+            ? new WalMarker(OwnerOf(node.Cluster, node.Group, node.Node), copy.Group, WalMarkerState.There)
                 { Fault = fault }
             : null;
     }
@@ -65,9 +65,9 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
     /// <summary>Stores the marker of a node without data.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
-    public static LogMarker Begin(IDiskFolder folder, string owner, Func<ulong> entropy)
+    public static WalMarker Begin(IDiskFolder folder, string owner, Func<ulong> entropy)
     {
-        var marker = new LogMarker(owner, Math.Max(1, entropy()), LogMarkerState.New);
+        var marker = new WalMarker(owner, Math.Max(1, entropy()), WalMarkerState.New);
         marker.Store(folder);
         return marker;
     }
@@ -78,13 +78,13 @@ internal sealed record LogMarker(string Owner, ulong Number, LogMarkerState Stat
     public void Store(IDiskFolder folder) =>
         folder.ReplaceNow(FileName, CheckedFile.Seal([$"owner={Owner}", $"number={Number:x16}", $"state={State}"]));
 
-    static LogMarker Parse(byte[] bytes)
+    static WalMarker Parse(byte[] bytes)
     {
         var (lines, isChecked) = CheckedFile.ReadLines(bytes);
         var values = lines.Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2)
             .ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
-        return new LogMarker(values["owner"],
+        return new WalMarker(values["owner"],
             ulong.Parse(values["number"], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture),
-            Enum.Parse<LogMarkerState>(values["state"])) { IsChecked = isChecked };
+            Enum.Parse<WalMarkerState>(values["state"])) { IsChecked = isChecked };
     }
 }

@@ -1,9 +1,9 @@
 namespace AkkaRaft.Storage;
 
-/// <summary>A node's registration with the WAL that its data folder shares (<see cref="LogStore"/>).</summary>
+/// <summary>A node's registration with the WAL that its data folder shares (<see cref="WalStore"/>).</summary>
 /// <param name="Owner">The node's ids, as "cluster/group/node".</param>
 /// <param name="Number">The random id in each of its records. A node whose folder was emptied gets a new one.</param>
-internal sealed record LogGroup(string Owner, ulong Number)
+internal sealed record WalGroup(string Owner, ulong Number)
 {
     /// <summary>Whether its first record is durable, so that the WAL must have data of it.</summary>
     public bool HasBegun { get; set; }
