@@ -1,5 +1,5 @@
 #!/usr/bin/env pwsh
-# ./build.ps1 VERB, or ./build.ps1 help. The logic is in tests/AkkaRaft.Build; this compiles and runs it.
+# ./build.ps1 VERB, or ./build.ps1 help. The logic is in build/AkkaRaft.Build; this compiles and runs it.
 
 # PowerShell has made an array of a,b. JSON keeps it from expanding * as well.
 $words = @($args | ForEach-Object { $_ -join ',' })
@@ -22,8 +22,8 @@ Push-Location -LiteralPath $PSScriptRoot
 try {
   foreach ($name in $variables.Keys) { Set-Item "env:$name" $variables[$name] }
   $built = if (Test-Path $program) { (Get-Item $program).LastWriteTime } else { [datetime]::MinValue }
-  if (Get-Item tests/AkkaRaft.Build/*.cs*, Directory.*.props | Where-Object LastWriteTime -gt $built) {
-    dotnet build tests/AkkaRaft.Build -c Release --artifacts-path artifacts/build -v quiet '-p:RunAnalyzers=false' |
+  if (Get-Item build/AkkaRaft.Build/*.cs*, Directory.*.props | Where-Object LastWriteTime -gt $built) {
+    dotnet build build/AkkaRaft.Build -c Release --artifacts-path artifacts/build -v quiet '-p:RunAnalyzers=false' |
       ForEach-Object { [Console]::Error.WriteLine($_) }
     if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
     (Get-Item $program).LastWriteTime = Get-Date

@@ -50,7 +50,7 @@ internal sealed class Tree(string root)
     public void Prune(IReadOnlyList<string> files)
     {
         var known = files.ToHashSet(StringComparer.Ordinal);
-        foreach (var folder in new[] { "src", "samples", "tests" }.Select(PathOf).Where(Directory.Exists))
+        foreach (var folder in new[] { "src", "samples", "tests", "build" }.Select(PathOf).Where(Directory.Exists))
         {
             foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories))
             {

@@ -2,13 +2,11 @@ namespace AkkaRaft.Persistence.Tests;
 
 public sealed class PublicApiTests
 {
-    const string Folder = "tests/AkkaRaft.Persistence.Tests";
-
     [Fact]
     public void The_public_API_is_the_approved_one() =>
-        PublicApi.ShouldBeAsApproved(typeof(RaftPersistence).Assembly, Folder);
+        PublicApi.ShouldBeAsApproved(typeof(RaftPersistence).Assembly);
 
     [Fact]
     public void All_that_was_released_is_still_there() =>
-        PublicApi.MissingSinceRelease(typeof(RaftPersistence).Assembly, Folder).ShouldBeEmpty();
+        PublicApi.MissingSinceRelease(typeof(RaftPersistence).Assembly).ShouldBeEmpty();
 }

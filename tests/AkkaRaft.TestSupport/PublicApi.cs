@@ -4,12 +4,14 @@ using PublicApiGenerator;
 
 namespace AkkaRaft.TestSupport;
 
-/// <summary>Applications are built against <c>NAME.RELEASE.released.api.txt</c>, which never changes.</summary>
+/// <summary>
+/// The baselines in tests/api. Applications are built against <c>NAME.RELEASE.released.api.txt</c>, which is frozen.
+/// </summary>
 internal static partial class PublicApi
 {
-    public static void ShouldBeAsApproved(Assembly package, string folder)
+    public static void ShouldBeAsApproved(Assembly package)
     {
-        var file = FileOf(package, folder, "api");
+        var file = FileOf(package, "api");
         var text = TextOf(package);
         if (Environment.GetEnvironmentVariable("AKKARAFT_REWRITE_GOLDEN") == "1") File.WriteAllText(file, text);
 
@@ -25,14 +27,14 @@ internal static partial class PublicApi
             The public API of {package.GetName().Name} is not the one in {file}:
             {string.Join('\n', changes)}
             If the change is meant, run this test alone with AKKARAFT_REWRITE_GOLDEN=1, and commit the file:
-            AKKARAFT_REWRITE_GOLDEN=1 dotnet test {Path.GetDirectoryName(folder)} -c Release --filter PublicApiTests
+            AKKARAFT_REWRITE_GOLDEN=1 ./build.sh test The_public_API_is_the_approved_one
             """);
     }
 
     /// <summary>What any release had and the package lacks. Each member follows its type's name.</summary>
-    public static IEnumerable<string> MissingSinceRelease(Assembly package, string folder)
+    public static IEnumerable<string> MissingSinceRelease(Assembly package)
     {
-        var files = Release.All.Select(release => FileOf(package, folder, $"{release.Number}.released.api")).ToList();
+        var files = Release.All.Select(release => FileOf(package, $"{release.Number}.released.api")).ToList();
         // A package may be younger than the first release.
         var released = files.SkipWhile(file => !File.Exists(file))
             .SelectMany(file => MembersOf(File.ReadAllText(file)))
@@ -45,8 +47,8 @@ internal static partial class PublicApi
             member.Replace("public class ", "public sealed class ", StringComparison.Ordinal)]));
     }
 
-    static string FileOf(Assembly package, string folder, string kind) =>
-        RepositoryRoot.PathOf(folder, $"{package.GetName().Name}.{kind}.txt");
+    static string FileOf(Assembly package, string kind) =>
+        RepositoryRoot.PathOf("tests", "api", $"{package.GetName().Name}.{kind}.txt");
 
     // The generator leaves out what the compiler writes, but callers use the deconstruction of records.
     static string TextOf(Assembly package)

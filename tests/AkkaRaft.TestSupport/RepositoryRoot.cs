@@ -4,6 +4,9 @@ internal static class RepositoryRoot
 {
     public static string Folder { get; } = Find(AppContext.BaseDirectory);
 
+    /// <summary>The top-level folders that have projects.</summary>
+    public static IReadOnlyList<string> ProjectFolders { get; } = ["src", "samples", "tests", "benchmarks", "build"];
+
     public static string PathOf(params string[] parts) => Path.Combine([Folder, .. parts]);
 
     public static string Read(params string[] parts) => File.ReadAllText(PathOf(parts));

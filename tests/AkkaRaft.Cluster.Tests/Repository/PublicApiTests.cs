@@ -2,13 +2,11 @@ namespace AkkaRaft.Cluster.Tests.Repository;
 
 public sealed class PublicApiTests
 {
-    const string Folder = "tests/AkkaRaft.Cluster.Tests/Repository";
-
     [Fact]
     public void The_public_API_is_the_approved_one() =>
-        PublicApi.ShouldBeAsApproved(typeof(RaftCluster).Assembly, Folder);
+        PublicApi.ShouldBeAsApproved(typeof(RaftCluster).Assembly);
 
     [Fact]
     public void All_that_was_released_is_still_there() =>
-        PublicApi.MissingSinceRelease(typeof(RaftCluster).Assembly, Folder).ShouldBeEmpty();
+        PublicApi.MissingSinceRelease(typeof(RaftCluster).Assembly).ShouldBeEmpty();
 }

@@ -2,15 +2,13 @@ namespace AkkaRaft.Hosting.Tests.Repository;
 
 public sealed class PublicApiTests
 {
-    const string Folder = "tests/AkkaRaft.Hosting.Tests/Repository";
-
     public static TheoryData<Type> Packages => [typeof(IRaft<>), typeof(AspNetCore.RaftApplicationExtensions)];
 
     [Theory, MemberData(nameof(Packages))]
     public void The_public_API_is_the_approved_one(Type inPackage) =>
-        PublicApi.ShouldBeAsApproved(inPackage.Assembly, Folder);
+        PublicApi.ShouldBeAsApproved(inPackage.Assembly);
 
     [Theory, MemberData(nameof(Packages))]
     public void All_that_was_released_is_still_there(Type inPackage) =>
-        PublicApi.MissingSinceRelease(inPackage.Assembly, Folder).ShouldBeEmpty();
+        PublicApi.MissingSinceRelease(inPackage.Assembly).ShouldBeEmpty();
 }

@@ -42,12 +42,11 @@ public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     [Fact]
-    public void The_public_API_is_the_approved_one() =>
-        PublicApi.ShouldBeAsApproved(typeof(S3BackupStore).Assembly, "tests/AkkaRaft.Process.Tests/Archive");
+    public void The_public_API_is_the_approved_one() => PublicApi.ShouldBeAsApproved(typeof(S3BackupStore).Assembly);
 
     [Fact]
-    public void The_released_API_is_still_there() => PublicApi
-        .MissingSinceRelease(typeof(S3BackupStore).Assembly, "tests/AkkaRaft.Process.Tests/Archive").ShouldBeEmpty();
+    public void The_released_API_is_still_there() =>
+        PublicApi.MissingSinceRelease(typeof(S3BackupStore).Assembly).ShouldBeEmpty();
 
     [Theory]
     [InlineData("s3://key:hidden@bucket/x?endpoint=http://127.0.0.1:1", "environment variables")]

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaRaft.Process.Tests.Building;
 
-/// <summary>tests/AkkaRaft.Build, with a <c>dotnet</c> that only records its arguments.</summary>
+/// <summary>build/AkkaRaft.Build, with a <c>dotnet</c> that only records its arguments.</summary>
 public sealed partial class BuildProgramTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [TheoryWith(Needs.Shell)]

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 namespace AkkaRaft.Process.Tests.Deploy;
 
 /// <summary>
-/// Hosts orders-0 to orders-4 that run tests/Deployed with one environment. Each has its own host name, loopback
-/// address and volume, by namespaces of the kernel; that needs root.
+/// Hosts orders-0 to orders-4 that run tests/fixtures/Deployed with one environment. Each has its own host name,
+/// loopback address and volume, by namespaces of the kernel; that needs root.
 /// </summary>
 internal sealed class Machines : IAsyncDisposable
 {
@@ -27,7 +27,7 @@ internal sealed class Machines : IAsyncDisposable
         (_folder, Environment, _domain) = (folder, environment, domain);
         RefreshDns();
         var program = Directory.CreateDirectory(Path.Combine(folder, "app")).FullName;
-        foreach (var file in Directory.GetFiles(Built("tests", "Deployed")))
+        foreach (var file in Directory.GetFiles(Built("tests/fixtures", "Deployed")))
             File.Copy(file, Path.Combine(program, Path.GetFileName(file)));
         CompiledAhead.Into(program);
     }

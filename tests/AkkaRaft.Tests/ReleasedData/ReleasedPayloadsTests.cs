@@ -6,7 +6,7 @@ using TestSystems = AkkaRaft.Tests.Serialization.TestSystems;
 
 namespace AkkaRaft.Tests.ReleasedData;
 
-/// <summary>Release 0.1 wrote tests/released/store; tests/Store has today's types.</summary>
+/// <summary>Release 0.1 wrote tests/released/store; tests/fixtures/Store has today's types.</summary>
 public sealed class ReleasedPayloadsTests : IDisposable
 {
     static readonly Dictionary<string, Payload> Written = RepositoryRoot.Read("tests/released/store/payloads.tsv")

@@ -34,7 +34,8 @@ public sealed partial class PagesTests
     [Fact]
     public void Every_source_file_that_a_page_names_exists()
     {
-        var files = new[] { "src", "samples", "tests" }.SelectMany(folder => RepositoryRoot.Files(folder, "*.cs")).Select(Path.GetFileName).ToHashSet();
+        var files = RepositoryRoot.ProjectFolders.SelectMany(folder => RepositoryRoot.Files(folder, "*.cs"))
+            .Select(Path.GetFileName).ToHashSet();
         var named = RepositoryRoot.Files("docs", "*.md").SelectMany(page => FileName().Matches(RepositoryRoot.Read(page)).Select(file => (page, File: file.Value))).ToList();
 
         named.Count.ShouldBeGreaterThan(20);
@@ -45,7 +46,7 @@ public sealed partial class PagesTests
     public void Every_page_that_the_source_names_exists()
     {
         string[] kinds = ["*.cs", "*.conf", "*.proto", "*.sql", "*.csproj"];
-        var files = kinds.SelectMany(kind => new[] { "src", "samples", "hocon", "tests" }
+        var files = kinds.SelectMany(kind => RepositoryRoot.ProjectFolders.Append("hocon")
             .Where(folder => Directory.EnumerateFiles(RepositoryRoot.PathOf(folder), kind, SearchOption.AllDirectories).Any())
             .SelectMany(folder => RepositoryRoot.Files(folder, kind))).Append("RELEASE_NOTES.md");
         var named = files.SelectMany(file => PageName().Matches(RepositoryRoot.Read(file)).Select(page => (file, Page: page.Value))).ToList();
@@ -84,7 +85,8 @@ public sealed partial class PagesTests
     [GeneratedRegex(@"\]\((?<to>[^)\s]+)\)")]
     private static partial Regex Link();
 
-    [GeneratedRegex(@"(?<![\w./~$}=-])(?:src|tests|samples|hocon|docs)/(?:[\w.-]+/)*[\w-][\w.-]*(?<!\.)")]
+    [GeneratedRegex(@"(?<![\w./~$}=-])(?:src|tests|samples|hocon|docs|(?:benchmarks|build)(?=/AkkaRaft))/"
+        + @"(?:[\w.-]+/)*[\w-][\w.-]*(?<!\.)")]
     private static partial Regex PathName();
 
     [GeneratedRegex(@"(?<![\w./*])\w+(?:\.\w+)*\.cs\b(?!\.)")]

@@ -10,13 +10,22 @@ public sealed class RepositoryTests
     public void Every_project_is_in_the_solution()
     {
         var solution = RepositoryRoot.Read("AkkaRaft.sln").Replace('\\', '/');
-        var projects = new[] { "src", "samples", "tests" }.SelectMany(folder =>
-            RepositoryRoot.Files(folder, "*.csproj"))
+        var projects = RepositoryRoot.ProjectFolders.SelectMany(folder => RepositoryRoot.Files(folder, "*.csproj"))
             .Where(project => !project.StartsWith("src/AkkaRaft.Templates/service/", StringComparison.Ordinal))
             .ToList();
 
         projects.ShouldContain("src/AkkaRaft/AkkaRaft.csproj");
         projects.Where(project => !solution.Contains($"\"{project}\"", StringComparison.Ordinal)).ShouldBeEmpty();
+    }
+
+    [Theory, InlineData("tests"), InlineData("samples")]
+    public void The_README_of_a_folder_names_each_of_its_subfolders(string folder)
+    {
+        var readme = RepositoryRoot.Read(folder, "README.md");
+
+        RepositoryRoot.Files(folder, "*").Select(file => file.Split('/')).Where(parts => parts.Length > 2)
+            .Select(parts => parts[1]).Distinct().Where(name => !readme.Contains($"[{name}]", StringComparison.Ordinal))
+            .ShouldBeEmpty();
     }
 
     /// <summary>Mutants find a file by its name alone.</summary>

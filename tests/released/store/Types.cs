@@ -1,4 +1,4 @@
-// The types of an application at release 0.1. What became of each of them is in tests/Store/Types.cs.
+// The types of an application at release 0.1. What became of each of them is in tests/fixtures/Store/Types.cs.
 using System.Collections.Immutable;
 
 namespace Store

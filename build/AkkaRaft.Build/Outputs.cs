@@ -5,6 +5,8 @@ namespace AkkaRaft.Build;
 /// <summary>The verbs <c>pack</c> and <c>clean</c>.</summary>
 internal static class Outputs
 {
+    static readonly string[] ProjectFolders = ["src", "samples", "tests", "benchmarks", "build"];
+
     /// <summary>The project files one level below a folder, with forward slashes.</summary>
     public static IEnumerable<string> Projects(string folder, string pattern) => Directory.GetDirectories(folder)
         .SelectMany(project => Directory.GetFiles(project, pattern))
@@ -43,7 +45,7 @@ internal static class Outputs
             else if (entry.Name != "build") Delete(entry.FullName);
         }
 
-        foreach (var folder in (string[])["src", "samples", "tests"]) CleanBelow(new DirectoryInfo(folder));
+        foreach (var folder in ProjectFolders.Where(Directory.Exists)) CleanBelow(new DirectoryInfo(folder));
     }
 
     static void CleanBelow(DirectoryInfo parent)

@@ -3,7 +3,7 @@ namespace AkkaRaft.Build;
 /// <summary>The verb <c>bench</c>.</summary>
 internal sealed class Benchmarks(Shell shell, Installer installer)
 {
-    static readonly string[] Program = ["run", "--project", "tests/AkkaRaft.Benchmarks", "-c", "Release", "--"];
+    static readonly string[] Program = ["run", "--project", "benchmarks/AkkaRaft.Benchmarks", "-c", "Release", "--"];
 
     public async Task Run(string[] arguments)
     {
