@@ -61,6 +61,11 @@ public sealed class RaftGroup
         CancellationToken cancellationToken = default) =>
         Client.Propose<T>(command, timeout, cancellationToken);
 
+    /// <inheritdoc cref="RaftClient.ProposeDetailed{T}(object, TimeSpan?, CancellationToken)" />
+    public Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        Client.ProposeDetailed<T>(command, timeout, cancellationToken);
+
     /// <inheritdoc cref="RaftClient.Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" />
     public Task<T> Query<T>(
         object query, ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
@@ -94,6 +99,11 @@ public sealed class RaftGroup
     public Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         Propose<T>((object)command, timeout, cancellationToken);
+
+    /// <inheritdoc cref="ProposeDetailed{T}(object, TimeSpan?, CancellationToken)" />
+    public Task<RaftResult<T>> ProposeDetailed<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        ProposeDetailed<T>((object)command, timeout, cancellationToken);
 
     /// <inheritdoc cref="RaftClient.Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" />
     public Task<T> Query<T>(IRaftQuery<T> query,

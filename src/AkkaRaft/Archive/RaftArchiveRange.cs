@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>A part of a group's log from which a <see cref="RaftArchive"/> can restore any point.</summary>
@@ -8,6 +10,7 @@ namespace AkkaRaft;
 /// <param name="FirstTime">The leader's clock at that entry.</param>
 /// <param name="Last">The last index. It equals the first for a backup without archived entries.</param>
 /// <param name="LastTime">The leader's clock at that entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftArchiveRange(string Chain, string History, LogIndex First, DateTimeOffset FirstTime,
     LogIndex Last, DateTimeOffset LastTime)
 {

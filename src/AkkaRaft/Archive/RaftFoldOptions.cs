@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>Options of <see cref="RaftArchive.Fold"/>.</summary>
@@ -32,6 +34,7 @@ public readonly record struct RaftFoldProgress(string Step, long Done, long Tota
 /// <param name="Backup">The file that was written.</param>
 /// <param name="Base">The name of the backup in the store to which entries were applied.</param>
 /// <param name="Warnings">What an operator should know before using the file; usually nothing.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftFoldResult(RaftBackup Backup, string Base, IReadOnlyList<string> Warnings)
 {
     /// <summary>The result in one line, without the warnings.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>Replicas that have different states after the same entries (docs/divergence.md).</summary>
 /// <param name="After">The last index at which all members were found equal; zero if none.</param>
 /// <param name="Index">The index at which the difference was first found. Its cause lies between the two.</param>
 /// <param name="Replicas">The nodes, in sets with equal states, the largest set first.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftDivergence(LogIndex After, LogIndex Index, IReadOnlyList<IReadOnlyList<NodeId>> Replicas)
 {
     /// <summary>
@@ -40,6 +43,7 @@ public sealed record RaftDivergence(LogIndex After, LogIndex Index, IReadOnlyLis
 /// <param name="CheckedAt">The index of the last comparison of the states; zero if none.</param>
 /// <param name="EqualAt">The index of the last check that found all members equal; zero if none.</param>
 /// <param name="Divergence">The difference found, until a check finds those nodes equal; else null.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftStateCheckStatus(LogIndex CheckedAt, LogIndex EqualAt, RaftDivergence? Divergence)
 {
     /// <summary>No check has ended.</summary>

@@ -19,6 +19,7 @@ public enum RaftJointUse
 /// <summary>A member of the desired configuration.</summary>
 /// <param name="Member">Its id and canonical address.</param>
 /// <param name="Role">A voter or a learner.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftWantedMember(RaftMember Member, RaftMemberRole Role)
 {
     /// <summary>Whether the leader makes a learner a voter when it has caught up (thesis 4.2.1).</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>What a check found in one node's data, and what the node will do at its next start.</summary>
@@ -6,6 +8,7 @@ namespace AkkaRaft;
 /// <param name="Node">The node.</param>
 /// <param name="Outcome">The outcome, which also reflects <see cref="RaftOfflineJournal.Damage" /> in its
 /// journals.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftOfflineCheck(ClusterId Cluster, GroupId Group, NodeId Node, RaftCheckOutcome Outcome)
 {
     /// <summary>What is corrupt or missing besides its journals: snapshots, and the small files.</summary>

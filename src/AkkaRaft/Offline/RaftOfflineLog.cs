@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.Serialization;
 using AkkaRaft.Offline;
 using AkkaRaft.Storage;
@@ -138,6 +139,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
 /// <param name="Name"><c>log</c> or <c>term</c>.</param>
 /// <param name="First">The first event that is not deleted.</param>
 /// <param name="Last">The last event that can be read.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftOfflineJournal(ClusterId Cluster, GroupId Group, NodeId Node, string Name, long First,
     long Last)
 {

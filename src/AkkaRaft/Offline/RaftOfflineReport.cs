@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>What a stopped node has stored.</summary>
@@ -6,6 +8,7 @@ namespace AkkaRaft;
 /// <param name="Node">Its node id.</param>
 /// <param name="Storage">The random id of its disk.</param>
 /// <param name="Place">The data folder or journal plug-in, for messages.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage, string Place)
 {
     /// <summary>The stored term.</summary>
@@ -65,6 +68,7 @@ public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId 
 /// <summary>What a node had confirmed before its database lost rows.</summary>
 /// <param name="Term">Its term.</param>
 /// <param name="Last">The last entry of its log.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftLostRows(Term Term, LogIndex Last)
 {
     /// <summary>Term and last entry as text.</summary>

@@ -1,3 +1,6 @@
+using System.ComponentModel;
+using System.Reflection;
+
 namespace AkkaRaft.Tests.Repository;
 
 public sealed class PublicApiTests
@@ -12,4 +15,27 @@ public sealed class PublicApiTests
             // It has one more interface.
             "public abstract class RaftException : System.Exception",
         ]);
+
+    [Fact]
+    public void Completion_hides_the_parts_of_a_status_but_no_record_that_callers_must_name()
+    {
+        var types = typeof(Raft).Assembly.GetExportedTypes().ToLookup(type =>
+            type.GetCustomAttribute<EditorBrowsableAttribute>()?.State == EditorBrowsableState.Never);
+        var named = types[false].SelectMany(type => type.GetMethods())
+            .Where(method => !method.IsSpecialName && method.Name != "Deconstruct")
+            .SelectMany(method => method.GetParameters()).Select(parameter => parameter.ParameterType)
+            .SelectMany(type => type.GenericTypeArguments.Append(type));
+
+        types[true].ShouldContain(typeof(RaftPeerStatus));
+        types[true].Where(type => !type.IsEnum).Intersect(named).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_group_has_each_way_to_propose_that_its_client_has()
+    {
+        ProposalsOf(typeof(RaftGroup)).ShouldBe(ProposalsOf(typeof(RaftClient)), ignoreOrder: true);
+
+        static IEnumerable<string> ProposalsOf(Type type) => type.GetMethods()
+            .Where(method => method.Name is "Propose" or "ProposeDetailed").Select(method => $"{method}");
+    }
 }

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>What a node has done since it started. It keeps this in memory: a restart forgets it.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="StartedAt">Its start by its own wall clock, in whole milliseconds.</param>
 /// <param name="Uptime">The time since then, by its monotonic clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftActivity(NodeId Node, DateTimeOffset StartedAt, TimeSpan Uptime)
 {
     /// <summary>The last 100 events at most, the newest last. The most frequent kind is evicted first.</summary>
@@ -23,6 +26,7 @@ public sealed record RaftActivity(NodeId Node, DateTimeOffset StartedAt, TimeSpa
 /// <param name="At">When, by the node's wall clock, in whole milliseconds.</param>
 /// <param name="Kind">What it is about.</param>
 /// <param name="Text">One sentence.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftHappening(long Number, DateTimeOffset At, RaftHappeningKind Kind, string Text)
 {
     /// <summary>The leader whom the node has found, perhaps itself; null for all other events.</summary>
@@ -61,6 +65,7 @@ public enum RaftHappeningKind
 }
 
 /// <summary>Counts and latencies of the commands that a node has handled as leader since it started.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftTraffic
 {
     /// <summary>Commands that the node committed as the leader.</summary>
@@ -84,4 +89,5 @@ public sealed record RaftTraffic
 /// <summary>One bucket of a latency histogram.</summary>
 /// <param name="UpTo">The bucket's upper bound. It begins where the previous one ends.</param>
 /// <param name="Count">How many.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftTimeCount(TimeSpan UpTo, long Count);

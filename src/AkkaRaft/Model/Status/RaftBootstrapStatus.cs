@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>Which cluster of its name a node belongs to, and whether it has heard of another one.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftBootstrapStatus
 {
     /// <summary>Nothing is known.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>The role of a member.</summary>
@@ -17,6 +19,7 @@ public enum RaftMemberRole
 /// <param name="Id">The node's id, which never changes.</param>
 /// <param name="Address">Its <c>host:port</c>.</param>
 /// <param name="Role">Its role; in a joint configuration, the role after the change.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftConfigurationMember(NodeId Id, string Address, RaftMemberRole Role)
 {
     /// <summary>The id of its disk; null until a leader has met it. A node with another one is refused.</summary>
@@ -34,6 +37,7 @@ public sealed record RaftConfigurationMember(NodeId Id, string Address, RaftMemb
 /// undone.</param>
 /// <param name="IsCommitted">Whether its entry is committed. It is in force as soon as it is in the log.</param>
 /// <param name="Members">Ordered by id.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftConfiguration(LogIndex Index, bool IsCommitted, IReadOnlyList<RaftConfigurationMember> Members)
 {
     /// <summary>The recovery epoch: 0 until <see cref="RaftOfflineNode.Recover"/> or a restored backup.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace AkkaRaft;
 /// <param name="CommitStuck">Why nothing is committed, or that commits progress.</param>
 /// <param name="Explanations">The evidence, ordered by node.</param>
 /// <param name="Silent">The nodes that did not answer, ordered.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftDiagnosis(
     RaftAnswer NoLeader, RaftAnswer CommitStuck, IReadOnlyList<RaftExplanation> Explanations,
     IReadOnlyList<RaftSilentNode> Silent)
@@ -27,6 +30,7 @@ public sealed record RaftDiagnosis(
 /// <summary>An answer with its causes.</summary>
 /// <param name="Verdict">One sentence.</param>
 /// <param name="Findings">The causes, the most important first; empty if there is no problem.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftAnswer(string Verdict, IReadOnlyList<RaftFinding> Findings)
 {
     /// <summary>One line for logs.</summary>
@@ -37,6 +41,7 @@ public sealed record RaftAnswer(string Verdict, IReadOnlyList<RaftFinding> Findi
 /// <param name="Cause">Its kind.</param>
 /// <param name="Verdict">One sentence, with what to do.</param>
 /// <param name="Evidence">At least one fact.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftFinding(RaftCause Cause, string Verdict, IReadOnlyList<RaftEvidence> Evidence)
 {
     internal RaftFinding(RaftCause cause, string what, string? toDo, IReadOnlyList<RaftEvidence> evidence)
@@ -55,11 +60,13 @@ public sealed record RaftFinding(RaftCause Cause, string Verdict, IReadOnlyList<
 /// <summary>A fact about a node.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Fact">The fact.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftEvidence(NodeId Node, string Fact);
 
 /// <summary>A node that did not answer in time.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Address">The <c>host:port</c> that was tried.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftSilentNode(NodeId Node, string Address);
 
 /// <summary>Why a group has no leader, or its leader does not commit.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>What one node knows of why there is no leader, or why nothing is committed.</summary>
 /// <remarks><see cref="RaftDiagnosis"/> combines all nodes.</remarks>
 /// <param name="Status">The node's status.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftExplanation(RaftStatus Status)
 {
     /// <summary>The voters, ordered; in a joint configuration the new ones. Empty unless the node takes part.</summary>
@@ -45,6 +48,7 @@ public sealed record RaftExplanation(RaftStatus Status)
 /// <param name="Term">The term in which it would lead.</param>
 /// <param name="BeganAgo">The time since the requests.</param>
 /// <param name="Answers">One per other voter, ordered.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftCampaign(bool IsRehearsal, Term Term, TimeSpan BeganAgo,
     IReadOnlyList<RaftVoterAnswer> Answers)
 {
@@ -57,6 +61,7 @@ public sealed record RaftCampaign(bool IsRehearsal, Term Term, TimeSpan BeganAgo
 /// <param name="Answer">Its answer.</param>
 /// <param name="Term">The voter's term; zero without a reply.</param>
 /// <param name="Ago">The time since the reply, or null.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftVoterAnswer(NodeId Voter, RaftVoteAnswer Answer, Term Term, TimeSpan? Ago);
 
 /// <summary>A voter's answer.</summary>
@@ -89,6 +94,7 @@ public enum RaftVoteAnswer
 /// <param name="Stored">The durable part of each voter's log, with the leader's own, ordered by voter.</param>
 /// <param name="OnMajority">The last entry that a majority stores; zero if there is none or it is compacted.</param>
 /// <param name="MajorityHeardAgo">The time since the leader heard a majority, itself included.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftCommitEvidence(LogIndex NoOp, IReadOnlyList<RaftVoterLog> Stored, EntryId OnMajority,
     TimeSpan MajorityHeardAgo)
 {
@@ -109,4 +115,5 @@ public sealed record RaftCommitEvidence(LogIndex NoOp, IReadOnlyList<RaftVoterLo
 /// <summary>The durable part of a voter's log, as the leader knows it.</summary>
 /// <param name="Voter">The voter.</param>
 /// <param name="Index">Its last entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftVoterLog(NodeId Voter, LogIndex Index);

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>The software of a node.</summary>
 /// <param name="Number">Its release of AkkaRaft, as in "0.2.0"; null before 0.2.</param>
 /// <param name="NewestFormat">The newest format that it reads (docs/formats.md).</param>
 /// <param name="MachineVersion">The newest version of its state machine; 0 if unknown.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftReleaseStatus(string? Number, int NewestFormat, int MachineVersion)
 {
     internal static string Current { get; } = typeof(RaftReleaseStatus).Assembly.GetName().Version!.ToString(3);
@@ -12,6 +15,7 @@ public sealed record RaftReleaseStatus(string? Number, int NewestFormat, int Mac
 /// <summary>The versions that the group uses, and what keeps it from newer ones.</summary>
 /// <param name="Format">The format of the newest entry in the node's log (docs/formats.md).</param>
 /// <param name="MachineVersion">The state machine's version, as far as the node has applied the log.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftUpgradeStatus(int Format, int MachineVersion)
 {
     /// <summary>Whether handlers run only on the leader, as far as the node has applied the log.</summary>

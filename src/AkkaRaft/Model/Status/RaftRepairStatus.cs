@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>Corrupt data that a node has found, and the repair in progress.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftRepairStatus
 {
     /// <summary>No corruption was found, and no repair is in progress.</summary>

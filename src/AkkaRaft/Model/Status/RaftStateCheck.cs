@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>The result of comparing the replicas' states at one index.</summary>
@@ -5,6 +7,7 @@ namespace AkkaRaft;
 /// <param name="Compared">The nodes that were compared with each other, by id.</param>
 /// <param name="Skipped">The other members, each with the reason. That is not a divergence.</param>
 /// <param name="Divergence">How the compared nodes differ; null if they are equal.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftStateCheck(LogIndex Index, IReadOnlyList<NodeId> Compared,
     IReadOnlyList<RaftSkippedReplica> Skipped, RaftDivergence? Divergence)
 {
@@ -25,6 +28,7 @@ public sealed record RaftStateCheck(LogIndex Index, IReadOnlyList<NodeId> Compar
 /// <summary>A member that a check could not compare.</summary>
 /// <param name="Node">The member.</param>
 /// <param name="Reason">Why, such as "did not answer".</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftSkippedReplica(NodeId Node, string Reason)
 {
     /// <summary>One line for logs.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>How a leader sends to a peer.</summary>
@@ -17,6 +19,7 @@ public enum RaftPeerState
 /// <param name="Node">The member.</param>
 /// <param name="Address">The <c>host:port</c> that messages go to: from the configuration, or from an address book that
 /// the peer confirmed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftPeerStatus(NodeId Node, string Address)
 {
     /// <summary>The time since its last message, or null. Followers do not hear each other.</summary>
@@ -62,9 +65,11 @@ public sealed record RaftPeerStatus(NodeId Node, string Address)
 /// <param name="Moved">The bytes that this node has sent or received.</param>
 /// <param name="Stored">The bytes that the receiver has stored.</param>
 /// <param name="Total">The bytes of the snapshot.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftSnapshotTransfer(NodeId Peer, EntryId Last, long Moved, long Stored, long Total);
 
 /// <summary>The snapshots of a node (Raft 7).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftSnapshotStatus
 {
     /// <summary>No snapshot.</summary>
@@ -90,6 +95,7 @@ public sealed record RaftSnapshotStatus
 }
 
 /// <summary>The pending work of a node.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftPendingStatus
 {
     /// <summary>No pending work.</summary>
@@ -109,6 +115,7 @@ public sealed record RaftPendingStatus
 }
 
 /// <summary>The log journal's speed, from request to confirmation, with the time in its queue.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftJournalStatus
 {
     /// <summary>No write.</summary>
@@ -142,6 +149,7 @@ public sealed record RaftJournalStatus
 /// <summary>Messages that a node refused.</summary>
 /// <param name="Reason">Why.</param>
 /// <param name="Count">How many.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftDroppedMessages(string Reason, long Count)
 {
     internal static string OfOtherHistory(NodeId node) =>

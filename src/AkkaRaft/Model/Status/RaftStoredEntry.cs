@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace AkkaRaft;
 
 /// <summary>An entry of a stored log.</summary>
@@ -6,6 +8,7 @@ namespace AkkaRaft;
 /// <param name="Kind">One of <see cref="Kinds"/>.</param>
 /// <param name="Type">A command's type, without its assembly; else null.</param>
 /// <param name="Json">The command, the transaction, or the content of another kind of entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kind, string? Type, string Json)
 {
     /// <summary>All kinds of entries.</summary>
@@ -35,6 +38,7 @@ public sealed record RaftStoredEntry(EntryId Id, DateTimeOffset Time, string Kin
 /// <param name="Key">As JSON: an array for several parts, and null for a cell.</param>
 /// <param name="Type">The value's type, without its assembly; null for a null value.</param>
 /// <param name="Value">As JSON.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftStoredRow(string? Table, string Key, string? Type, string Value);
 
 /// <summary>A table or cell of a running group.</summary>
@@ -42,4 +46,5 @@ public sealed record RaftStoredRow(string? Table, string Key, string? Type, stri
 /// <param name="KeyShape">The parts of its keys, such as <c>(String, Int64)</c>; <c>()</c> for a cell.</param>
 /// <param name="Rows">The number of rows.</param>
 /// <param name="Bytes">The size of their keys and values.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftTableInfo(string Name, string KeyShape, long Rows, long Bytes);
