@@ -6,8 +6,8 @@ namespace AkkaRaft;
 #pragma warning disable RS0030 // Only the base type is System.Random's: no number comes from it.
 
 /// <summary>
-/// The random numbers of one log entry (<see cref="EntryContext.Random"/>): the same on every node, at every replay and
-/// in every version of .NET. They are not secret: anyone with the log can compute them.
+/// The random numbers of one log entry (<see cref="EntryContext.Random"/>). They depend only on that entry, and are the
+/// same in every version of .NET. They are not secret: anyone with the log can compute them.
 /// </summary>
 public sealed class EntryRandom : Random
 {

@@ -15,9 +15,9 @@ namespace AkkaRaft;
 /// Prefer <see cref="TransactionalStateMachine"/>, which needs no snapshot code and no deterministic handlers.
 /// </summary>
 /// <remarks>
-/// <para>A command handler may use only the command, the state and <see cref="Entry"/>: no clock, no random numbers, no
-/// files, no answers of other actors. Otherwise the nodes' states differ. It must not keep or change the command object
-/// after it returns.</para>
+/// <para>Unless the machine is transactional, a command handler runs on every node. It may then use only the command,
+/// the state and <see cref="Entry"/>: no clock, no random numbers, no files, no answers of other actors. Otherwise the
+/// nodes' states differ. No handler may keep or change the command object after it returns.</para>
 /// <para>With state in fields, a handler that throws stops every node, unless <c>akka.raft.on-handler-error</c>
 /// says otherwise. To refuse a command, return a result.</para>
 /// <para>The machine is an ordinary actor, with <c>Context</c>, <c>Self</c> and children, but must not call
@@ -40,7 +40,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         Actions = new ActionScope(Definition, Scope, Replicated);
     }
 
-    /// <summary>The entry that is being applied.</summary>
+    /// <summary>The log entry of the running command: its index and time.</summary>
     /// <exception cref="InvalidOperationException">No command handler is running.</exception>
     protected EntryContext Entry => Scope.Entry ?? throw new InvalidOperationException(
         "Entry was read outside a command handler, where there is none. Keep what a query needs of it in the state, "
@@ -119,8 +119,9 @@ public abstract partial class RaftStateMachine : UntypedActor
         QueriesFor<TQuery>().Add(typeof(TQuery), typeof(TResult), handler, query => handler((TQuery)query));
 
     /// <summary>
-    /// Registers how snapshots are taken and restored, with the whole state as one object (Raft 7). Without snapshots
-    /// the log grows without bound, and a node that starts applies all of it again.
+    /// Registers how snapshots of a state in fields are taken and restored, with the whole state as one object
+    /// (Raft 7). Without snapshots the log grows without bound, and a node that starts applies all of it again. A
+    /// machine with tables takes its snapshots itself, and must not register any.
     /// </summary>
     /// <typeparam name="T">A type that the payload serializer can write; this registers it. The serialized state is in
     /// memory for a while, and at most 2 GiB: above some tens of megabytes use the streaming form.</typeparam>
@@ -148,8 +149,9 @@ public abstract partial class RaftStateMachine : UntypedActor
     }
 
     /// <summary>
-    /// Registers how snapshots are taken and restored as a stream, for states of any size (Raft 7). It needs memory for
-    /// one piece and one row of the snapshot store.
+    /// Registers how snapshots of a state in fields are taken and restored as a stream, for states of any size
+    /// (Raft 7). It needs memory for one piece and one row of the snapshot store. A machine with tables takes its
+    /// snapshots itself, and must not register any.
     /// </summary>
     /// <param name="take">Called between two commands; it should return quickly. Its pieces are read later, on other
     /// threads and concurrently with further commands. They must represent the state at the call, such as the contents
@@ -182,7 +184,7 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     /// <summary>
     /// Registers the checksum by which the replicas of a state machine with fields are compared, and enables the
-    /// background check. With streaming snapshots, or none, replicas cannot be compared without it.
+    /// background check. With streaming snapshots, or none, replicas cannot be compared without it. Tables need none.
     /// </summary>
     /// <param name="checksum">Called between two commands. It must be equal for equal states, in every process and
     /// build: <c>GetHashCode</c> is not.</param>
@@ -195,8 +197,8 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     /// <summary>
     /// Handles messages from other actors. They reach only this node, and are not ordered by the log. So this must not
-    /// change what commands read or write, or the replicas diverge: propose a command instead. The default leaves them
-    /// unhandled.
+    /// change the state, because the other nodes would not get that change: propose a command instead. The default
+    /// leaves the messages unhandled.
     /// </summary>
     /// <param name="message">The message.</param>
     protected virtual void OnMessage(object message) => Unhandled(message);

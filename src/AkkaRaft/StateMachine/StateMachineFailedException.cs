@@ -1,9 +1,14 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// A committed command could not be applied: it has no handler, it cannot be read, or its handler threw and cannot be
-/// rolled back. No entry is skipped, so the node stops, and fails there again until the state machine is fixed.
+/// A committed entry could not be applied. No entry is skipped, so the node stops, and fails there again until the
+/// state machine is fixed.
 /// </summary>
+/// <remarks>
+/// In any machine the cause may be a <c>Version</c> step that threw, or a build that does not fit the group's data. In
+/// a deterministic machine it may also be a command that has no handler or cannot be read, or a handler that threw and
+/// cannot be rolled back. A transactional machine's handler never causes it: there only the command fails.
+/// </remarks>
 public sealed class StateMachineFailedException : RaftException
 {
     /// <summary>Creates the exception.</summary>

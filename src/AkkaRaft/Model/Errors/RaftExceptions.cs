@@ -91,8 +91,8 @@ public sealed class CommandRejectedException : RaftException
 }
 
 /// <summary>
-/// The command's handler threw. With tables the command is permanently rolled back on every node: the outcome is
-/// <see cref="RaftOutcome.NotApplied"/>. With fields what the handler changed stays, and it is
+/// The command's handler threw. With tables the command has changed nothing, and never will: the outcome is
+/// <see cref="RaftOutcome.NotApplied"/>. With state in fields, what the handler changed stays, and the outcome is
 /// <see cref="RaftOutcome.Unknown"/>.
 /// </summary>
 /// <remarks>If the handler refused the command on purpose, this is a <see cref="RequestRefusedException"/>.</remarks>

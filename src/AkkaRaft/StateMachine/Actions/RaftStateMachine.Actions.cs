@@ -70,7 +70,8 @@ public abstract partial class RaftStateMachine
         Actions.SetTimer(name, command, holdAfterRestore, at: time);
 
     /// <inheritdoc cref="At(DateTimeOffset, string, object, bool)" />
-    /// <remarks>The time must be UTC: any other would be converted by the time zone of each node.</remarks>
+    /// <remarks>The time must be UTC: any other would be converted by the time zone of the node that runs the
+    /// handler.</remarks>
     protected void At(DateTime time, string name, object command, bool holdAfterRestore = true) =>
         At(time.Kind == DateTimeKind.Utc ? new DateTimeOffset(time) : throw new ArgumentException(
             $"The time of the timer \"{name}\" is not UTC, and the nodes' time zones may differ. Pass a "

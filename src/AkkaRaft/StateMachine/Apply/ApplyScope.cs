@@ -33,7 +33,7 @@ internal sealed class ApplyScope
     {
         if (_running is not { _state: { } state } scope || scope.Entry!.Value.Index != index)
             throw new InvalidOperationException("Entry.Random or Entry.NewGuid() was used outside the handler of its "
-                + "entry, where the nodes would not draw alike. Draw in the command handler, and keep the value.");
+                + "entry, to which its numbers belong. Draw in the command handler, and keep the value.");
         if (state.Format < Formats.Tables)
             throw new InvalidOperationException($"Entry.Random and Entry.NewGuid() need format {Formats.Tables}, and "
                 + $"this entry has format {state.Format}. Raise {RaftSettings.Section}.{SettingKeys.MaxFormat} and "
