@@ -19,7 +19,7 @@ string[] verbs = ["demo", "test", "smoke", "bench", "soak", "simulate", "mutants
 
 targets.Add("launcher", () =>
 {
-    Log.Note("building; the first time takes a minute or two");
+    Log.Note("building; the first time can take five minutes");
     return shell.Build("samples/ClusterLauncher");
 });
 targets.Add("simulator", () => shell.Build(Soak.Simulator));

@@ -26,16 +26,14 @@ public sealed class ManualExamples(CoordinationHost host, PostgresServer server)
         {
             builder.Services.AddRaftCoordination();
             builder.Services.AddAkka("shop", akka => akka
-                .WithRaftCoordination(builder.Configuration.GetSection("Raft"))
-                .AddHocon(Quiet, HoconAddMode.Append));
+                .WithRaftCoordination(builder.Configuration.GetSection("Raft")));
         });
         using var client = Build(new()
         {
             ["Raft:ClusterId"] = "shop", ["Raft:ContactPoints:0"] = member, ["Raft:Host"] = "127.0.0.1",
             ["Raft:Port"] = "0",
         }, builder => builder.Services.AddRaftCoordination().AddAkka("shop", akka => akka
-            .WithRaftCoordinationClient(builder.Configuration.GetSection("Raft"))
-            .AddHocon(Quiet, HoconAddMode.Append)));
+            .WithRaftCoordinationClient(builder.Configuration.GetSection("Raft"))));
         await node.StartAsync();
         await client.StartAsync();
 
@@ -52,7 +50,9 @@ public sealed class ManualExamples(CoordinationHost host, PostgresServer server)
             var builder = Host.CreateEmptyApplicationBuilder(null);
             builder.Configuration.AddInMemoryCollection(settings);
             add(builder);
-            return builder.Build();
+            var host = builder.Build();
+            host.Services.GetRequiredService<AkkaConfigurationBuilder>().AddHocon(Quiet, HoconAddMode.Append);
+            return host;
         }
     }
 

@@ -181,13 +181,13 @@ internal static class BarCommands
             var own = Path.Combine(parsed.GetValue(folder)!, $"akkaraft-bar-{Guid.NewGuid():n}");
             var run = new BarRun(own, parsed.GetValue(round), TimeSpan.FromSeconds(parsed.GetValue(measured)),
                 Console.Error.WriteLine);
-            await Report(run, bar.Name, parsed, parsed.GetValue(output), () => measure(run, parsed));
-            return ExitCodes.Done;
+            var results = await Report(run, bar.Name, parsed, parsed.GetValue(output), () => measure(run, parsed));
+            return results.Any(result => result.IsMissing) ? 1 : ExitCodes.Done;
         });
         return command;
     }
 
-    static async Task Report(BarRun run, string name, ParseResult parsed, string? output,
+    static async Task<IReadOnlyList<BarResult>> Report(BarRun run, string name, ParseResult parsed, string? output,
         Func<Task<IReadOnlyList<BarResult>>> measure)
     {
         var begun = DateTimeOffset.UtcNow;
@@ -199,9 +199,10 @@ internal static class BarCommands
                 $"./build.sh bench {string.Join(' ', parsed.Tokens.Select(token => token.Value))}", begun, results,
                 run.Notes);
             Console.WriteLine(report.ToMarkdown());
-            if (output is null) return;
+            if (output is null) return results;
             Directory.CreateDirectory(output);
             await File.WriteAllTextAsync(Path.Combine(output, $"bar-{name}.json"), report.ToJson());
+            return results;
         }
         finally
         {

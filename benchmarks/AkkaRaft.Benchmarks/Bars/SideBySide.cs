@@ -36,7 +36,7 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
         return [.. rows.SelectMany((row, place) => contenders.Skip(1).Select(peer => Result(row, place, peer)))];
 
         BarResult Result(Row row, int place, IContender peer) => _missing.TryGetValue(peer, out var why)
-            ? new BarResult($"{row.Name}, versus {peer.Title}", "", $"missing: {why}", null)
+            ? BarResult.Missing(peer.Title, row.Name, why)
             : BarResult.Beside(peer.Title, row.Name, row.Goal,
                 [.. figures[contenders[0]].Zip(figures[peer], (ours, theirs) => (ours[place], theirs[place]))],
                 isLatency: row.Percentile is not null);

@@ -246,7 +246,10 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
             try
             {
                 say($"bar {bar.Name}");
-                _ownBars.AddRange(await bar.Run(Path.Combine(plan.Folder, bar.Name), say));
+                var results = await bar.Run(Path.Combine(plan.Folder, bar.Name), say);
+                _ownBars.AddRange(results);
+                if (results.FirstOrDefault(result => result.IsMissing) is { } missing)
+                    Miss($"a peer of bar {bar.Name}", missing.Work);
             }
             catch (Exception problem)
             {

@@ -16,10 +16,10 @@ public sealed class DurableFolderTests
         DurableFolder.Warning("/proc/se").ShouldBeNull();
     }
 
-    [Fact]
+    /// <summary>Windows does not sync folders.</summary>
+    [FactWith(Needs.Linux)]
     public void A_folder_that_is_synced_has_no_warning_and_a_missing_one_is_still_an_error()
     {
-        if (OperatingSystem.IsWindows()) return;
         using var folder = new TempFolder();
 
         DurableFolder.Sync(folder.Path);

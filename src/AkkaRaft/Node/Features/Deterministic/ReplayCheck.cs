@@ -167,8 +167,8 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
             $"Node \"{context.Id}\" refuses to start: {what}, which would change acknowledged results. The likely "
             + "cause is a command handler that was changed without a new Version. A handler that is not deterministic, "
             + "or a cell with a new initial value, has the same effect. Its stored state is unchanged. Restore the old "
-            + "handler, and register the new one for a new Version (docs/upgrades.md). The handlers of a "
-            + "TransactionalStateMachine are never replayed, and can be changed freely. To accept the new state "
+            + "handler, and register the new one for a new Version (docs/deterministic-machines.md). The handlers of "
+            + "a TransactionalStateMachine are never replayed, and can be changed freely. To accept the new state "
             + $"instead, start all nodes once with {setting} = on.");
         // Followers that have the same build would otherwise wait for another leader to learn of it.
         if (node.State.Role == RaftRole.Leader) node.Step(AnnounceCommit.Instance);
