@@ -25,9 +25,11 @@ internal sealed class KnownFolders(string root, Func<string[]> mountPoints)
     {
         var missing = Path.TrimEndingDirectorySeparator(Directory.Exists(root) ? folder : root);
         // Look again: another thread may have just created it.
-        if (_seen.ContainsKey(missing) && !Directory.Exists(missing))
-            throw new IOException($"The folder {missing} has vanished, or cannot be accessed. If it is on a share, "
-                + "mount that again. If it was deleted or replaced, create the folder, or restart this node.");
+        if (!_seen.ContainsKey(missing) || Directory.Exists(missing)) return;
+        // All of them: an operator who creates only the store's folder would leave it looking like a mount point.
+        var gone = _seen.Keys.Where(known => !Directory.Exists(known)).Order(StringComparer.Ordinal);
+        throw new IOException($"The folder {missing} has vanished, or cannot be accessed. If it is on a share, mount "
+            + $"that again. If it was deleted or replaced, restart this node, or create {string.Join(" and ", gone)}.");
     }
 
     /// <exception cref="IOException">The store was on a mount that is gone.</exception>

@@ -49,6 +49,20 @@ public sealed class FolderStoreTests : IDisposable
         await store.Write("archive/1", _ => Task.CompletedTask, default);
     }
 
+    [Fact]
+    public async Task The_error_for_a_deleted_store_names_every_folder_to_create()
+    {
+        var (store, archive) = (Store, _folder.CreateSubdirectory("archive"));
+        await BackupName.List(store, "", default);
+        _folder.Delete(recursive: true);
+
+        var refused = await Record.ExceptionAsync(() => store.Write("archive/1", _ => Task.CompletedTask, default));
+        archive.Create();
+
+        refused.ShouldBeOfType<IOException>().Message.ShouldEndWith($"create {_folder} and {archive.FullName}.");
+        await store.Write("archive/1", _ => Task.CompletedTask, default);
+    }
+
     /// <summary>Nodes that stop together upload the same entries.</summary>
     [Fact]
     public async Task Two_writers_of_one_name_do_not_disturb_each_other()

@@ -29,6 +29,7 @@ internal sealed record CertificateExpiry(string Subject, DateTimeOffset At, bool
             ? ($"The certificate authority (CA) {SettingText.Of(Subject)} of {own}", "Rotate the CA (docs/security.md)")
             : (own, "Replace it, key first");
         var when = now > At ? "has expired"
+            : (At - now).TotalDays < 2 ? $"expires in {Phrase.Time(At - now)},"
             : string.Create(CultureInfo.InvariantCulture, $"expires in {(At - now).TotalDays:0.#} days,");
         return new($"{what} {At:O} {now > At}", $"{what} {when} at {At:u}. From then on, every peer refuses new "
             + $"connections of this system, and it cannot restart. {remedy}: the files are read without a restart.");
