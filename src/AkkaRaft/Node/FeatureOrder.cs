@@ -16,6 +16,8 @@ internal static class FeatureOrder
         OrderConstraint.Between<PendingWrites, ApplyDriver>(nameof(INodeFeature.OnApplied),
             "Clients get their results before the core's step. That step may end the leadership, and every write that "
             + "is unanswered by then ends with an unknown outcome."),
+        OrderConstraint.Between<GroupUpgrades, ApplyDriver>(nameof(INodeFeature.OnApplied),
+            "It adopts the batch's agreement and format before the core's step, whose effects may depend on them."),
         OrderConstraint.First<ApplyDriver>(nameof(INodeFeature.OnApplied),
             "It steps the core, so the other features see the new applied index.",
             typeof(GroupUpgrades), typeof(PendingWrites)),
@@ -26,7 +28,7 @@ internal static class FeatureOrder
         .. DeterministicReplica.Order,
         OrderConstraint.Between<MachineHealth, MachineOutput>(nameof(INodeFeature.AfterMessage),
             "Safety: the core must know that the state is suspect before output of that state is released. Otherwise "
-            + "the new applied index could let a linearizable read pass."),
+            + "PendingReads would send an answer from that state."),
         .. new[]
         {
             typeof(ArchiveFeed), typeof(FragmentFeed), typeof(StateChecks), typeof(NodeActions), typeof(BuildHandover),

@@ -6,8 +6,8 @@ namespace AkkaRaft;
 /// <summary>Describes the log entry of the command that a handler runs for.</summary>
 /// <remarks>
 /// In a <see cref="TransactionalStateMachine"/> it is the entry that this run will become. If the handler has to run
-/// again, for example after a failover, the new run gets other values. In a deterministic machine the entry is already
-/// committed, so the values are equal on every node and at every replay.
+/// again, for example after a failover, the new run may get other values. In a deterministic machine the entry is
+/// already committed, so the values are equal on every node and at every replay.
 /// </remarks>
 /// <param name="Index">The entry's log index. It grows with every command, but not always by one.</param>
 /// <param name="Term">The term of the leader that appends it.</param>

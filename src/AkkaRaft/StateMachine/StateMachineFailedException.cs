@@ -7,7 +7,8 @@ namespace AkkaRaft;
 /// <remarks>
 /// In any machine the cause may be a <c>Version</c> step that threw, or a build that does not fit the group's data. In
 /// a deterministic machine it may also be a command that has no handler or cannot be read, or a handler that threw and
-/// cannot be rolled back. A transactional machine's handler never causes it: there only the command fails.
+/// cannot be rolled back. If a transactional handler throws, only its command fails, unless it has exhausted the node's
+/// memory.
 /// </remarks>
 public sealed class StateMachineFailedException : RaftException
 {

@@ -115,7 +115,7 @@ public class CommandFailedException : RaftException
     /// <summary>The full name of what the handler threw, such as <c>System.InvalidOperationException</c>.</summary>
     public string ExceptionType { get; }
 
-    /// <summary>Its message, truncated to 500 characters. The nodes log the stack trace.</summary>
+    /// <summary>Its message, truncated to 500 characters. A node that ran the handler logs the stack trace.</summary>
     public string ExceptionMessage { get; }
 
     internal static CommandFailedException Of(CommandFailure failure, LogIndex index, Exception? cause = null) =>

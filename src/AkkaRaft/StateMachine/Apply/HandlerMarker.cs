@@ -174,8 +174,9 @@ internal sealed class HandlerMarker : IDisposable
         + "stack, exhausts the memory, hangs or exits the process. No data is lost. " + work switch
         {
             MachineWork.Command or MachineWork.Entry => "Every node runs this entry again at each start: deploy a "
-                + "build that completes it, or refuses the command by its result. akkaraft log DIR --from "
-                + $"{number} --to {number} prints the entry.",
+                + "build that completes it"
+                + (work == MachineWork.Command ? ", or refuses the command by its result" : "")
+                + $". akkaraft log DIR --from {number} --to {number} prints the entry.",
             MachineWork.Transaction => "That run changed nothing. Once two leaders have ended in it, its command "
                 + "fails or its timer is held, and the group continues.",
             _ => "Deploy a build that fixes it.",

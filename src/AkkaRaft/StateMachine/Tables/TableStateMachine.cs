@@ -49,7 +49,8 @@ public abstract class TableStateMachine : RaftStateMachine
     /// <summary>Declares a single value.</summary>
     /// <typeparam name="T">Any type that a command could have.</typeparam>
     /// <param name="name">The name under which it is stored.</param>
-    /// <param name="initial">The value until the first write: a constant, the same in every build.</param>
+    /// <param name="initial">The value until the first write: a constant. Unless the machine is transactional, it must
+    /// be the same in every build.</param>
     /// <exception cref="ArgumentException">The name is in use.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected Cell<T> Cell<T>(string name, T initial = default!) =>

@@ -13,7 +13,10 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
 {
     readonly Queue<(Proposal Proposal, PendingRequest Request, long Bytes)> _admitted = [];
     readonly List<Proposal> _batch = [];
+
+    // Always empty in a transactional group, where a command waits for its evaluation instead.
     readonly ApplyWindow _window = new();
+
     readonly Throttle _cleanups = new(TimeSpan.FromMilliseconds(100));
     readonly Dictionary<long, PendingRequest> _unappended = replies.NewBacklog<long>();
 

@@ -41,6 +41,10 @@ internal sealed class DeterministicReplica
         OrderConstraint.Between<FailureConfirmations, MachineHealth>(nameof(INodeFeature.AfterMessage),
             "Safety: a failure that is not confirmed puts the replica in doubt. The core must learn that from the "
             + "same message, before the output behind the failure is released."),
+        OrderConstraint.Between<FailureConfirmations, CommandFailures>(nameof(INodeFeature.AfterMessage),
+            "A failure that has just been accepted gets its record without waiting for another message."),
+        OrderConstraint.Between<MachineOutput, CommandFailures>(nameof(INodeFeature.AfterMessage),
+            "The released batch decides whether a record is proposed now, or waits for the next commands."),
     ];
 
     // The features, for their registration.
