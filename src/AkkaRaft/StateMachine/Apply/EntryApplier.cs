@@ -106,7 +106,7 @@ internal sealed class EntryApplier(
                 output.Orders = output.Orders.Add((entry.Id, selected));
                 if (!order.Drops) output.ResumedAt = entry.Index;
                 break;
-            // A transactional group has none of the following: a firing or a delivery is the cause of a transaction.
+            // Only a deterministic group appends the following. A transaction contains its firing or delivery.
             case TimerFired or DeliveryEnded:
                 commands.ApplyAction(entry, hasFailed: committed.Recorded is not null, output);
                 break;
