@@ -79,6 +79,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
 
     public override T Read(ref Utf8JsonReader reader, JsonInput input)
     {
+        input.MayBeConverted |= reader.TokenType == JsonTokenType.Number;
         if (reader.TokenType == JsonTokenType.Number)
             return (T)Enum.ToObject(typeof(T), _number.ReadObject(ref reader, input)!);
         if (reader.TokenType != JsonTokenType.String) throw new TypeMismatchException(ref reader, typeof(T));

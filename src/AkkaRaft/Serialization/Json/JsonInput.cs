@@ -25,6 +25,18 @@ internal sealed class JsonInput
     /// <inheritdoc cref="DecodedPayload.Defaulted" />
     public List<UnknownMember>? Defaulted { get; set; }
 
+    /// <summary>
+    /// A value may have been written for another type of member, and would then get other bytes. For example, a set
+    /// sorts what was stored as a list. The names of the members do not show such a change.
+    /// </summary>
+    public bool MayBeConverted { get; set; }
+
+    /// <summary>Collects all objects, if the caller wants to keep their unknown members.</summary>
+    public List<DecodedObject>? Objects { get; private set; }
+
+    /// <summary>The JSON that is being read.</summary>
+    public ReadOnlyMemory<byte> Bytes { get; private set; }
+
     public PayloadTypes Types { get; private set; } = null!;
 
     /// <summary>
@@ -43,7 +55,7 @@ internal sealed class JsonInput
     public IdentityReader? Identities { get; private set; }
 
     public static DecodedPayload Read(JsonForm form, Type type, ReadOnlyMemory<byte> bytes, PayloadTypes types,
-        bool isExtended, bool isState)
+        bool isExtended, bool isState, List<DecodedObject>? objects)
     {
         if (bytes.IsEmpty) throw new SerializationException("there are no bytes");
         if (isExtended) bytes = PackedJson.Unpack(bytes);
@@ -54,14 +66,20 @@ internal sealed class JsonInput
         _spare = null;
         (input.Types, input.IsOfOtherVersion, input.Unknown, input.Identities) = (types, false, null, identities);
         (input.RunsCallbacks, input.IsState, input.Defaulted) = (isExtended, isState, null);
+        (input.MayBeConverted, input.Objects, input.Bytes) = (false, objects, bytes);
         var read = input.ReadExact(ref reader, form, type);
         identities?.Finish();
-        (input.Types, input.Identities) = (null!, null);
+        (input.Types, input.Identities, input.Objects, input.Bytes) = (null!, null, null, default);
         _spare = input;
         if (reader.BytesConsumed != bytes.Length) throw new SerializationException("there are bytes after the object");
         return new DecodedPayload(
             read ?? throw new SerializationException("there is no object in the bytes"), input.IsOfOtherVersion,
-            input.Unknown) { Defaulted = input.Defaulted };
+            input.Unknown)
+        {
+            Defaulted = input.Defaulted,
+            // Converters and callbacks are the application's code, which may do anything.
+            IsVerbatim = !isExtended && !input.MayBeConverted,
+        };
     }
 
     /// <summary>Creates a reader that is positioned at the first token.</summary>

@@ -39,6 +39,9 @@ internal sealed class JsonOutput : IBufferWriter<byte>
     /// <inheritdoc cref="JsonWriting.IsLossless" />
     public bool IsLossless => _writing.IsLossless;
 
+    /// <inheritdoc cref="JsonWriting.ExtraOf" />
+    public Func<object, ExtraMembers?>? ExtraOf => _writing.ExtraOf;
+
     public IdentityWriter? Identities => _writing.Identities;
 
     /// <summary>

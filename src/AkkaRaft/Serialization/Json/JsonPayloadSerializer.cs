@@ -66,13 +66,14 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest).Value;
 
-    public DecodedPayload Read(ReadOnlyMemory<byte> bytes, string manifest, bool isState = false)
+    public DecodedPayload Read(ReadOnlyMemory<byte> bytes, string manifest, bool isState = false,
+        List<DecodedObject>? objects = null)
     {
         var types = _types.Value;
         var name = ExtendedJson.Unmarked(manifest);
         var type = types.Data.Find(name) ?? throw UnknownType(types, name);
         var read = JsonInput.Read(
-            Forms(types).Exact(type), type, bytes, types, ExtendedJson.IsMarked(manifest), isState);
+            Forms(types).Exact(type), type, bytes, types, ExtendedJson.IsMarked(manifest), isState, objects);
         return name == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };
     }
 

@@ -20,6 +20,9 @@ internal readonly record struct JsonWriting(PayloadTypes Types, PayloadFormat Fo
     /// <summary>A sequence with members of its own is rejected, instead of being written as a list.</summary>
     public bool IsLossless { get; init; }
 
+    /// <summary>Is called for each object of a class, and gives the unknown members to write with it.</summary>
+    public Func<object, ExtraMembers?>? ExtraOf { get; init; }
+
     /// <summary>Tracks shared objects; null if an object that is reachable twice is written twice.</summary>
     public IdentityWriter? Identities { get; init; }
 }

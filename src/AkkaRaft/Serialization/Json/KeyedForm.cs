@@ -27,6 +27,9 @@ internal sealed class KeyedForm<TCollection, T>(
     bool isOrdered = true) : JsonForm<TCollection>
     where TCollection : class, IReadOnlyCollection<T>
 {
+    readonly bool _keepsOrder =
+        typeof(TCollection) == typeof(HashSet<T>) || typeof(TCollection).Definition() == typeof(Dictionary<,>);
+
     public override void Write(JsonOutput output, TCollection value)
     {
         var codes = output.IsCanonical ? new ComparerCodes(Comparers.Default) : comparers(value);
@@ -44,6 +47,7 @@ internal sealed class KeyedForm<TCollection, T>(
 
     public override TCollection Read(ref Utf8JsonReader reader, JsonInput input)
     {
+        input.MayBeConverted |= !_keepsOrder || reader.TokenType != JsonTokenType.StartArray;
         var wrapped = Wrapped.Open(ref reader, typeof(TCollection));
         var elements = JsonArrays.Read(ref reader, input, element, typeof(TCollection));
         wrapped.Close(ref reader, typeof(TCollection));

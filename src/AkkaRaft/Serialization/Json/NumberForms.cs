@@ -28,6 +28,7 @@ internal sealed class IntegerForm<T> : JsonForm<T> where T : IBinaryInteger<T>
                 return value;
             }
 
+            input.MayBeConverted = true;
             if (IsIntegralDecimal(ref reader, out var integral)) return integral;
         }
 
@@ -77,19 +78,22 @@ internal sealed class FloatForm<T>(int safeDigits) : JsonForm<T> where T : struc
         if ((isNumber || reader.TokenType == JsonTokenType.String)
             && T.TryParse(reader.ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
             && T.IsFinite(value) == isNumber
-            && (!isNumber || IsExact(reader.ValueSpan, value))) return value;
+            && (!isNumber || IsExact(reader.ValueSpan, value, input))) return value;
         throw new TypeMismatchException(ref reader, typeof(T));
     }
 
-    bool IsExact(ReadOnlySpan<byte> text, T value)
+    bool IsExact(ReadOnlySpan<byte> text, T value, JsonInput input)
     {
+        // Only a decimal is written as 1.50 or as 0.00001.
+        input.MayBeConverted |= (text[^1] == '0' && text.Contains((byte)'.')) || text.IndexOf(".0000"u8) >= 0;
         if (text.Length <= safeDigits) return true;
         Span<byte> again = stackalloc byte[MaxTextLength];
         value.TryFormat(again, out var length, default, CultureInfo.InvariantCulture);
-        return text.SequenceEqual(again[..length])
-            || (T.IsInteger(value)
-                && BigInteger.TryParse(Encoding.ASCII.GetString(text), CultureInfo.InvariantCulture, out var integer)
-                && integer == BigInteger.CreateChecked(value));
+        if (text.SequenceEqual(again[..length])) return true;
+        input.MayBeConverted = true;
+        return T.IsInteger(value)
+            && BigInteger.TryParse(Encoding.ASCII.GetString(text), CultureInfo.InvariantCulture, out var integer)
+            && integer == BigInteger.CreateChecked(value);
     }
 }
 
@@ -117,7 +121,7 @@ internal sealed class DecimalForm : JsonForm<decimal>
     public override decimal Read(ref Utf8JsonReader reader, JsonInput input) =>
         reader.TokenType == JsonTokenType.Number
         && reader.TryGetDecimal(out var value)
-        && IsExact(reader.ValueSpan, value)
+        && IsExact(reader.ValueSpan, value, input)
             ? value
             : throw new TypeMismatchException(ref reader, typeof(decimal));
 
@@ -129,9 +133,14 @@ internal sealed class DecimalForm : JsonForm<decimal>
     }
 
     // Parsing rounds a text that is too long.
-    static bool IsExact(ReadOnlySpan<byte> text, decimal value)
+    static bool IsExact(ReadOnlySpan<byte> text, decimal value, JsonInput input)
     {
-        if (text.ContainsAny("eE"u8)) return double.Parse(text, CultureInfo.InvariantCulture) == (double)value;
+        if (text.ContainsAny("eE"u8))
+        {
+            input.MayBeConverted = true;
+            return double.Parse(text, CultureInfo.InvariantCulture) == (double)value;
+        }
+
         if (text.Length <= SafeDigits) return true;
         Span<byte> again = stackalloc byte[MaxTextLength];
         value.TryFormat(again, out var length, default, CultureInfo.InvariantCulture);

@@ -28,6 +28,8 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
 
     CommonMembersWriter<T>? _commonMembers;
 
+    string? _ownNames;
+
     FieldForm<T>[] Fields => _fields ??= [.. contract.Members.Select(member => FieldForm<T>.Of(member.Field, forms))];
 
     // Versions of a type that differ only in the order of their members have the same contract.
@@ -61,6 +63,10 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
             _commonMembers ??= new CommonMembersWriter<T>(contract, Fields);
             _commonMembers.Write(output, ref value, readers.ShapeOf(typeof(T), output.Types.Contracts));
         }
+        else if (!typeof(T).IsValueType && output.ExtraOf?.Invoke(value!) is { } extra)
+        {
+            WriteWith(extra, output, value);
+        }
         else
         {
             output.WriteNames(_names);
@@ -69,6 +75,15 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
 
         output.Writer.WriteEndArray();
         output.Leave();
+    }
+
+    void WriteWith(ExtraMembers extra, JsonOutput output, T value)
+    {
+        if (extra.IsExtended) output.Extend(typeof(T));
+        _ownNames ??= Fields.Length == 0 ? "" : StoredMember.NamesOf(contract, forms) + StoredMember.Separator;
+        output.WriteNames(JsonEncodedText.Encode(_ownNames + extra.Names, JavaScriptEncoder.UnsafeRelaxedJsonEscaping));
+        foreach (var field in Fields) field.Write(output, ref value);
+        output.Writer.WriteRawValue(extra.Values, skipInputValidation: true);
     }
 
     public override T Read(ref Utf8JsonReader reader, JsonInput input)
@@ -83,7 +98,11 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         var others = reader.ValueSpan.SequenceEqual(_names.EncodedUtf8Bytes) ? null : reader.GetString();
         if (!reader.Read() || reader.TokenType != JsonTokenType.EndArray)
             throw new TypeMismatchException(ref reader, typeof(T));
-        var value = others is null ? ReadThisVersion(ref reader, input) : ReadOther(ref reader, input, others);
+        ExtraMembers? extra = null;
+        var value = others is null
+            ? ReadThisVersion(ref reader, input)
+            : ReadOther(ref reader, input, others, ref extra);
+        input.Objects?.Add(new DecodedObject(value!, extra));
         if (reader.TokenType != JsonTokenType.EndArray) throw new TypeMismatchException(ref reader, typeof(T));
         input.Leave();
         return SerializationCallbacks.Run(CallbacksFor(input)?.Deserialized, value);
@@ -116,7 +135,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         return value;
     }
 
-    T ReadOther(ref Utf8JsonReader reader, JsonInput input, string names)
+    T ReadOther(ref Utf8JsonReader reader, JsonInput input, string names, ref ExtraMembers? extra)
     {
         var version = Find(names);
         input.IsOfOtherVersion = true;
@@ -129,13 +148,8 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
             reader.Read();
             if (index < 0)
             {
-                if (version.IsNew(i))
-                {
-                    (version.Members[i].HasNonDefaultValue(ref reader) ? input.Unknown ??= [] : input.Defaulted ??= [])
-                        .Add(new UnknownMember(TypeNames.Of(typeof(T)), version.Members[i].Name));
-                }
-
-                reader.Skip();
+                if (!version.IsNew(i)) reader.Skip();
+                else if (ReadUnknown(ref reader, input, version, i) is { } member) extra = extra?.And(member) ?? member;
                 continue;
             }
 
@@ -155,6 +169,17 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         reader.Read();
         var made = contract.Make(values, given, CallbacksFor(input)?.Deserializing);
         return (T)(announced is null ? made : contract.Copy(made, announced));
+    }
+
+    /// <returns>Null unless the caller collects the objects.</returns>
+    static ExtraMembers? ReadUnknown(ref Utf8JsonReader reader, JsonInput input, OtherVersion version, int index)
+    {
+        (version.Members[index].HasNonDefaultValue(ref reader) ? input.Unknown ??= [] : input.Defaulted ??= [])
+            .Add(new UnknownMember(TypeNames.Of(typeof(T)), version.Members[index].Name));
+        var start = (int)reader.TokenStartIndex;
+        reader.Skip();
+        return input.Objects is null ? null : new ExtraMembers(typeof(T), version.StoredNames[index],
+            Encoding.UTF8.GetString(input.Bytes.Span[start..(int)reader.BytesConsumed]), input.RunsCallbacks);
     }
 
     // Members may refer to a shared object before its constructor can run, so an empty instance is registered first.

@@ -10,11 +10,15 @@ internal sealed class OtherVersion
         var stored = StoredMember.Parse(names);
         var storedNames = stored.Select(member => member.Name).ToHashSet();
         Members = [.. stored.Select(member => member with { Name = LocalName(contract, member, storedNames) })];
+        StoredNames = names.Split(StoredMember.Separator);
         Indexes = contract.Match([.. Members.Select(member => member.Name)]);
         _isNew = [.. Members.Select(member => !contract.Knows(member.Name))];
     }
 
     public StoredMember[] Members { get; }
+
+    /// <summary>Each member's name as it was stored, with its former names and its default.</summary>
+    public string[] StoredNames { get; }
 
     /// <summary>For each stored member, its index in the current type, or -1 if the type lacks it.</summary>
     public int[] Indexes { get; }

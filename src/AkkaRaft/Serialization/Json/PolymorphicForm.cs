@@ -102,7 +102,12 @@ internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T
         if (name is [Wrapped.ComparerPrefix or Wrapped.StandInPrefix, ..] or IdentityReader.Reference) return null;
         var type = CollectionNames.Find(name, typeof(T)) ?? input.Types.Data.Find(name)
             ?? throw input.Types.Data.Unknown(name);
-        if (type.IsAssignableTo(typeof(T))) return type;
+        if (type.IsAssignableTo(typeof(T)))
+        {
+            input.MayBeConverted |= type == _default || _others.GetOrAdd(type, Other).Name.Value != name;
+            return type;
+        }
+
         if (_isCollection && _default is not null) return null;
         throw new SerializationException($"the data has a \"{type}\" where a \"{typeof(T)}\" is wanted");
     }

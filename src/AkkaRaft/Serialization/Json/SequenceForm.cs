@@ -27,6 +27,8 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
 
         // It was a shared list in the version that wrote it.
         if (input.IsAtReference(ref reader)) return (TSequence)input.ReadExact(ref reader, this, typeof(TSequence))!;
+        input.MayBeConverted |=
+            reader.TokenType != (typeof(T) == typeof(byte) ? JsonTokenType.String : JsonTokenType.StartArray);
         var wrapped = Wrapped.Open(ref reader, typeof(TSequence));
         var value = build(ReadElements(ref reader, input));
         wrapped.Close(ref reader, typeof(TSequence));

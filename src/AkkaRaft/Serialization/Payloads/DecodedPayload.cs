@@ -11,6 +11,9 @@ internal readonly record struct DecodedPayload(object Value, bool IsOfOtherVersi
     /// <summary>Further such members, whose value is what their writer gives as the default.</summary>
     public IReadOnlyList<UnknownMember>? Defaulted { get; init; }
 
+    /// <summary>Whether it is known that the value, while it is unchanged, is written as the same bytes.</summary>
+    public bool IsVerbatim { get => field && !IsOfOtherVersion; init; }
+
     /// <summary>
     /// Counts those as unknown too. A writer cannot always tell its default: a constructor may derive it from other
     /// members. A stored value that lost such a member would come back changed.

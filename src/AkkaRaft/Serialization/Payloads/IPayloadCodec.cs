@@ -30,7 +30,8 @@ internal interface IPayloadCodec
     /// <remarks>With <paramref name="borrows"/>, the bytes may be the application's own array, and the caller must copy
     /// them at once.</remarks>
     /// <exception cref="PayloadUnwritableException">As above.</exception>
-    Payload EncodeStored(object value, int format, bool borrows) => Encode(value, format);
+    Payload EncodeStored(object value, int format, bool borrows, Func<object, ExtraMembers?>? extraOf = null) =>
+        Encode(value, format);
 
     /// <summary>Whether the value is a <c>byte[]</c> that is its own payload.</summary>
     bool PassesThrough(object value) => false;
@@ -110,4 +111,7 @@ internal interface IPayloadCodec
 
     /// <summary>Like <see cref="InspectStored"/>, for a table of this type (see <see cref="RenamedRows"/>).</summary>
     DecodedPayload InspectRow(Payload payload, Type declared) => InspectStored(payload);
+
+    /// <summary>Like <see cref="InspectStored"/>, and adds each object of a row to the list.</summary>
+    DecodedPayload InspectObjects(Payload payload, List<DecodedObject> objects) => InspectStored(payload);
 }

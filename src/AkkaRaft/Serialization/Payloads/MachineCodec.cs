@@ -95,8 +95,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public Payload EncodeAnswer(object value, int format) => _process.EncodeAnswer(value, format);
 
-    public Payload EncodeStored(object value, int format, bool borrows) =>
-        _process.EncodeStored(value, format, borrows);
+    public Payload EncodeStored(object value, int format, bool borrows, Func<object, ExtraMembers?>? extraOf = null) =>
+        _process.EncodeStored(value, format, borrows, extraOf);
 
     public bool PassesThrough(object value) => _process.PassesThrough(value);
 
@@ -110,6 +110,9 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     public DecodedPayload InspectStored(Payload payload) => _process.Inspect(payload).AsStored();
 
     public DecodedPayload InspectRow(Payload payload, Type declared) => _process.InspectRow(payload, declared);
+
+    public DecodedPayload InspectObjects(Payload payload, List<DecodedObject> objects) =>
+        _process.InspectObjects(payload, objects);
 
     public object DecodeState(Payload payload) => _process.DecodeState(payload);
 

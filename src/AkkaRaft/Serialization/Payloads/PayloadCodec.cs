@@ -56,8 +56,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public Payload EncodeAnswer(object value, int format) =>
         Write(value, new(format), readers: null, use: PayloadUse.Answer);
 
-    public Payload EncodeStored(object value, int format, bool borrows) =>
-        Write(value, new(format), readers: null, use: borrows ? PayloadUse.Borrowed : PayloadUse.Kept, isStored: true);
+    public Payload EncodeStored(object value, int format, bool borrows, Func<object, ExtraMembers?>? extraOf = null) =>
+        Write(value, new(format), readers: null, use: borrows ? PayloadUse.Borrowed : PayloadUse.Kept, isStored: true,
+            extraOf: extraOf);
 
     public bool PassesThrough(object value) => value.GetType() == typeof(byte[]) && _plainBytesId.Value is not null;
 
@@ -73,7 +74,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     }
 
     Payload Write(object value, PayloadFormat format, Capabilities? readers, bool keepsIdentity = false,
-        PayloadUse use = PayloadUse.Kept, bool isStored = false)
+        PayloadUse use = PayloadUse.Kept, bool isStored = false, Func<object, ExtraMembers?>? extraOf = null)
     {
         ArgumentNullException.ThrowIfNull(value);
         if (readers is null && PassesThrough(value) && _plainBytesId.Value is { } id
@@ -93,7 +94,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             if (serializer == _json)
             {
                 var writing = new JsonWriting(types, format)
-                    { Readers = others, IsLossless = isStored && format.IsLossless };
+                    { Readers = others, IsLossless = isStored && format.IsLossless, ExtraOf = extraOf };
                 return keepsIdentity ? _json.WriteGraph(value, writing) : _json.Write(value, writing);
             }
 
@@ -241,14 +242,17 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public DecodedPayload InspectRow(Payload payload, Type declared) =>
         RenamedRows.TryRead(payload, declared, types) ?? Inspect(payload).AsStored();
 
-    DecodedPayload Inspect(Payload payload, bool isState)
+    public DecodedPayload InspectObjects(Payload payload, List<DecodedObject> objects) =>
+        Inspect(payload, isState: false, objects).AsStored();
+
+    DecodedPayload Inspect(Payload payload, bool isState, List<DecodedObject>? objects = null)
     {
         try
         {
             // Check this first: a serializer could interpret four corrupt bytes as a huge length.
             if (!payload.IsIntact)
                 throw new SerializationException("the bytes are corrupt: their checksum does not match");
-            return Read(payload, isState);
+            return Read(payload, isState, objects);
         }
         catch (Exception e)
         {
@@ -259,10 +263,10 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
     }
 
-    DecodedPayload Read(Payload payload, bool isState)
+    DecodedPayload Read(Payload payload, bool isState, List<DecodedObject>? objects)
     {
         if (payload.SerializerId == JsonPayloadSerializer.Id)
-            return _json.Read(payload.Bytes, payload.Manifest, isState);
+            return _json.Read(payload.Bytes, payload.Manifest, isState, objects);
         if (payload.SerializerId == _plainBytesId.Value) return new(payload.Bytes.ToArray());
         if (payload.SerializerId == HyperionPayloadSerializer.Id)
         {

@@ -18,18 +18,19 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
 
     /// <param name="value">Not null.</param>
     /// <param name="borrows">Whether the result may share the application's array; then copy it at once.</param>
+    /// <param name="extraOf">See <see cref="JsonWriting.ExtraOf"/>.</param>
     /// <exception cref="PayloadUnwritableException">The value is refused.</exception>
-    public Payload Write(object value, bool borrows)
+    public Payload Write(object value, bool borrows, Func<object, ExtraMembers?>? extraOf = null)
     {
         var format = Math.Max(state.Format, Formats.Tables);
         try
         {
-            // A version step that fails stops the node, so a limit would not help it.
-            if (scope.IsUpgrade) return Codec.EncodeStored(value, format, borrows);
+            // A version step has no limits.
+            if (scope.Transaction?.IsMigration ?? scope.IsUpgrade) return Codec.EncodeStored(value, format, borrows);
             using var limit = scope.Transaction is null
                 ? PayloadLimit.ForReplicas(state.Format)
                 : new PayloadLimit(TransactionScope.MaxBytes);
-            return Codec.EncodeStored(value, format, borrows);
+            return Codec.EncodeStored(value, format, borrows, extraOf);
         }
         catch (PayloadUnwritableException refused) when (PayloadLimit.HasCaused(refused))
         {

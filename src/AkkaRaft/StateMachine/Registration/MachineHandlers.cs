@@ -49,7 +49,7 @@ internal sealed class MachineHandlers(string kind)
         _handlers[type] = Insert(known, type, since, call);
         // Rows of a table are sent as a list.
         if (resultType is { IsGenericType: true } && resultType.GetGenericTypeDefinition() is var open
-            && (open == typeof(TableRange<,>) || open == typeof(Table<,>)))
+            && (open == typeof(TableRange<,>) || open == typeof(Table<,>) || open == typeof(TrackedTable<,>)))
             resultType = typeof(List<>).MakeGenericType(
                 typeof(KeyValuePair<,>).MakeGenericType(resultType.GenericTypeArguments));
         if (resultType is not null && !_resultTypes.Contains(resultType)) _resultTypes.Add(resultType);

@@ -9,19 +9,19 @@ namespace AkkaRaft;
 /// <c>Version</c> steps may write it.
 /// </summary>
 /// <remarks>
-/// Rows are held serialized, so a change is stored only when it is written back:
+/// Rows are held serialized. So unless this is a <see cref="TrackedTable{TKey, TValue}"/>, a change is stored only when
+/// it is written back:
 /// <c>orders[id] = orders[id] with { IsPaid = true }</c>. Within a command of a
 /// <see cref="TransactionalStateMachine"/>, a key always gives the same object; elsewhere each read gives a new one.
 /// A command keeps these objects for its first 64 MiB of rows, and fails if it reads a later row twice.
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>
-public sealed class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary<TKey, TValue>
+public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary<TKey, TValue>
     where TKey : notnull
 {
-    internal Table(TableStore store, StoredTable stored, KeyType keyType) : base(store, stored, keyType)
-    {
-    }
+    internal Table(TableStore store, StoredTable stored, KeyType keyType, bool tracks = true)
+        : base(store, stored, keyType) => Tracks = tracks;
 
     /// <summary>The number of rows.</summary>
     public int Count => checked((int)Stored.Rows.Count);
@@ -31,9 +31,8 @@ public sealed class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDic
     /// <exception cref="KeyNotFoundException">The key is read and has no row.</exception>
     public TValue this[TKey key]
     {
-        get => TryGetValue(key, out var value) ? value
-            : throw new KeyNotFoundException($"The table \"{Stored.Name}\" has no key {TextOf(key)}.");
-        set => Store.Put(Stored, KeyType.Encode(key), value);
+        get => TryGetValue(key, out var value) ? value : throw NotFound(key);
+        set => Store.Put(Stored, KeyType.Encode(key), value, Tracks);
     }
 
     /// <inheritdoc />
@@ -90,9 +89,12 @@ public sealed class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDic
     /// <summary>Removes all rows.</summary>
     public void Clear() => Store.Clear(Stored);
 
+    private protected KeyNotFoundException NotFound(TKey key) =>
+        new($"The table \"{Stored.Name}\" has no key {TextOf(key)}.");
+
     bool TryRead(Row row, [MaybeNullWhen(false)] out TValue value)
     {
-        value = row.Exists ? Store.Decode<TValue>(Stored, row) : default;
+        value = row.Exists ? Store.Decode<TValue>(Stored, row, Tracks) : default;
         return row.Exists;
     }
 

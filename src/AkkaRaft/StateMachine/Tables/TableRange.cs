@@ -31,7 +31,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
         _before = before is null || (wider._before is { } end && end.AsSpan().SequenceCompareTo(before) < 0)
             ? wider._before
             : before;
-        _isDescending = isDescending;
+        (_isDescending, Tracks) = (isDescending, wider.Tracks);
     }
 
     /// <summary>The keys, in order. No value is decoded.</summary>
@@ -45,6 +45,14 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     private protected StoredTable Stored { get => Store.Usable(field); }
 
     private protected KeyType KeyType { get; }
+
+    private protected bool Tracks { get; init; } = true;
+
+    /// <summary>
+    /// The same rows, as copies that the command does not keep. Changes to them are not stored, and they lack the
+    /// changes that were made to tracked objects. A scan gives the values of the moment at which it began.
+    /// </summary>
+    public TableRange<TKey, TValue> AsNoTracking() => new(this, null, null, _isDescending) { Tracks = false };
 
     /// <summary>The rows from one key (inclusive) to another (exclusive).</summary>
     /// <param name="from">The lowest key.</param>
@@ -121,7 +129,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    TValue ValueOf(Row row) => Store.DecodeScanned<TValue>(Stored, row);
+    TValue ValueOf(Row row) => Store.DecodeScanned<TValue>(Stored, row, Tracks);
 
     // Adds a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.
     static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);

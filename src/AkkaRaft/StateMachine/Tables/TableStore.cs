@@ -39,6 +39,10 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public StoredValues Values => _values ??= new StoredValues(Codec, scope, state);
 
+    public RowEncoder Encoder => field ??= new RowEncoder(this, Codec, scope, state);
+
+    public bool HasTrackedTables => _tables.Values.Any(table => table.IsTracked);
+
     IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
         "A table or cell was used before its state machine started. Use it in a handler.");
 
@@ -83,16 +87,30 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     }
 
     /// <summary>Decodes a row. Read-only bytes are shared, since no row ever changes.</summary>
-    public TValue Decode<TValue>(StoredTable table, Row row)
+    public TValue Decode<TValue>(StoredTable table, Row row, bool tracks = true)
     {
-        var transaction = scope.Transaction;
         if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
-        if (transaction?.Objects.Find(table, row) is { } known) return (TValue)known;
+        if (!tracks || scope.Transaction?.Objects is not { } objects) return (TValue)Read(table, row).Value!;
+        // Two threads could corrupt the identity map, and a change would be lost silently.
+        if (table.IsTracked && !scope.IsRunning && scope.Entry is not null)
+            throw new InvalidOperationException($"\"{table.Name}\" was read on another thread than its handler's, as "
+                + "in Parallel.ForEach, where changes cannot be tracked. Read the rows first, with ToList().");
+        var kept = objects.Find(table, row);
+        if (kept.Value is null) objects.Set(kept = Read(table, row));
+        return (TValue)kept.Value!;
+    }
+
+    /// <summary>Decodes a row into a new object.</summary>
+    public RowObject Read(StoredTable table, Row row)
+    {
         try
         {
-            if (!TryDecode(table.ValueOf(row), typeof(TValue), out var value)) throw Flattened(table, row);
-            transaction?.Objects.Set(table, row, value);
-            return (TValue)value!;
+            var (stored, type) = (table.ValueOf(row), table.ValueType!);
+            var read = IsSerialized(stored) ? scope.Transaction?.Read(Codec, table, row, stored) : null;
+            var value = read?.Value ?? Decode(stored, Codec, type);
+            return TryConvert(stored, type, ref value)
+                ? new RowObject(table, row, value, read?.IsVerbatim == true, IsOriginal: true)
+                : throw Flattened(table, row);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
@@ -106,24 +124,26 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// If the transaction has changed the row since then, either value can be wrong. A loop that shifts rows needs the
     /// old value, while a loop that writes the old value back loses an update.
     /// </remarks>
-    public TValue DecodeScanned<TValue>(StoredTable table, Row row) => scope.Transaction?.HasChanged(table, row) != true
-        ? Decode<TValue>(table, row)
+    public TValue DecodeScanned<TValue>(StoredTable table, Row row, bool tracks) =>
+        !tracks || scope.Transaction?.HasChanged(table, row) != true ? Decode<TValue>(table, row, tracks)
         : throw new InvalidOperationException($"A scan of \"{table.Name}\" has reached a row that the command has "
             + "changed since the scan began, so it is unclear which value is meant. For the old values, call ToList() "
             + "before the loop. For the new values, scan Keys, and read each row by its key. The row has the key "
             + $"{KeyText.Of(row.Key)}.");
 
     /// <summary>A copy of a cell's initial value, which stands for its row.</summary>
-    public object CopyOfInitial(StoredTable cell, object initial)
+    public object CopyOfInitial(StoredTable cell)
     {
         var row = Row.Of([], Row.NoValue, []);
-        var copy = scope.Transaction?.Objects.Find(cell, row)
-            ?? Values.ReadBack(Values.Write(initial, borrows: true), initial, cell.ValueType!);
-        scope.Transaction?.Objects.Set(cell, row, copy);
+        var copy = scope.Transaction?.Objects.Find(cell, row).Value ?? NewInitial(cell);
+        scope.Transaction?.Objects.Set(new RowObject(cell, row, copy));
         return copy;
     }
 
-    public void Put<TValue>(StoredTable table, ReadOnlySpan<byte> key, TValue value)
+    public object NewInitial(StoredTable cell) =>
+        Values.ReadBack(Values.Write(cell.Initial!, borrows: true), cell.Initial!, cell.ValueType!);
+
+    public void Put<TValue>(StoredTable table, ReadOnlySpan<byte> key, TValue value, bool tracks = true)
     {
         RequireWriter(table);
         // Serializing runs lazy sequences, whose lookups would reuse the key's buffer.
@@ -131,9 +151,24 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         key.CopyTo(ownKey);
         var row = typeof(TValue) == typeof(ReadOnlyMemory<byte>)
             ? table.RowOf(ownKey, ValueForm.Bytes, ((ReadOnlyMemory<byte>)(object)value!).Span)
-            : table.RowOf(ownKey, value is null ? null : Encode(table, value));
-        if (table.HasMutableValues) scope.Transaction?.Objects.Set(table, row, value);
+            : Encoder.RowOf(table, ownKey, value);
+        if (table.HasMutableValues)
+            scope.Transaction?.Objects.Set(new RowObject(table, row, value, IsVerbatim: true), tracks);
         Write(new StateWrite(Proto.WriteKind.Put, row) { Table = table });
+    }
+
+    /// <summary>Stores the tracked objects that the transaction has changed. They stay tracked.</summary>
+    public void StoreChanges()
+    {
+        if (scope.Transaction is not { Objects: var objects } transaction) return;
+        // The count may grow, because a lazy member can read further rows while it is serialized.
+        for (var i = 0; i < objects.Count; i++)
+        {
+            if (objects.At(i) is not { Table.IsTracked: true } tracked || transaction.HasRemoved(tracked)
+                || Encoder.ChangeOf(tracked) is not { Exists: true } row) continue;
+            objects.SetAt(i, tracked with { Row = row, IsVerbatim = true });
+            Write(new StateWrite(Proto.WriteKind.Put, row) { Table = tracked.Table });
+        }
     }
 
     /// <returns>The removed row, or the default.</returns>
@@ -314,7 +349,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         try
         {
             var stored = table.ValueOf(row);
-            TryDecode(stored, type, out _);
+            var value = Decode(stored, Codec, type);
+            TryConvert(stored, type, ref value);
             if (state.IsTransactional && IsSerialized(stored) && Codec.InspectRow(stored, type).Unknown is { } members)
                 RestoredGap ??= BuildGap.Of(members);
         }
@@ -326,22 +362,6 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         }
     }
 
-    Payload Encode(StoredTable table, object value)
-    {
-        var stored = RenamedRows.Marked(Values.Write(value, borrows: true), value, table.ValueType!, state.Format);
-        if (!Values.MustReadBackRow(stored, value)) return stored;
-        try
-        {
-            Values.ReadBack(stored, value, table.ValueType!);
-            return stored;
-        }
-        catch (PayloadUnreadableException cause)
-        {
-            throw new ArgumentException($"The value for \"{table.Name}\" was not stored, because it could not be read "
-                + $"back: {QuotedError.WithoutOutcome(cause.Message)}", cause);
-        }
-    }
-
     static bool IsSerialized([NotNullWhen(true)] Payload? stored) =>
         stored is not null && ValueForm.Of(stored) != ValueForm.Bytes;
 
@@ -349,11 +369,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         IsSerialized(stored) ? codec.InspectRow(stored, type).Value : stored?.Bytes.ToArray();
 
     /// <returns>False for a value that is also a sequence, of which log format 5 stored only the elements.</returns>
-    bool TryDecode(Payload? stored, Type type, out object? value)
+    bool TryConvert(Payload? stored, Type type, ref object? value)
     {
-        value = scope.Transaction is { } transaction && IsSerialized(stored)
-            ? transaction.Read(Codec.InspectRow(stored, type))
-            : Decode(stored, Codec, type);
         if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) value = new ReadOnlyMemory<byte>(bytes);
         if (type.IsInstanceOfType(value) || (value is null && ContractMember.CanBeNull(type))) return true;
         value = value is not null && FlattenedValues.Includes(stored!, value, type)

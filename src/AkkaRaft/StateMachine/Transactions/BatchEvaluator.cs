@@ -51,6 +51,7 @@ internal sealed class BatchEvaluator
         {
             _start.Observer?.EvaluationBegins();
             var output = Run(batch, bytes: batch.Unapplied.Sum(Stage) / ReplacedPerByte);
+            output.Warnings = _commands.Warnings.Take();
             _tables.Undo.RollBackTo(0);
             _overlay.Clear();
             _commands.Reset();

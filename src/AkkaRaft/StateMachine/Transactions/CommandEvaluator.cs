@@ -40,6 +40,8 @@ internal sealed class CommandEvaluator(
 
     public long ReplacedBytes => _transaction.ReplacedBytes;
 
+    public RowWarnings Warnings { get; } = new(machine.Tables!, scope);
+
     /// <summary>Forgets the last run, without a rollback.</summary>
     public void Reset() => _transaction.Reset();
 
@@ -64,6 +66,7 @@ internal sealed class CommandEvaluator(
 
         start.Activity.Prepare(type, state.Applied);
         scope.Transaction = _transaction;
+        _transaction.Kept.IsEnabled = !rules.DropsUnknownMembers;
         try
         {
             Run(entry, candidate, run, rules, ref outcome);
@@ -125,6 +128,8 @@ internal sealed class CommandEvaluator(
         start.Observer?.HandlerEvaluated(entry);
         scope.End();
         if (result is not null) outcome = outcome with { Result = Encode(result) };
+        _tables.StoreChanges();
+        Warnings.FindDroppedChanges(outcome.Type, _transaction);
     }
 
     Func<object, object?>? HandlerOf(object command, Proposal proposal)
@@ -170,10 +175,15 @@ internal sealed class CommandEvaluator(
             : outcome;
     }
 
-    BuildGap? DroppedMembers(EvaluationRules rules) => _transaction.Unknown.Count == 0 ? null
-        : BuildGap.Of(_transaction.Unknown) is var gap && rules.DropsUnknownMembers && !rules.HasSuccessor(gap)
-            ? null
-            : gap;
+    BuildGap? DroppedMembers(EvaluationRules rules)
+    {
+        if (_transaction.Unknown.Count == 0) return null;
+        if (BuildGap.Of(_transaction.Unknown) is var gap && rules.HasSuccessor(gap)) return gap;
+        if (rules.DropsUnknownMembers) return null;
+        if (_transaction.Kept.AtRisk.Count > 0) return BuildGap.Of([.. _transaction.Kept.AtRisk]);
+        Warnings.NoteKept(_transaction.Unknown);
+        return null;
+    }
 
     // These are faults of this node, and must not become a command's outcome. They may also have struck in the middle
     // of a write, so that no rollback can be trusted. The batch is lost with the machine.

@@ -37,7 +37,7 @@ internal sealed record EvaluationRules(int MaxEntryBytes, int FragmentBytes)
     /// <summary>Whether another member may run what this build cannot. Called on the machine's thread.</summary>
     public Func<BuildGap, bool> HasSuccessor { get; init; } = _ => false;
 
-    /// <summary>Whether a command may write although it read members that no voter's build has.</summary>
+    /// <summary>Whether a command drops the members that no voter's build has, instead of keeping them.</summary>
     public bool DropsUnknownMembers { get; init; }
 
     public IdempotencyLimits Keys { get; init; } = IdempotencyLimits.Default;
@@ -58,6 +58,9 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
     public (Candidate Candidate, BuildGap Gap)? Deferred { get; set; }
 
     public ImmutableList<FailedEvaluation> Failures { get; set; } = [];
+
+    /// <summary>For the log (see <see cref="RowWarnings"/>).</summary>
+    public ImmutableList<string> Warnings { get; set; } = [];
 
     public KeyUsage Keys { get; set; }
 }

@@ -9,67 +9,113 @@ namespace AkkaRaft.StateMachine;
 /// from an account to itself would change two copies, and store only the second.
 /// </summary>
 /// <remarks>
-/// Only the first <see cref="MaxBytes"/> of rows keep their objects, so that a scan does not load a table into memory.
-/// The handler may have changed a later object too, and a second read of its row would silently lack that change. So
-/// that read fails the command. For constant memory, only the range of these later keys is remembered, which a single
-/// scan in either direction never enters again.
+/// <para>The objects of tracked tables are all kept, because their changes are stored at the end.</para>
+/// <para>Of other tables, only the first <see cref="MaxBytes"/> of rows keep their objects, so that a scan does not
+/// load a table into memory. The handler may have changed a later object too, and a second read of its row would
+/// silently lack that change. So that read fails the command. For constant memory, only the range of these later keys
+/// is remembered, which a single scan in either direction never enters again.</para>
 /// </remarks>
-internal sealed class RowObjects
+/// <param name="isMigration">A migration keeps the objects of tracked tables only, and has no limit.</param>
+internal sealed class RowObjects(bool isMigration)
 {
     const int MaxBytes = 64 * 1024 * 1024;
+    const int MaxTrackedBytes = 256 * 1024 * 1024;
 
     /// <summary>The memory of a small object and its slot, rounded.</summary>
     const int Overhead = 128;
 
-    readonly Dictionary<RowKey, object?> _kept = [];
+    readonly OrderedDictionary<RowKey, RowObject> _kept = [];
     readonly Dictionary<TableRows, (Row Lowest, Row Highest)> _notKept = [];
     long _bytes;
+    long _trackedBytes;
 
-    /// <summary>Set once a read has failed because of the limit.</summary>
+    /// <summary>Set once a read has failed because of a limit.</summary>
     public Exception? Exceeded { get; private set; }
 
-    /// <returns>Null if the row must be decoded.</returns>
+    public bool HasUntracked => _bytes > 0;
+
+    public int Count => _kept.Count;
+
+    /// <summary>The objects in the order of their first use. Null if the table has been cleared since.</summary>
+    public RowObject? At(int index) =>
+        _kept.GetAt(index) is var (key, kept) && key.IsOf(kept.Table) && kept.Value is not null ? kept : null;
+
+    public void SetAt(int index, RowObject kept) => _kept.SetAt(index, kept);
+
+    /// <returns>The default if the row must be decoded.</returns>
     /// <exception cref="InvalidOperationException">The row may have had an object that was not kept.</exception>
-    public object? Find(StoredTable table, Row row)
+    public RowObject Find(StoredTable table, Row row)
     {
-        if (!table.HasMutableValues) return null;
-        if (_kept.TryGetValue(new RowKey(table.Rows, row), out var value) || _bytes <= MaxBytes) return value;
-        if (!_notKept.TryGetValue(table.Rows, out var range) || IsBelow(row, range.Lowest)
-            || IsBelow(range.Highest, row)) return null;
+        if (!Keeps(table)) return default;
+        // After a rename, the same rows belong to a table whose values may have another type.
+        if (_kept.TryGetValue(new RowKey(table.Rows, row), out var kept)) return kept.Table == table ? kept : default;
+        if (_bytes <= MaxBytes || !_notKept.TryGetValue(table.Rows, out var range) || IsBelow(row, range.Lowest)
+            || IsBelow(range.Highest, row)) return default;
         throw Exceeded ??= new InvalidOperationException($"The command has used more than {MaxBytes >> 20} MiB of "
             + $"rows, and returns to a part of \"{table.Name}\" whose objects were not kept, so changes to them could "
             + "be lost. Read the rows once in key order, split the work into several commands, or make the rows' "
             + "type immutable.");
     }
 
-    public void Set(StoredTable table, Row row, object? value)
+    /// <param name="next">The key's object from now on.</param>
+    /// <param name="tracks">False for a write through <c>AsNoTracking</c>, which only displaces another object.</param>
+    /// <exception cref="InvalidOperationException">The command tracks too many rows.</exception>
+    public void Set(RowObject next, bool tracks = true)
     {
-        if (!table.HasMutableValues) return;
+        var (table, row) = (next.Table, next.Row);
+        if (!Keeps(table)) return;
         var key = new RowKey(table.Rows, row);
-        if (_kept.ContainsKey(key) || (_bytes += row.Bytes.Length + Overhead) <= MaxBytes)
+        if (_kept.TryGetValue(key, out var old, out var index))
         {
-            _kept[key] = value;
-            return;
+            _kept.SetAt(index, ReferenceEquals(old.Value, next.Value) ? next with { IsOriginal = old.IsOriginal }
+                : next with { Value = tracks ? next.Value : null, IsOriginal = false });
         }
-
-        var (lowest, highest) = _notKept.GetValueOrDefault(table.Rows, (row, row));
-        _notKept[table.Rows] = (IsBelow(row, lowest) ? row : lowest, IsBelow(highest, row) ? row : highest);
+        else if (tracks && HasRoom(table, row))
+        {
+            _kept.Add(key, next);
+        }
+        else if (tracks)
+        {
+            var (lowest, highest) = _notKept.GetValueOrDefault(table.Rows, (row, row));
+            _notKept[table.Rows] = (IsBelow(row, lowest) ? row : lowest, IsBelow(highest, row) ? row : highest);
+        }
     }
 
     public void Clear()
     {
-        RowKey.Clear(_kept);
+        _kept.Clear();
+        if (_kept.Capacity > RowKey.MaxKeptCapacity) _kept.TrimExcess();
         _notKept.Clear();
-        (_bytes, Exceeded) = (0, null);
+        (_bytes, _trackedBytes, Exceeded) = (0, 0, null);
+    }
+
+    bool Keeps(StoredTable table) => table.HasMutableValues && (!isMigration || table.IsTracked);
+
+    bool HasRoom(StoredTable table, Row row)
+    {
+        if (!table.IsTracked) return (_bytes += row.Bytes.Length + Overhead) <= MaxBytes;
+        if (isMigration || (_trackedBytes += row.Bytes.Length + Overhead) <= MaxTrackedBytes) return true;
+        throw Exceeded ??= new InvalidOperationException($"The command tracks more than {MaxTrackedBytes >> 20} MiB of "
+            + $"rows, the last of them in \"{table.Name}\". Read the rows that it does not change through "
+            + "AsNoTracking(), or split the work into several commands.");
     }
 
     static bool IsBelow(Row row, Row other) => row.Key.SequenceCompareTo(other.Key) < 0;
 }
 
+/// <summary>An object that a handler holds.</summary>
+/// <param name="Table">Its table.</param>
+/// <param name="Row">The row from which it was decoded, or as which it was last stored.</param>
+/// <param name="Value">The object.</param>
+/// <param name="IsVerbatim">Whether it is known to give the row's bytes for as long as it is unchanged.</param>
+/// <param name="IsOriginal">Whether it was read, and no other object has had its key in this transaction.</param>
+internal readonly record struct RowObject(
+    StoredTable Table, Row Row, object? Value, bool IsVerbatim = false, bool IsOriginal = false);
+
 /// <summary>A key of a table. Clearing a table replaces its rows, so the keys from before match none after.</summary>
 internal readonly struct RowKey(TableRows rows, Row row) : IEquatable<RowKey>
 {
-    const int MaxKeptCapacity = 256;
+    public const int MaxKeptCapacity = 256;
 
     readonly TableRows _rows = rows;
     readonly Row _row = row;
@@ -80,6 +126,8 @@ internal readonly struct RowKey(TableRows rows, Row row) : IEquatable<RowKey>
         map.Clear();
         if (map.Capacity > MaxKeptCapacity) map.TrimExcess();
     }
+
+    public bool IsOf(StoredTable table) => _rows == table.Rows;
 
     public bool Equals(RowKey other) => _rows == other._rows && _row.Key.SequenceEqual(other._row.Key);
 

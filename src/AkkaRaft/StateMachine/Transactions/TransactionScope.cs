@@ -16,11 +16,20 @@ internal sealed class TransactionScope
     // The position of each written key in Writes.
     readonly Dictionary<RowKey, int> _written = [];
     long _bytes;
+    bool _hasRemoved;
+
+    /// <summary>
+    /// Whether it runs <c>Version</c> steps. They have no size limits, get a new object from each read of an untracked
+    /// table, and drop the members that the build lacks from the rows that they rewrite.
+    /// </summary>
+    public bool IsMigration { get; init; }
 
     /// <summary>The writes to tables, with only the last one of each key.</summary>
     public List<StateWrite> Writes { get; } = [];
 
-    public RowObjects Objects { get; } = new();
+    public RowObjects Objects => field ??= new RowObjects(IsMigration);
+
+    public KeptMembers Kept { get; } = new();
 
     public long ReplacedBytes { get; private set; }
 
@@ -39,30 +48,40 @@ internal sealed class TransactionScope
         Writes.Clear();
         Objects.Clear();
         Unknown.Clear();
-        (_bytes, ReplacedBytes, Unreadable, TooLarge) = (0, 0, null, null);
+        Kept.Clear();
+        (_bytes, ReplacedBytes, Unreadable, TooLarge, _hasRemoved) = (0, 0, null, null, false);
     }
 
-    /// <summary>Notes what a value has lost in decoding, and returns it.</summary>
-    public object Read(DecodedPayload decoded)
+    /// <summary>Notes what the command of a timer or a delivery has lost in decoding, and returns it.</summary>
+    public object Read(DecodedPayload command)
     {
-        foreach (var member in decoded.Unknown ?? [])
-        {
-            if (!Unknown.Contains(member)) Unknown.Add(member);
-        }
-
-        return decoded.Value;
+        Kept.AtRisk.UnionWith(command.Unknown ?? []);
+        return Noted(command).Value;
     }
 
-    /// <summary>Whether this transaction has put another value at the row's key.</summary>
+    /// <summary>Decodes a row, and notes its unknown members.</summary>
+    public DecodedPayload Read(IPayloadCodec codec, StoredTable table, Row row, Payload stored) =>
+        Noted(Kept.Read(codec, table, row, stored));
+
+    /// <summary>Whether a scan cannot give this row, because the transaction has put another value there.</summary>
+    /// <remarks>Writing a tracked object back changes nothing for a handler, so it must not fail a scan.</remarks>
     public bool HasChanged(StoredTable table, Row row) =>
-        _written.Count > 0 && _written.TryGetValue(new RowKey(table.Rows, row), out var at)
-        && !Writes[at].Row.Bytes.AsSpan().SequenceEqual(row.Bytes);
+        _written.Count > 0 && (!IsMigration || table.IsTracked)
+        && _written.TryGetValue(new RowKey(table.Rows, row), out var at)
+        && !Writes[at].Row.Bytes.AsSpan().SequenceEqual(row.Bytes)
+        && !(table.IsTracked && Objects.Find(table, row).IsOriginal);
+
+    /// <summary>Whether the object's row is gone. A cell's initial value has no row, and is never gone.</summary>
+    public bool HasRemoved(in RowObject kept) =>
+        _hasRemoved && kept.Table.KeyType is not null && !kept.Table.Rows.Find(kept.Row.Key).Exists;
 
     /// <summary>Changes a table. A key that is written again needs no second write in the log, and no undo.</summary>
     public void Write(StateWrite write, UndoLog undo)
     {
         var key = new RowKey(write.Table!.Rows, write.Row);
-        if (write.Kind != WriteKind.Clear && _written.TryGetValue(key, out var at))
+        _hasRemoved |= write.Kind != WriteKind.Put;
+        // A write that follows a rename of the rows' table cannot take the place of one before it.
+        if (write.Kind != WriteKind.Clear && _written.TryGetValue(key, out var at) && Writes[at].Table == write.Table)
         {
             Count(write.Size - Writes[at].Size);
             (Writes[at] = write).ApplyToTable(undo: null);
@@ -70,7 +89,7 @@ internal sealed class TransactionScope
         }
 
         Count(write.Size);
-        if (write.Kind != WriteKind.Clear) _written.Add(key, Writes.Count);
+        if (write.Kind != WriteKind.Clear) _written[key] = Writes.Count;
         Writes.Add(write);
         ReplacedBytes += write.ApplyToTable(undo).Bytes?.Length ?? 0;
         Count(0);
@@ -80,11 +99,23 @@ internal sealed class TransactionScope
     /// <exception cref="InvalidOperationException">It exceeds a limit, or did before.</exception>
     public void Count(int bytes)
     {
+        if (IsMigration) return;
         if ((_bytes += bytes) <= MaxBytes && ReplacedBytes <= MaxReplacedBytes && TooLarge is null) return;
         throw TooLarge ??= new InvalidOperationException(
             (_bytes > MaxBytes ? $"The command's writes and result exceed {MaxBytes >> 20} MiB"
                 : $"The rows that the command replaces or removes exceed {MaxReplacedBytes >> 20} MiB")
             + ", the limit of a transaction. Split it into several commands, or let it do a part and set a timer for "
             + "the rest. Clear() counts as one small write, and a Version step has no limit.");
+    }
+
+    DecodedPayload Noted(DecodedPayload decoded)
+    {
+        if (decoded.Unknown is null || IsMigration) return decoded;
+        foreach (var member in decoded.Unknown)
+        {
+            if (!Unknown.Contains(member)) Unknown.Add(member);
+        }
+
+        return decoded;
     }
 }

@@ -41,4 +41,29 @@ public abstract class TransactionalStateMachine : TableStateMachine
     /// <c>MachineTester</c> or a simulated cluster. Read it in a handler, not in the constructor.
     /// </summary>
     protected TimeProvider Clock => NodeTime;
+
+    /// <summary>
+    /// Declares a table that stores what handlers change in its objects: <c>Table("users", (User user) => user.Id)</c>.
+    /// It stores the same rows as <c>Table&lt;TKey, TValue&gt;(name)</c>, so switching needs no migration.
+    /// </summary>
+    /// <typeparam name="TKey">A type of keys, as for <see cref="TableStateMachine.Table{TKey, TValue}"/>.</typeparam>
+    /// <typeparam name="TValue">A class or record. It may change as docs/changing-types.md says.</typeparam>
+    /// <param name="name">The name under which it is stored.</param>
+    /// <param name="key">Gives the key of a value. A command that changes the key of a row fails.</param>
+    /// <exception cref="ArgumentException">The name is in use, or the type cannot be a key.</exception>
+    /// <exception cref="InvalidOperationException">The state machine has started, or still has the <c>since</c> with
+    /// which it switches from deterministic handlers.</exception>
+    protected TrackedTable<TKey, TValue> Table<TKey, TValue>(string name, Func<TValue, TKey> key)
+        where TKey : notnull where TValue : class
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        Definition.ToRegister($"\"{name}\"");
+        // Before the switch, tracking would make this node differ from the old build, and its absence would lose data.
+        if (Definition.TransactionsSince is > 1 and var since)
+            throw new InvalidOperationException($"\"{name}\" cannot be a tracked table yet, because the handlers of "
+                + $"this machine run on every node until version {since}. Declare it without a key selector. Once the "
+                + $"group has switched, remove \"since: {since}\" from the call of the base constructor, and add the "
+                + "selector (docs/deterministic-machines.md).");
+        return new TrackedTable<TKey, TValue>(Definition.Tables!, name, key);
+    }
 }

@@ -28,7 +28,12 @@ internal sealed class StoredTable(string name, string keyShape)
     public object? Initial { get; init; }
 
     /// <summary>Whether a handler could change an object that it has read.</summary>
-    public bool HasMutableValues { get; set; }
+    public bool HasMutableValues { get; set; } = true;
+
+    /// <summary>Gives the key of a value; null unless the table is tracked.</summary>
+    public Func<object, object>? KeyOf { get; set; }
+
+    public bool IsTracked => KeyOf is not null;
 
     public TableRows Rows { get; set; } = new();
 
@@ -40,6 +45,9 @@ internal sealed class StoredTable(string name, string keyShape)
         if (_forms.IndexOf(form) is var index && index < 0) (index, _forms) = (_forms.Length, _forms.Add(form));
         return Row.Of(key, index + 1, value);
     }
+
+    public bool Holds(Row row, Payload value) =>
+        row.Value.Span.SequenceEqual(value.Bytes.Span) && FormOf(row) == ValueForm.Of(value);
 
     public bool HasBytes(Row row) => row.Form != Row.NoValue && _forms[row.Form - 1] == ValueForm.Bytes;
 

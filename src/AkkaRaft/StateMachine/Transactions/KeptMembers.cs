@@ -1,0 +1,138 @@
+using System.IO.Hashing;
+using System.Runtime.CompilerServices;
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// Carries the members that this build lacks from the rows that a command reads to the rows that it writes. So a build
+/// can be rolled back after its successor has stored a new member.
+/// </summary>
+/// <remarks>
+/// The members belong to the decoded object, by reference: matching by position would give a new address the
+/// coordinates of the old one. The objects are held weakly, so that a scan does not load a table into memory. That
+/// decides no outcome, because an object that is unreachable cannot be written.
+/// </remarks>
+internal sealed class KeptMembers
+{
+    const int MaxEarlyValues = 1024;
+
+    // A row that is moved onto another one must not inherit from it, so even values without unknown members are
+    // remembered. Almost no command meets such a member, and until then a short list is much cheaper than _decoded.
+    readonly List<object> _earlyValues = [];
+    ConditionalWeakTable<object, ExtraMembers?>? _decoded;
+
+    // The rows with unknown members that the command has read or written. A hash does not keep the row in memory.
+    Dictionary<(StoredTable Table, UInt128 Key), RowHistory?>? _rows;
+
+    /// <summary>False if unknown members are dropped.</summary>
+    public bool IsEnabled { get; set; }
+
+    public int RowCount => _rows?.Count ?? 0;
+
+    /// <summary>The members that a write could lose, because no object carries them.</summary>
+    public HashSet<UnknownMember> AtRisk { get; } = [];
+
+    public void Clear()
+    {
+        _earlyValues.Clear();
+        AtRisk.Clear();
+        (_decoded, _rows) = (null, null);
+    }
+
+    /// <summary>Decodes a row, and remembers the unknown members of its objects.</summary>
+    public DecodedPayload Read(IPayloadCodec codec, StoredTable table, Row row, Payload stored)
+    {
+        var read = codec.InspectRow(stored, table.ValueType!);
+        if (!IsEnabled) return read;
+        if (read.Unknown is null && _rows?.ContainsKey(IdOf(table, row.Key)) != true)
+        {
+            if (_decoded is not null) _decoded.TryAdd(read.Value, null);
+            else if (_earlyValues.Count < MaxEarlyValues) _earlyValues.Add(read.Value);
+            return read;
+        }
+
+        _decoded ??= [];
+        foreach (var value in _earlyValues) _decoded.TryAdd(value, null);
+        _earlyValues.Clear();
+        (_rows ??= []).TryAdd(IdOf(table, row.Key), null);
+        List<DecodedObject> objects = [];
+        read = codec.InspectObjects(stored, objects);
+        foreach (var (value, extra) in objects)
+        {
+            if (value is ValueType) AtRisk.UnionWith(extra?.Members ?? []);
+            else _decoded.Add(value, extra);
+        }
+
+        return read;
+    }
+
+    /// <returns>Null if the command has met no unknown member.</returns>
+    public Rewrite? BeginWrite(IPayloadCodec codec, StoredTable table, ReadOnlySpan<byte> key, object value)
+    {
+        if (_rows is null) return null;
+        var (id, replaced) = (IdOf(table, key), new List<DecodedObject>());
+        object? old = null;
+        // After a removal, the key begins a new row.
+        if (table.Rows.Find(key) is not { Exists: true } row) _rows.Remove(id);
+        else if (_rows.ContainsKey(id) && table.ValueOf(row) is { } stored)
+            old = codec.InspectObjects(stored, replaced).Value;
+        var inherited = old?.GetType() == value.GetType()
+            ? replaced.Find(one => ReferenceEquals(one.Value, old)).Extra
+            : null;
+        return new Rewrite(this, id, value, inherited, replaced);
+    }
+
+    static (StoredTable, UInt128) IdOf(StoredTable table, ReadOnlySpan<byte> key) =>
+        (table, XxHash128.HashToUInt128(key));
+
+    /// <summary>One serialization of a row's new value.</summary>
+    internal sealed class Rewrite(KeptMembers kept, (StoredTable, UInt128) id, object root, ExtraMembers? inherited,
+        List<DecodedObject> replaced)
+    {
+        readonly Dictionary<ExtraMembers, int> _written = [];
+        readonly HashSet<Type> _gained = [];
+
+        /// <inheritdoc cref="JsonWriting.ExtraOf" />
+        public ExtraMembers? ExtraOf(object value)
+        {
+            if (!kept._decoded!.TryGetValue(value, out var extra))
+            {
+                // "with" makes another object, so the row's own members stay as they do in an UPDATE.
+                if (ReferenceEquals(value, root) && inherited is not null) extra = inherited;
+                else _gained.Add(value.GetType());
+            }
+
+            if (extra is not null) Count(extra, 1);
+            return extra;
+        }
+
+        /// <summary>
+        /// Call this if the value is stored. A row that has lost an object with unknown members, and has gained one of
+        /// that type, may hold a copy without them. A command can do that in several writes of the row.
+        /// </summary>
+        public void Complete()
+        {
+            if (!kept._rows!.TryGetValue(id, out var history) && _written.Count == 0) return;
+            kept._rows[id] = history ??= new RowHistory([], []);
+            history.Gained.UnionWith(_gained);
+            foreach (var (_, extra) in replaced)
+            {
+                if (extra is not null && Count(extra, -1) < 0) history.Lost.Add(extra);
+            }
+
+            kept.AtRisk.UnionWith(
+                history.Lost.Where(lost => history.Gained.Contains(lost.Owner)).SelectMany(lost => lost.Members));
+        }
+
+        int Count(ExtraMembers extra, int change)
+        {
+            // A write may have marked the row as extended since the object was read.
+            extra = extra with { IsExtended = false };
+            return _written[extra] = _written.GetValueOrDefault(extra) + change;
+        }
+    }
+
+    sealed record RowHistory(List<ExtraMembers> Lost, HashSet<Type> Gained);
+}

@@ -1,0 +1,73 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Finds what a developer should know about the rows of successful commands, and says each once.</summary>
+internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
+{
+    // The search for dropped changes costs as much as tracking, so only a sample of each command type's runs has it.
+    const int FirstRuns = 100;
+    const int Interval = 1000;
+
+    readonly Dictionary<string, long> _runs = [];
+    readonly HashSet<(string Command, StoredTable Table)> _dropped = [];
+    readonly HashSet<UnknownMember> _kept = [];
+    ImmutableList<string> _new = [];
+
+    /// <summary>Returns the warnings since the last call.</summary>
+    public ImmutableList<string> Take() => Interlocked.Exchange(ref _new, []);
+
+    public void NoteKept(List<UnknownMember> members)
+    {
+        foreach (var member in members)
+        {
+            if (!_kept.Add(member)) continue;
+            _new = _new.Add($"A stored {member.Type} has the member \"{member.Name}\", which this build lacks. "
+                + "Commands keep its value, but cannot see or update it. That is expected after a rollback. If the "
+                + $"member was removed on purpose, write [Removed(\"{member.Name}\")] before the type.");
+        }
+    }
+
+    /// <summary>Looks for changed objects of untracked tables and cells that were not written back.</summary>
+    public void FindDroppedChanges(string command, TransactionScope transaction)
+    {
+        if (!transaction.Objects.HasUntracked) return;
+        var run = ++CollectionsMarshal.GetValueRefOrAddDefault(_runs, command, out _);
+        if (run > FirstRuns && run % Interval != 0) return;
+        for (var i = 0; i < transaction.Objects.Count; i++)
+        {
+            if (transaction.Objects.At(i) is not { Table: { IsTracked: false } table } kept
+                || kept.Value is ReadOnlyMemory<byte> || _dropped.Contains((command, table))
+                || transaction.HasRemoved(kept) || !WasChanged(kept)) continue;
+            _dropped.Add((command, table));
+            _new = _new.Add($"The handler of {command} changed an object of \"{table.Name}\" and did not write it "
+                + "back, so the change was not stored. " + (table.KeyType is null
+                    ? "Assign the object to the cell's Value after changing it."
+                    : "Assign the object to its key after changing it, or declare a tracked table, which stores such "
+                    + $"changes: Table(\"{table.Name}\", ({table.ValueType!.Name} row) => row.Id). To change only a "
+                    + "copy, read it through AsNoTracking()."));
+        }
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "A sampled check must never alter an outcome.")]
+    bool WasChanged(RowObject kept)
+    {
+        // A limit that the check exceeds, or a row that a lazy member reads, must not count for the command.
+        var transaction = scope.Transaction;
+        scope.Transaction = new TransactionScope();
+        try
+        {
+            return tables.Encoder.WasChanged(kept);
+        }
+        catch (Exception cause) when (cause is not RaftInvariantException)
+        {
+            return false;
+        }
+        finally
+        {
+            scope.Transaction = transaction;
+        }
+    }
+}
