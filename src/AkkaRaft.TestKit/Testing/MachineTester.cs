@@ -1,4 +1,6 @@
 using System.Runtime.ExceptionServices;
+using Akka.Actor;
+using AkkaRaft.Backups;
 using AkkaRaft.Client;
 using AkkaRaft.Node;
 using AkkaRaft.Serialization;
@@ -19,6 +21,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     static readonly Term Term = new(1);
 
     readonly Func<T> _make;
+    readonly ActorSystem _system;
     readonly PayloadCodec _codec;
     HostedMachine _hosted;
     DateTimeOffset _start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -30,15 +33,26 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     /// <param name="types">Registers further payload types, as the application does at its start.</param>
     /// <exception cref="InvalidOperationException">A node would refuse to start with this machine.</exception>
     public MachineTester(Func<T>? make = null, int? version = null, Action<PayloadTypes>? types = null)
+        : this(make, version, types, hocon: "")
     {
+    }
+
+    /// <summary>Starts a machine with an empty state, and with the application's own serializers.</summary>
+    /// <param name="make">Makes the machine; null for its constructor without parameters.</param>
+    /// <param name="version">The <c>Version</c> that the group runs; null for the machine's newest.</param>
+    /// <param name="types">Registers further payload types, as the application does at its start.</param>
+    /// <param name="hocon">The application's <c>akka.actor.serializers</c> and <c>serialization-bindings</c>.</param>
+    /// <exception cref="InvalidOperationException">A node would refuse to start with this machine.</exception>
+    public MachineTester(Func<T>? make, int? version, Action<PayloadTypes>? types, string hocon)
+    {
+        ArgumentNullException.ThrowIfNull(hocon);
+        _system = TesterSystem.With(hocon);
         _make = make ?? Activator.CreateInstance<T>;
-        var registry = TesterSystem.NewTypes();
+        var registry = TesterSystem.NewTypes(hocon);
         types?.Invoke(registry);
         _codec = registry.Codec;
         _hosted = Host();
-        Append(id => new NoOpEntry(id, Time)
-            { Seed = 1, Origin = 1, IsTransactional = Machine.Definition.TransactionsSince == 1 });
-        Upgrade(version);
+        Deploy(version, isTransactional: Machine.Definition.TransactionsSince == 1);
     }
 
     /// <summary>
@@ -186,8 +200,9 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     public void Upgrade(int? version = null)
     {
         var to = version ?? Machine.Definition.Versions.Newest;
+        var build = new MachineTypes(_hosted.Started, _codec).Capabilities;
         Append(id => new AgreementEntry(id, Time,
-            Capabilities.None with { Version = to, IsTransactional = Machine.Definition.TransactionsSince <= to }));
+            build with { Version = to, IsTransactional = Machine.Definition.TransactionsSince <= to }));
     }
 
     /// <summary>Takes a snapshot, for this tester or for one of another build.</summary>
@@ -214,8 +229,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         var reader = new SnapshotReader(
             new StoredSnapshot(new SnapshotMeta(last, Configuration.Empty), bytes.Length, SnapshotChecksum.Of(bytes)),
             offset => Task.FromResult<IReadOnlyList<ReadOnlyMemory<byte>>>(offset == 0 ? [bytes] : []));
-        Wait(() => next.Run(replica => replica.Form is not null ? replica.Restore(reader, last)
-            : throw new InvalidOperationException($"{typeof(T)} restores no snapshots. Register them with Snapshot.")));
+        Load(next, reader, last);
         _hosted.Dispose();
         (_hosted, GroupClock) = (next, snapshot.GroupClock);
     }
@@ -234,14 +248,79 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         Append(id => new NoOpEntry(id, Time) { Seed = _origin, Origin = _origin });
     }
 
+    /// <summary>
+    /// Tries this build on the data of an earlier one: restores a backup file, runs the pending <c>Version</c> steps,
+    /// and reads every row, timer, outbox message and feed change.
+    /// </summary>
+    /// <remarks>
+    /// The clocks continue from the backup. As in a deployment, timers and outbox messages are not paused. The whole
+    /// state is loaded into memory, even if the group keeps its tables on disk. The file is not changed.
+    /// </remarks>
+    /// <param name="path">A file of <c>akkaraft backup</c> or of a scheduled backup, from any release.</param>
+    /// <param name="ignore">Selects data that may be unreadable, such as a feed that was removed on purpose.</param>
+    /// <exception cref="UnreadableDataException">It lists the data that this build cannot use.</exception>
+    /// <exception cref="RaftBackupException">The file is missing, damaged or not a backup, or this machine cannot
+    /// restore it at all. The tester keeps its state.</exception>
+    /// <exception cref="StateMachineFailedException">A step threw.</exception>
+    public void RestoreBackupFile(string path, Predicate<UnreadableData>? ignore = null)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        using var backup = BackupFile.Open(path);
+        var next = Host(backup, path);
+        _hosted.Dispose();
+        (_hosted, GroupClock) = (next, backup.Header.Snapshot.Meta.Moment.Clock);
+        (_start, _origin) = (Machine.Replicated.WallClock - GroupClock, Math.Max(1, Machine.Replicated.Origin));
+        Deploy(version: null, Machine.Replicated.IsTransactional);
+        if (FindUnreadable(_hosted).FindAll(item => ignore?.Invoke(item) != true) is [_, ..] found)
+            throw new UnreadableDataException($"The backup {path} has data that {typeof(T)} cannot use. Change the "
+                + "types so that they read it (docs/changing-types.md), or migrate it in a Version step.", found);
+    }
+
     /// <summary>Stops the machine's actor.</summary>
     public void Dispose() => _hosted.Dispose();
+
+    // Brings the state to this build's format and version, as a new leader does once all members have the build.
+    void Deploy(int? version, bool isTransactional)
+    {
+        Append(id => new NoOpEntry(id, Time) { Seed = _origin, Origin = _origin, IsTransactional = isTransactional });
+        Upgrade(version);
+    }
+
+    HostedMachine Host(BackupFile backup, string path)
+    {
+        var next = Host();
+        try
+        {
+            using var pieces = backup.Content().GetEnumerator();
+            Load(next, SnapshotReader.Of(backup.Header.Snapshot, pieces), backup.Header.Snapshot.Last);
+            return next;
+        }
+        catch (Exception cause)
+        {
+            using var failed = next;
+            if (cause is RaftBackupException) throw;
+            if (next.Machine.Replica.RestoredGap is not null)
+                throw new UnreadableDataException($"The backup {path} has data that {typeof(T)} cannot use. A node of "
+                    + "a deterministic group would refuse to start, before any Version step could run. Keep the types "
+                    + "and handlers that this data needs (docs/changing-types.md).", FindUnreadable(next));
+            throw new RaftBackupException($"{typeof(T)} cannot restore the backup {path}, which is of the group "
+                + $"\"{backup.Header.Group}\" in the cluster \"{backup.Header.Cluster}\": "
+                + $"{UserErrors.MessageOf(cause).TrimEnd('.')}.", RaftBackupFailure.NotReplayable, cause);
+        }
+    }
+
+    static void Load(HostedMachine target, SnapshotReader reader, EntryId last) =>
+        Wait(() => target.Run(replica => replica.Form is not null ? replica.Restore(reader, last)
+            : throw new InvalidOperationException($"{typeof(T)} restores no snapshots. Register them with Snapshot.")));
+
+    List<UnreadableData> FindUnreadable(HostedMachine hosted) =>
+        [.. new UnreadableDataSearch(hosted.Machine.Definition, hosted.Machine.Replicated, _codec).Run()];
 
     // On the pool: the test's synchronization context may have only the thread that waits here.
     static void Wait(Func<Task> work) => Task.Run(work).GetAwaiter().GetResult();
 
     HostedMachine Host() =>
-        new(TesterSystem.Instance, _make, new StartMachine(_codec) { Time = new TesterClock(() => Time) });
+        new(_system, _make, new StartMachine(_codec) { Time = new TesterClock(() => Time) });
 
     EntryId NextId => new(Machine.Replicated.Applied.Next, Term);
 

@@ -30,11 +30,7 @@ internal sealed class FoldMachine : IDisposable
 
     public FoldMachine(ActorSystem system, Props props, RaftFoldOptions options, string scratch, ReplayGuide guide)
     {
-        // A node has Akka.Remote, whose settings bind serializers to numbers, texts and Protobuf messages.
-        if (!system.Settings.Config.HasPath(OfRemoting))
-            system.Settings.InjectTopLevelFallback(
-                ConfigurationFactory.FromResource<Akka.Remote.RemoteSettings>("Akka.Remote.Configuration.Remote.conf"));
-        RegisteredSerializers.Ensure(system);
+        AddSerializersOfNode(system);
         var types = PayloadTypes.Get(system);
         types.Register([.. options.Settings.PayloadTypeNames.Select(PayloadTypes.TypeNamed)]);
         (_options, _guide, _codec) = (options, guide, new MachineCodec(types));
@@ -60,6 +56,16 @@ internal sealed class FoldMachine : IDisposable
 
     public static RaftBackupException NotReplayable(string what, Exception? cause = null) =>
         new($"{what} {UseOriginalBuild}", RaftBackupFailure.NotReplayable, cause);
+
+    /// <summary>Lets a system without a node read and write payloads as a node does.</summary>
+    public static void AddSerializersOfNode(ActorSystem system)
+    {
+        // A node has Akka.Remote, whose settings bind serializers to numbers, texts and Protobuf messages.
+        if (!system.Settings.Config.HasPath(OfRemoting))
+            system.Settings.InjectTopLevelFallback(
+                ConfigurationFactory.FromResource<Akka.Remote.RemoteSettings>("Akka.Remote.Configuration.Remote.conf"));
+        RegisteredSerializers.Ensure(system);
+    }
 
     public async Task Restore(BackupFile backup, Action<long> onRead)
     {

@@ -1,0 +1,31 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>The outcome of decoding a row only to learn whether this build can read it.</summary>
+/// <param name="Error">Why a handler could not read the row; null if it could.</param>
+/// <param name="Unknown">The stored members that this build lacks; null if there are none.</param>
+internal readonly record struct RowTrial(string? Error, IReadOnlyList<UnknownMember>? Unknown = null)
+{
+    /// <summary>Uses only the table's declaration and not its rows, so any thread may call it.</summary>
+    [SuppressMessage("Design", "CA1031", Justification = "Constructors and converters may throw anything.")]
+    public static RowTrial Of(StoredTable table, ReadOnlySpan<byte> key, Payload? stored, IPayloadCodec codec)
+    {
+        try
+        {
+            table.KeyType?.Decode(key);
+            var type = table.ValueType!;
+            DecodedPayload? read = RowValues.IsSerialized(stored) ? codec.InspectRow(stored, type) : null;
+            var value = read?.Value ?? stored?.Bytes.ToArray();
+            return RowValues.TryConvert(ref value, stored, type, codec)
+                ? new RowTrial(null, read?.Unknown)
+                : new RowTrial($"It is not a {type}: it was also a sequence, and format 5 stored only its elements.");
+        }
+        catch (Exception cause)
+        {
+            return new RowTrial(QuotedError.Short(QuotedError.WithoutOutcome(UserErrors.MessageOf(cause))));
+        }
+    }
+}
