@@ -54,7 +54,7 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
         await using var load = new SeatLoad(pods);
         await load.WhenMoreAreAcknowledged();
         (await pods.Succeeds(0, new ManualPage("docs/tool.md")["live"]))
-            .ShouldMatch("""^tickets  \d+ rows[^"]+"1\d*"  {"Buyer":"ann".*\n(.*\n)*.*Reserve  result""");
+            .ShouldMatch("""^tickets  \d+ rows[^"]+"1\d*"  {.*"Buyer":"ann".*\n(.*\n)*.*Reserve  result""");
         s3.Pause();
         await load.WhenMoreAreAcknowledged();
         var leader = (await Eventually.Holds("a leader", () => pods.Ask(0, HttpMethod.Get, "leader"),

@@ -2,7 +2,7 @@ using AkkaRaft;
 
 namespace Raft.Service1;
 
-public sealed record Ticket(string Buyer, DateTimeOffset SoldAt);
+public sealed record Ticket(string Seat, string Buyer, DateTimeOffset SoldAt);
 
 public sealed record Reserve(string Seat, string Buyer) : IRaftCommand<Ticket>;
 
@@ -16,13 +16,15 @@ public sealed class SeatMachine : TransactionalStateMachine
 {
     public SeatMachine()
     {
-        var tickets = Table<string, Ticket>("tickets");
+        // A tracked table: what a command changes in a row's object is stored when its handler returns.
+        var tickets = Table("tickets", (Ticket ticket) => ticket.Seat);
         Command((Reserve c) =>
         {
-            var ticket = tickets.GetValueOrDefault(c.Seat) ?? new Ticket(c.Buyer, Clock.GetUtcNow());
+            tickets.TryAdd(new Ticket(c.Seat, c.Buyer, Clock.GetUtcNow()));
+            var ticket = tickets[c.Seat];
             if (ticket.Buyer != c.Buyer) throw new RequestRefusedException($"Seat {c.Seat} is taken.");
-            return tickets[c.Seat] = ticket;
+            return ticket;
         });
-        Query((BuyerOf q) => tickets.GetValueOrDefault(q.Seat)?.Buyer);
+        Query((BuyerOf q) => tickets.Find(q.Seat)?.Buyer);
     }
 }

@@ -11,7 +11,7 @@ public sealed class SeatMachineTests
     {
         using var seats = new MachineTester<SeatMachine>();
 
-        Assert.Equal(new Ticket("ann", seats.Time), seats.Apply(new Reserve("A1", "ann")));
+        Assert.Equal(new Ticket("A1", "ann", seats.Time), seats.Apply(new Reserve("A1", "ann")));
         Assert.Throws<RequestRefusedException>(() => seats.Apply(new Reserve("A1", "bob")));
         Assert.Equal("ann", seats.Query(new BuyerOf("A1")));
     }
