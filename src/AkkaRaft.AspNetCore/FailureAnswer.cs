@@ -18,8 +18,7 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
 
     public static FailureAnswer Of(Exception error) => error switch
     {
-        RequestRefusedException => new(StatusCodes.Status422UnprocessableEntity, error.Message)
-            { Title = "Request refused" },
+        RequestRefusedException refusal => new(refusal.Status, error.Message) { Title = "Request refused" },
         CommandRejectedException { KeyError: IdempotencyKeyError.Invalid } => new(StatusCodes.Status400BadRequest,
             "Send one idempotency key of 1 to 255 characters, or none. Nothing was changed.")
             { Title = "Invalid idempotency key" },

@@ -25,8 +25,8 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
             context.Response.Clear();
             if (answer.RetryAfter is { } wait)
                 context.Response.Headers.RetryAfter = wait.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
-            await TypedResults.Problem(detail: answer.Detail, statusCode: answer.Status, title: answer.Title)
-                .ExecuteAsync(context).NoContext();
+            await TypedResults.Problem(detail: answer.Detail, statusCode: answer.Status, title: answer.Title,
+                extensions: ProblemMembers.Of(error, context, log)).ExecuteAsync(context).NoContext();
         }
     }
 

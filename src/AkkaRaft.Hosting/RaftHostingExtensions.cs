@@ -43,6 +43,7 @@ public static class RaftHostingExtensions
         if (services.All(service => service.ServiceType != typeof(HostDrain)))
         {
             SettingsCheck.AddTo(services);
+            ScopedConstructorCheck.AddTo(services);
             services.Insert(0, ServiceDescriptor.Singleton<IHostedService, DevelopmentDefaults>());
             if (ServiceCommandLine.Arguments is not null)
                 services.Insert(0, ServiceDescriptor.Singleton<IHostedService, ServiceCommandLine>());

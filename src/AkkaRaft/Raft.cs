@@ -71,8 +71,20 @@ public sealed class Raft : IExtension
     public RaftGroup Start(Props stateMachine, RaftSettings settings, OutboxHandlers outbox) =>
         StartWith(stateMachine, settings, outbox);
 
+    /// <inheritdoc cref="Start(Props, RaftSettings)" />
+    /// <param name="stateMachine">Makes the state machine.</param>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="outbox">A handler for each outbox that the state machine declares; null if it has none.</param>
+    /// <param name="services">Provides the services that handlers take as parameters. Dispose it after the node has
+    /// stopped.</param>
+    public RaftGroup Start(Props stateMachine, RaftSettings settings, OutboxHandlers? outbox, IServiceProvider services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        return StartWith(stateMachine, settings, outbox ?? new OutboxHandlers(), services: services);
+    }
+
     internal RaftGroup StartWith(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox,
-        long archiveBytes = 0)
+        long archiveBytes = 0, IServiceProvider? services = null)
     {
         ArgumentNullException.ThrowIfNull(outbox);
         ArgumentNullException.ThrowIfNull(stateMachine);
@@ -93,7 +105,7 @@ public sealed class Raft : IExtension
 
             PayloadTypes.Get(_system).Register([.. settings.PayloadTypeNames.Select(PayloadTypes.TypeNamed)]);
             var stores = NodeStores.Open(_system, settings, _setup.TimeProvider);
-            var group = Start(stateMachine, settings, outbox, stores, archiveBytes);
+            var group = Start(stateMachine, settings, outbox, stores, archiveBytes, services);
             _groups.Add(settings.GroupId, group);
             if (settings.DataDir.Length > 0 && DurableFolder.Warning(settings.DataDir) is { } unsynced
                 && Notices.Of(_system).IsNew(unsynced)) _log.Warning("{0}", unsynced);
@@ -205,7 +217,7 @@ public sealed class Raft : IExtension
     string Address => $"{_system.Provider.DefaultAddress.Host}:{_system.Provider.DefaultAddress.Port}";
 
     RaftGroup Start(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox, NodeStores stores,
-        long archiveBytes)
+        long archiveBytes, IServiceProvider? services)
     {
         TraceFile? trace = null;
         var marker = OpenMarker(settings, stateMachine.Type);
@@ -227,6 +239,7 @@ public sealed class Raft : IExtension
                 HasSnapshotFiles = stores.HasSnapshotFiles,
                 Codec = NewCodec(),
                 Outbox = outbox,
+                Services = services,
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),
                 Reconnect = address => NodePath.Reconnect(_system, address),
                 ReconnectAfter = SocketSettings.StalledAfterOf(_system.Settings.Config),

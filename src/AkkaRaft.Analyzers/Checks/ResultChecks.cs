@@ -50,7 +50,8 @@ internal sealed class ResultChecks(SourceCode code, Findings findings)
     void CheckType(Handler handler, IArgumentOperation argument, List<IOperation> results)
     {
         var declared = handler.DeclaredResults;
-        var returned = ((INamedTypeSymbol)argument.Parameter!.Type).DelegateInvokeMethod!.ReturnType;
+        var returned = ((INamedTypeSymbol)argument.Parameter!.Type).DelegateInvokeMethod?.ReturnType
+            ?? handler.Targets[0].ReturnType;   // a handler with services is passed as a Delegate
         bool Fits(ITypeSymbol type, IOperation? value = null) =>
             declared.Any(result => MayBe(type, result, code.Compilation) || Widens(type, value, result));
         void Report(SyntaxNode at, string problem) =>

@@ -73,19 +73,21 @@ internal sealed record Handler(
         var method = call.TargetMethod;
         if (method.Name is not ("Command" or "Query" or "Version" or "Outbox")
             || method.ContainingType.FullName() is not (Library.Machine or Library.TableMachine)
-            || call.Arguments.FirstOrDefault(passed => passed.Parameter?.Type.TypeKind == TypeKind.Delegate)
-                is not { } argument)
+            || call.Arguments.FirstOrDefault(passed => passed.Parameter?.Type
+                is { TypeKind: TypeKind.Delegate } or { SpecialType: SpecialType.System_Delegate }) is not { } argument)
             return null;
 
         // An outbox message is not a command: onFailure has no result, whatever the message declares.
         var isOutbox = method.Name == "Outbox";
-        var message = isOutbox ? null : method.TypeArguments.FirstOrDefault();
+        List<IMethodSymbol> targets = [.. code.TargetsOf(argument.Value.Unconverted())];
+        var message = isOutbox ? null
+            : method.TypeArguments.FirstOrDefault() ?? targets.FirstOrDefault()?.Parameters.FirstOrDefault()?.Type;
         var name = isOutbox ? "an outbox's onFailure"
-            : message is null ? "an upgrade step"
-            : message is ITypeParameterSymbol ? "a handler"
+            : method.Name == "Version" ? "an upgrade step"
+            : message is null or ITypeParameterSymbol ? "a handler"
             : $"the handler of {message.Name}";
         var kind = method.Name == "Query" ? HandlerKind.Query : HandlerKind.Command;
-        return new Handler(kind, name, machine, [.. code.TargetsOf(argument.Value)])
+        return new Handler(kind, name, machine, targets)
         {
             Argument = argument,
             Message = message,

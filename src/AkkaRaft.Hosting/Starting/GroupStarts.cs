@@ -6,6 +6,7 @@ using Akka.Hosting;
 using AkkaRaft.Hosting.Backups;
 using AkkaRaft.Hosting.Health;
 using AkkaRaft.Hosting.Reading;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
@@ -70,6 +71,8 @@ internal static class GroupStarts
     {
         foreach (var declared in Declared.GetOrCreateValue(akka))
             declared.Validate(RemotingDefaults.HoconOf(akka), services.GetService);
+        foreach (var declared in DeclaredNodes(akka))
+            services.GetService<ScopedConstructorCheck>()?.Run(declared.Type, services);
         if (Declared.GetOrCreateValue(akka) is [{ Options: { } options }, ..]) ProcessCheck.Run(akka, options);
     }
 

@@ -66,8 +66,9 @@ internal sealed class NodeDeclaration
                     + "the host's start, and listens at all addresses."]);
         var (settings, backups) = Read(system.Settings.Config, system.Name, $"{own.Host}:{own.Port}",
             resolver.GetService);
+        var services = resolver.GetService<IServiceProvider>();
         var group = Raft.Get(system).StartWith(machine, settings,
-            InjectedOutboxHandlers.In(resolver.GetService<IServiceProvider>()), backups?.ArchiveBytes ?? 0);
+            InjectedOutboxHandlers.In(services), backups?.ArchiveBytes ?? 0, services);
         var log = Logging.GetLogger(system, typeof(Raft));
         if (_developmentFolder is not null)
             log.Warning("{0}", $"Group \"{Group}\" has no members in its settings, so the Development environment runs "

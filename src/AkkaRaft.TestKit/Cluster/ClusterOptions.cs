@@ -36,6 +36,9 @@ public sealed record ClusterOptions
     /// </summary>
     public IReadOnlyList<Type> PayloadTypes { get; init; } = [];
 
+    /// <summary>The services that handlers take as parameters. All nodes share them. Default none.</summary>
+    public IServiceProvider? Services { get; init; }
+
     /// <summary>Changes the settings of all nodes.</summary>
     public Func<RaftSettings, RaftSettings> Settings { get; init; } = settings => settings;
 

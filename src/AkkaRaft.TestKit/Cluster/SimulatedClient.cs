@@ -119,6 +119,7 @@ internal sealed class SimulatedClient
         }
         catch (RaftException refused)
         {
+            operation.Refusal = refused as RequestRefusedException;
             // The older release lacks inputs of the newer one.
             var type = RepeatedKeys.CommandOf(operation.Input).GetType();
             var ofNext = $"the type \"{TypeNames.Of(type)}\" is not registered";

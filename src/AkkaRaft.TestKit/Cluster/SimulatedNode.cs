@@ -162,7 +162,7 @@ internal sealed class SimulatedNode : INodeObserver
         _world.Kernel.RunAs(Host,
             () => Group = Raft.Get(system).StartWith(
                 Props.CreateBy(new MachineProducer(() => Made(machine()))), settings, outbox,
-                archive?.Plan.ArchiveBytes ?? 0));
+                archive?.Plan.ArchiveBytes ?? 0, _world.Options.Services));
         archive?.StartOn(this);
         LocalCalls = new LocalCalls(Host, Group!.Client);
         StartNeighbor();

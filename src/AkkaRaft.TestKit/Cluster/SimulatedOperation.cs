@@ -29,6 +29,9 @@ public sealed class SimulatedOperation
     /// <summary>The outcome; null until the operation has ended.</summary>
     public Operation? Result { get; internal set; }
 
+    /// <summary>The refusal with its status and detail, if the handler has refused the operation.</summary>
+    public RequestRefusedException? Refusal { get; internal set; }
+
     /// <summary>Holds once the operation has ended: <c>cluster.RunUntil(operation.Ended)</c>.</summary>
     public Condition Ended => new("operation.Ended", _ => Result is not null);
 }

@@ -37,6 +37,8 @@ public sealed class Scenario
 
     internal Func<object, OutboxContext, object?>? Receiver { get; private set; }
 
+    internal IServiceProvider? Provider { get; private set; }
+
     internal bool ComparesSnapshots { get; private set; }
 
     /// <summary>
@@ -203,6 +205,17 @@ public sealed class Scenario
         return this;
     }
 
+    /// <inheritdoc cref="ClusterOptions.Services" />
+    /// <param name="services">The provider. Runs with different seeds use it at the same time.</param>
+    /// <param name="code">Filled in by the compiler, for scripts.</param>
+    public Scenario Services(IServiceProvider services, [CallerArgumentExpression(nameof(services))] string code = "")
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        Provider = services;
+        Code = Code with { Services = code };
+        return this;
+    }
+
     /// <summary>See <see cref="ClusterOptions.CompareSnapshots"/>.</summary>
     public Scenario CompareSnapshots()
     {
@@ -270,6 +283,8 @@ internal sealed record ScenarioCode
     public string? Fingerprint { get; init; }
 
     public string? Outbox { get; init; }
+
+    public string? Services { get; init; }
 }
 
 internal sealed record ScenarioCheck(Func<History, Verdict> Of, string Code);

@@ -75,6 +75,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunPlan plan)
             scenario.ChangeSettings(plan.Settings.Aggregate(settings, (all, next) => next.Apply(all))),
         Fingerprint = scenario.FingerprintOf,
         Outbox = scenario.Receiver,
+        Services = scenario.Provider,
         CompareSnapshots = scenario.ComparesSnapshots,
         UpgradesLibrary = plan.OlderFormat is not null,
         OlderFormat = plan.OlderFormat ?? Formats.Upgrades,

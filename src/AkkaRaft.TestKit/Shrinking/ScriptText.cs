@@ -70,6 +70,7 @@ internal static class ScriptText
         Option("Settings", settings);
         Option("Fingerprint", scenario.Code.Fingerprint);
         Option("Outbox", scenario.Code.Outbox);
+        Option("Services", scenario.Code.Services);
         Option("CompareSnapshots", scenario.ComparesSnapshots ? "true" : null);
         Option("UpgradesLibrary", plan.OlderFormat is null ? null : "true");
         Option("OlderFormat", plan.OlderFormat is { } format and not Formats.Upgrades ? CodeText.Of(format) : null);

@@ -37,10 +37,14 @@ internal sealed record CommandFailure(FailureEffect Effect, string Type, string 
 {
     const int MaxLength = 500;
 
-    public int Size => Encoding.UTF8.GetByteCount(Type) + Encoding.UTF8.GetByteCount(Message);
+    /// <summary>From format 7: the status and detail of a refusal.</summary>
+    public RefusalData? Refusal { get; init; }
+
+    public int Size => Encoding.UTF8.GetByteCount(Type) + Encoding.UTF8.GetByteCount(Message) + (Refusal?.Size ?? 0);
 
     public static CommandFailure Of(FailureEffect effect, Exception thrown) =>
-        new(effect, Short(UserErrors.TypeOf(thrown).ToString()), Short(UserErrors.MessageOf(thrown)));
+        new(effect, Short(UserErrors.TypeOf(thrown).ToString()), Short(UserErrors.MessageOf(thrown)))
+            { Refusal = (thrown as IHasRefusalData)?.Encoded };
 
     // Through UTF-8, so that half a surrogate pair reads the same here as after serialization.
     static string Short(string? text) => Encoding.UTF8.GetString(

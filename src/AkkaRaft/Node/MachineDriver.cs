@@ -51,7 +51,8 @@ internal sealed class MachineDriver(NodeContext context)
             Time = context.Options.Time,
             Activity = Activity,
             FailsCommands = context.Settings.OnHandlerError == RaftHandlerError.FailCommand,
-            MaxAnswerBytes = Math.Max(context.Settings.AppendMaxBytes, context.Settings.MaxPayloadSize),
+            MaxAnswerBytes = context.Settings.LargestAnswer,
+            Services = context.Options.Services,
             TablesOnDisk = context.Settings.TableStore == RaftTableStore.Disk,
         }, context.Self);
     }
@@ -74,6 +75,7 @@ internal sealed class MachineDriver(NodeContext context)
             throw Refusal($"its state machine has an outbox of {unhandled}, and there is "
                 + $"no handler for it. Nothing was changed. Register an IOutboxHandler<{unhandled.Name}> as a service, "
                 + "or without a host pass it to Raft.Start in OutboxHandlers.");
+        if (machine.WhyNoServices is { } missing) throw Refusal($"{missing} Nothing was changed.");
         if (MachineKinds.WhyInvalid(machine) is { } invalid) throw Refusal($"its state machine {invalid}");
         if (machine.TransactionsSince is not null && context.Settings.MaxFormat < Formats.Transactions)
             throw Refusal($"its state machine is transactional, which needs format {Formats.Transactions}, and "
@@ -99,8 +101,12 @@ internal sealed class MachineDriver(NodeContext context)
         ? new RaftNodeException(RaftNodeFailure.MachineEnded, $"Node \"{context.Id}\" stops: its state machine "
             + (cause is null ? "ended by itself"
                 : $"cannot be created: {cause.GetBaseException().Message.TrimEnd('.')}")
-            + ". Its journals are kept.", cause)
+            + ". Its journals are kept." + (IsAboutScope(cause) ? $" {HandlerServices.ScopedInConstructor}" : ""), cause)
         : cause;
+
+    // The container has no exception type for this. A host finds the simple cases earlier, but not indirect ones.
+    static bool IsAboutScope(Exception? cause) => cause?.GetBaseException() is InvalidOperationException error
+        && error.Message.Contains("scoped service", StringComparison.Ordinal);
 
     public void Apply(CommittedEntry[] entries)
     {

@@ -49,6 +49,9 @@ internal sealed record RaftNodeOptions
 
     public IOutboxSender Outbox { get; init; } = new OutboxHandlers();
 
+    /// <inheritdoc cref="StartMachine.Services" />
+    public IServiceProvider? Services { get; init; }
+
     /// <summary>Recent events. Shared with <see cref="StoppedNode"/>, which answers after a stop.</summary>
     public NodeActivity Activity { get; init; } = new();
 

@@ -241,8 +241,8 @@ public sealed class RaftSettings
     public RaftSettings WithFeedMaxAge(TimeSpan value) => With(SettingKeys.FeedMaxAge, value);
 
     /// <summary>
-    /// The most bytes of a serialized command, query or answer that is sent in fragments, up to 16 MiB. Default 0: no
-    /// fragmentation.
+    /// The most bytes of a serialized command, query or answer that is sent in fragments, up to 16 MiB. Default 0:
+    /// commands and queries are not fragmented. Answers and results may always have 2 MiB.
     /// </summary>
     public int MaxPayloadSize => Get(SettingKeys.MaxPayloadSize);
 
@@ -257,6 +257,9 @@ public sealed class RaftSettings
 
     /// <summary>The most bytes of a command or query, in fragments or not.</summary>
     internal int LargestRequest => Math.Max(MaxCommandSize, MaxPayloadSize);
+
+    /// <summary>The limit of an answer or result. Its minimum holds 1 MiB of data with the overhead of JSON.</summary>
+    internal int LargestAnswer => Math.Max(2 << 20, Math.Max(AppendMaxBytes, MaxPayloadSize));
 
     /// <summary>The size of one part of a large command or transaction in the log.</summary>
     internal int FragmentBytes => Math.Clamp(AppendMaxBytes - EntryOverhead, 2048, 64 * 1024);
@@ -426,7 +429,7 @@ public sealed class RaftSettings
     /// <inheritdoc cref="MaxSessionResults" />
     public RaftSettings WithMaxSessionResults(int value) => With(SettingKeys.MaxSessionResults, value);
 
-    /// <summary>The most bytes of results that a session keeps for retries. Default 256 KiB.</summary>
+    /// <summary>The most bytes of results that a session keeps for retries. Default 4 MiB.</summary>
     public int MaxSessionResultBytes => Get(SettingKeys.MaxSessionResultBytes);
 
     /// <inheritdoc cref="MaxSessionResultBytes" />

@@ -20,6 +20,9 @@ internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerif
 
     public bool TablesOnDisk { get; init; }
 
+    /// <summary>Provides the services that handlers take as parameters.</summary>
+    public IServiceProvider? Services { get; init; }
+
     /// <summary>The largest answer to a query that the node can send.</summary>
     public int MaxAnswerBytes { get; init; } = int.MaxValue;
 
@@ -54,6 +57,9 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 
     /// <summary>Why no snapshot could ever be written, judged by the initial state; null if one can.</summary>
     public string? WhyNoSnapshots { get; init; }
+
+    /// <inheritdoc cref="HandlerServices.WhyIncomplete" />
+    public string? WhyNoServices { get; init; }
 
     public IEnumerable<Type> Types =>
         CommandTypes.Concat(QueryTypes).Concat(ResultTypes).Concat(StateTypes);
@@ -180,6 +186,9 @@ internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Paylo
 {
     /// <summary>Whether the error is the message of a <see cref="RequestRefusedException"/>.</summary>
     public bool IsRefusal { get; init; }
+
+    /// <summary>The status and detail of that refusal.</summary>
+    public RefusalData? RefusalData { get; init; }
 
     /// <summary>Whether the error is that the answer exceeds the size limit.</summary>
     public bool IsTooLarge { get; init; }

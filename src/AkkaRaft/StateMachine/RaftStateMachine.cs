@@ -99,6 +99,45 @@ public abstract partial class RaftStateMachine : UntypedActor
         CommandsFor<TCommand>().Add(typeof(TCommand), typeof(TResult), handler, command => handler((TCommand)command));
 
     /// <summary>
+    /// In a <see cref="TransactionalStateMachine"/>, registers a command handler that takes services as further
+    /// parameters: <c>Command((Register c, IValidator&lt;Register&gt; validator) => ...)</c>.
+    /// </summary>
+    /// <remarks>
+    /// Each run has its own scope, which is disposed when the result is serialized. A parameter may have
+    /// <c>[FromKeyedServices]</c>. If a service is not registered, the node refuses to start, unless the parameter has
+    /// the default value null.
+    /// </remarks>
+    /// <param name="handler">Takes the command, followed by the services. It may return a result.</param>
+    /// <param name="since">The <see cref="Version"/> from which this handler is used.</param>
+    /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object})" path="/exception" />
+    // In a derived class, this overload would hide the typed ones, because every handler converts to Delegate.
+    [OverloadResolutionPriority(-1)]
+    protected void Command(Delegate handler, int since = 1)
+    {
+        if (!(since >= Definition.TransactionsSince))
+            throw new ArgumentException("A command handler that runs on every node cannot take services, because they "
+                + "could make the replicas differ. " + (Definition.TransactionsSince is { } first
+                    ? $"Register it with since: {first}, the version from which this machine is transactional."
+                    : $"Derive the state machine from {nameof(TransactionalStateMachine)}."));
+        InjectedHandler.Register(handler, since, Definition.ToRegister("A handler").Commands, Definition.Services);
+    }
+
+    /// <summary>
+    /// Registers a query handler that takes services as further parameters:
+    /// <c>Query((Find q, IPriceList prices) => ...)</c>.
+    /// </summary>
+    /// <param name="handler">Takes the query, followed by the services, and returns the answer.</param>
+    /// <inheritdoc cref="Command(Delegate, int)" path="/remarks|/exception" />
+    [OverloadResolutionPriority(-1)]
+    protected void Query(Delegate handler)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        if (handler.Method.ReturnType == typeof(void))
+            throw new ArgumentException("The handler of a query returns nothing. Return the answer, or use Command.");
+        InjectedHandler.Register(handler, since: 1, Definition.ToRegister("A handler").Queries, Definition.Services);
+    }
+
+    /// <summary>
     /// Registers the handler of a query. It runs on one node, once the requested consistency is met, and must not
     /// change the state.
     /// </summary>
@@ -242,6 +281,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             case StartMachine start:
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
                 (NodeTime, _activity) = (start.Time, start.Activity);
+                (Definition.Services.Provider, Definition.Services.Log) = (start.Services, Context.GetLogger());
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:

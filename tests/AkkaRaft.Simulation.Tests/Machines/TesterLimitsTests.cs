@@ -25,19 +25,19 @@ public sealed class TesterLimitsTests
 
         Should.Throw<CommandRejectedException>(() => tester.Apply(new Copy(Noise(Large), 0))).IsTooLarge.ShouldBeTrue();
         Should.Throw<QueryFailedException>(() => tester.Query(new Find(Noise(Large), 0))).IsTooLarge.ShouldBeTrue();
-        Should.Throw<ResultUnavailableException>(() => tester.Apply(new Copy([], Large))).IsQuery.ShouldBeFalse();
-        Should.Throw<ResultUnavailableException>(() => tester.Query(new Find([], Large))).IsQuery.ShouldBeTrue();
-        tester.Apply(new Copy(Noise(40_000), 70_000)).Length.ShouldBe(70_000);
+        Should.Throw<ResultUnavailableException>(() => tester.Apply(new Copy([], 3 << 20))).IsQuery.ShouldBeFalse();
+        Should.Throw<ResultUnavailableException>(() => tester.Query(new Find([], 3 << 20))).IsQuery.ShouldBeTrue();
+        tester.Apply(new Copy(Noise(40_000), 1 << 20)).Length.ShouldBe(1 << 20);
     }
 
     [Fact]
     public void The_limits_can_be_raised_as_in_production()
     {
-        using var tester = new MachineTester<Copier> { Limits = RaftSettings.Default.WithMaxPayloadSize(2 * Large) };
+        using var tester = new MachineTester<Copier> { Limits = RaftSettings.Default.WithMaxPayloadSize(4 << 20) };
 
         tester.Apply(new Copy(Noise(Large), Large).WithIdempotencyKey("a")).Length.ShouldBe(Large);
-        tester.Query(new Find(Noise(Large), Large)).Length.ShouldBe(Large);
-        Should.Throw<ResultUnavailableException>(() => tester.Query(new Find([], 3 * Large)));
+        tester.Query(new Find(Noise(Large), 3 << 20)).Length.ShouldBe(3 << 20);
+        Should.Throw<ResultUnavailableException>(() => tester.Query(new Find([], 5 << 20)));
     }
 
     // An oversized value is sent compressed if it fits then.

@@ -106,6 +106,9 @@ internal static class MessageGen
                 ? new SessionGrant(TimeSpan.FromMilliseconds(1 + (id & 0xffff)), 1 + (int)(id & 0xff)) : null,
             RetryAfter = o == ClientOutcome.Overloaded ? TimeSpan.FromMilliseconds(1 + (i.Value % 5000)) : null,
             IsRefusal = o == ClientOutcome.QueryFailed && id % 2 == 0,
+            RefusalData = o == ClientOutcome.QueryFailed && id % 4 == 0
+                ? new RefusalData(404, new Payload(1, "detail", new byte[300]))
+                : null,
             IsKeyUnsupported = o == ClientOutcome.Rejected && id % 2 == 0,
             IsDenied = o == ClientOutcome.Rejected && id % 3 == 0,
         });

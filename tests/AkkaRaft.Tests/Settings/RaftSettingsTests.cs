@@ -57,7 +57,7 @@ public sealed class RaftSettingsTests
         settings.SessionTimeout.ShouldBe(TimeSpan.FromMinutes(10));
         settings.MaxSessions.ShouldBe(10_000);
         settings.MaxSessionResults.ShouldBe(4096);
-        settings.MaxSessionResultBytes.ShouldBe(256 * 1024);
+        settings.MaxSessionResultBytes.ShouldBe(4 << 20);
         settings.JournalPluginId.ShouldBe("");
         settings.AllowInMemoryJournal.ShouldBeFalse();
         settings.JournalMaxEventBytes.ShouldBe(1024 * 1024);

@@ -60,13 +60,41 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         }
     }
 
-    async Task<T> Ask<T>(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation) =>
-        (await Read<T>(await SubmitQuery(query, options, timeout, cancellation).NoContext(), cancellation).NoContext())
-            .Value;
+    async Task<T> Ask<T>(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation)
+    {
+        var answer = await SubmitQuery(query, options, timeout, cancellation).NoContext();
+        if (answer.Large is not null) answer = await FetchOrAskAgain(answer, query, options, cancellation).NoContext();
+        return Decode<T>(answer).Value;
+    }
 
     async Task<RaftResult<T>> AskDetailed<T>(object query, ReadOptions options, TimeSpan? timeout,
-        CancellationToken cancellation) =>
-        await Read<T>(await SubmitQuery(query, options, timeout, cancellation).NoContext(), cancellation).NoContext();
+        CancellationToken cancellation)
+    {
+        var answer = await SubmitQuery(query, options, timeout, cancellation).NoContext();
+        if (answer.Large is not null) answer = await FetchOrAskAgain(answer, query, options, cancellation).NoContext();
+        return Decode<T>(answer);
+    }
+
+    // A query survives the loss of its node, and the size of its answer should not change that. So the first node gets
+    // at most half of the remaining time for a piece, which leaves the other half for a second attempt.
+    async Task<StateAnswer> FetchOrAskAgain(StateAnswer answer, object query, ReadOptions options,
+        CancellationToken cancellation)
+    {
+        var deadline = answer.Large!.Deadline;
+        try
+        {
+            var patience = (channel.StepDeadline(deadline) - channel.Now) / 2;
+            return await Fetch(answer, patience, cancellation).NoContext();
+        }
+        catch (OutcomeUnknownException) when (channel.Now < deadline)
+        {
+            answer = await SubmitQuery(query, options, channel.Left(deadline), cancellation).NoContext();
+            return answer.Large is null ? answer : await Fetch(answer, patience: null, cancellation).NoContext();
+        }
+    }
+
+    async Task<StateAnswer> Fetch(StateAnswer answer, TimeSpan? patience, CancellationToken cancellation) =>
+        answer with { Value = await answer.Large!.Fetch(answer, channel, patience, cancellation).NoContext() };
 
     Task<StateAnswer> SubmitCommand(object command, TimeSpan? timeout, CancellationToken cancellation)
     {
@@ -113,7 +141,7 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         answer.Large is null ? new(Decode<T>(answer)) : ReadLarge<T>(answer, cancellation);
 
     async ValueTask<RaftResult<T>> ReadLarge<T>(StateAnswer answer, CancellationToken cancellation) =>
-        Decode<T>(answer with { Value = await answer.Large!.Fetch(answer, channel, cancellation).NoContext() });
+        Decode<T>(await Fetch(answer, patience: null, cancellation).NoContext());
 
     RaftResult<T> Decode<T>(StateAnswer answer)
     {

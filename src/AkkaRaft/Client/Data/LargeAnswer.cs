@@ -3,7 +3,15 @@ namespace AkkaRaft.Client;
 /// <summary>An answer that is too large for one message. Its node keeps it, and the client fetches it.</summary>
 internal sealed class LargeAnswer(CommandOrQuery operation, PayloadReference large, NodeId node, NodeAddress? address)
 {
-    public async Task<Payload> Fetch(StateAnswer answer, RequestChannel channel, CancellationToken cancellation)
+    /// <summary>The deadline of the caller's request.</summary>
+    public TimeSpan Deadline => operation.Deadline;
+
+    /// <param name="answer">The reply with the reference.</param>
+    /// <param name="channel">Sends the requests for pieces.</param>
+    /// <param name="patience">How long one piece may take; null to wait until the deadline.</param>
+    /// <param name="cancellation">The caller's token.</param>
+    public async Task<Payload> Fetch(StateAnswer answer, RequestChannel channel, TimeSpan? patience,
+        CancellationToken cancellation)
     {
         if (large.Length > RaftSettings.LargestPayload)
             throw ClientErrors.AnswerNotFetched(answer, operation.IsCommand, $"it claims {large.Length} bytes.");
@@ -16,7 +24,8 @@ internal sealed class LargeAnswer(CommandOrQuery operation, PayloadReference lar
                 for (; window.Count < PieceRequest.Window && asked < large.Length; asked += PieceRequest.MaxLength)
                 {
                     var length = Math.Min(PieceRequest.MaxLength, large.Length - asked);
-                    window.Enqueue(channel.Submit(PieceAt(asked, length), cancellation));
+                    var until = patience is null ? Deadline : channel.StepDeadline(Deadline, patience);
+                    window.Enqueue(channel.Submit(PieceAt(asked, length, until), cancellation));
                 }
 
                 var piece = ((Piece)await window.Dequeue().NoContext()).Bytes?.Bytes
@@ -44,7 +53,8 @@ internal sealed class LargeAnswer(CommandOrQuery operation, PayloadReference lar
     {
         try
         {
-            RequestChannel.Abandon(channel.Submit(PieceAt(large.Length, 0), CancellationToken.None));
+            var last = PieceAt(large.Length, 0, channel.StepDeadline(Deadline));
+            RequestChannel.Abandon(channel.Submit(last, CancellationToken.None));
         }
         catch (Exception refused) when (refused is IRaftFailure)
         {
@@ -52,8 +62,8 @@ internal sealed class LargeAnswer(CommandOrQuery operation, PayloadReference lar
         }
     }
 
-    PieceOperation PieceAt(int offset, int length) =>
-        new(node, address, large.Number, offset, length) { Timeout = operation.Timeout, Deadline = operation.Deadline };
+    PieceOperation PieceAt(int offset, int length, TimeSpan deadline) =>
+        new(node, address, large.Number, offset, length) { Timeout = operation.Timeout, Deadline = deadline };
 
     sealed class PieceOperation(NodeId node, NodeAddress? address, long number, int offset, int length)
         : NodeOperation<Piece>(node, address)

@@ -3,7 +3,7 @@ namespace AkkaRaft.Client;
 /// <summary>Maps a node's negative reply to a command or query to the exception that the caller gets.</summary>
 internal static class ReplyErrors
 {
-    public static RaftException Of(CommandOrQuery operation, ClientReply reply, NodeId from)
+    public static RaftException Of(CommandOrQuery operation, ClientReply reply, NodeId from, DetailReader? read = null)
     {
         return reply.Outcome switch
         {
@@ -22,8 +22,8 @@ internal static class ReplyErrors
                     IsTooLarge = reply.IsTooLarge,
                     KeyError = reply.IsKeyUnsupported ? IdempotencyKeyError.Unsupported : null,
                 },
-            ClientOutcome.QueryFailed when reply.IsRefusal =>
-                new RequestRefusedException(RaftOutcome.NotApplied, reply.Error ?? "", reply.Index),
+            ClientOutcome.QueryFailed when reply.IsRefusal => RequestRefusedException.Received(
+                RaftOutcome.NotApplied, reply.Error ?? "", reply.Index, reply.RefusalData, read),
             ClientOutcome.NotAgreed when operation.IsCommand =>
                 new CommandNotAgreedException(Text("Not all nodes can apply it yet. Definitely not applied.")),
             ClientOutcome.Rejected or ClientOutcome.QueryFailed or ClientOutcome.NotAgreed =>
@@ -48,10 +48,10 @@ internal static class ReplyErrors
     static bool Lacks(int id, CommandOrQuery operation, ClientReply reply) => operation.HasKey
         && reply.Error?.Contains($"serializer of id {id}", StringComparison.Ordinal) == true;
 
-    public static RaftException HandlerThrew(CommandFailure failure, LogIndex index)
+    public static RaftException HandlerThrew(CommandFailure failure, LogIndex index, DetailReader? read = null)
     {
         if (KeyFailures.ErrorOf(failure) is { } ofKey) return ofKey;
-        var failed = CommandFailedException.Of(failure, index);
+        var failed = CommandFailedException.Of(failure, index, read: read);
         var what = failed is RequestRefusedException
             ? $"The command's handler refused it: {failed.Message.TrimEnd('.')}."
             : failed.Message;

@@ -114,7 +114,8 @@ public sealed class RaftInspector
         var body = new EncodedRequest(InspectionFormat.Write(request));
         var query = new CommandOrQuery(false, body, _channel.LimitOf(timeout)) { Options = QueryOptions.Inspection };
         var answer = await _channel.Submit(query, cancellation).NoContext();
-        return InspectionFormat.ReadPage(
-            answer.Large is { } large ? await large.Fetch(answer, _channel, cancellation).NoContext() : answer.Value!);
+        return InspectionFormat.ReadPage(answer.Large is { } large
+            ? await large.Fetch(answer, _channel, patience: null, cancellation).NoContext()
+            : answer.Value!);
     }
 }

@@ -24,6 +24,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     readonly NodeReads _nodeReads;
     readonly ClientOverload _overload;
     readonly OperationMetrics _metrics;
+    readonly RefusalDetails _details;
     readonly SystemClients _clients = SystemClients.Of(Context.System);
     readonly ForeignNodes _foreign = new(AccessControl.Of(Context.System));
     readonly OperationTable _table = new();
@@ -43,6 +44,8 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _nodeReads = new NodeReads(settings, _table, _router);
         _overload = new ClientOverload(settings, _table, _router);
         _metrics = new OperationMetrics(settings, open);
+        _details = new RefusalDetails(Serialization.PayloadCodec.Get(Context.System),
+            Logging.GetLogger(Context.System, typeof(RaftClient)));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -328,7 +331,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         if (operation.IsInSession && _session.OnCommandReply(operation, reply, from)) return;
         if (reply.Failure is { } failure)
         {
-            Fail(operation, ReplyErrors.HandlerThrew(failure, reply.Index));
+            Fail(operation, ReplyErrors.HandlerThrew(failure, reply.Index, _details.Read));
         }
         else if (reply.Outcome == ClientOutcome.NotLeader
             || (reply.Outcome == ClientOutcome.Unknown && (!operation.IsCommand || operation.IsInSession)))
@@ -359,7 +362,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         if (reply.Outcome != ClientOutcome.Ok)
         {
             if (reply.Outcome == ClientOutcome.Overloaded) _overload.OnRefused(operation, _open.Now);
-            Fail(operation, ReplyErrors.Of(operation, reply, from));
+            Fail(operation, ReplyErrors.Of(operation, reply, from, _details.Read));
             return;
         }
 

@@ -118,9 +118,9 @@ public class CommandFailedException : RaftException
     /// <summary>Its message, truncated to 500 characters. A node that ran the handler logs the stack trace.</summary>
     public string ExceptionMessage { get; }
 
-    internal static CommandFailedException Of(CommandFailure failure, LogIndex index, Exception? cause = null) =>
-        failure.Type == RequestRefusedException.TypeName
-            ? new RequestRefusedException(OutcomeOf(failure), failure.Message, index, cause)
+    internal static CommandFailedException Of(CommandFailure failure, LogIndex index, Exception? cause = null,
+        DetailReader? read = null) => failure.Type == RequestRefusedException.TypeName
+            ? RequestRefusedException.Received(OutcomeOf(failure), failure.Message, index, failure.Refusal, read, cause)
             : OfBug(failure, index, cause);
 
     static RaftOutcome OutcomeOf(CommandFailure failure) =>

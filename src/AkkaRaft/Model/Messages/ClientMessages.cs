@@ -172,6 +172,9 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
     /// <summary>Whether a query's handler refused it. <see cref="Error"/> is then the handler's own message.</summary>
     public bool IsRefusal { get; init; }
 
+    /// <summary>The status and detail of that refusal.</summary>
+    public RefusalData? RefusalData { get; init; }
+
     /// <summary>Whether the command was rejected because the state machine cannot store idempotency keys.</summary>
     public bool IsKeyUnsupported { get; init; }
 

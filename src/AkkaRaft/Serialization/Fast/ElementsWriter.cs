@@ -50,7 +50,7 @@ internal static class ElementsWriter
     public static int MaxSizeOf(ClientRequest request) => Overhead + request.Body.Size;
 
     public static int MaxSizeOf(ClientReply reply) => Overhead + (reply.Value?.Size ?? 0)
-        + (MaxBytesPerChar * (reply.Error?.Length ?? 0)) + (reply.Failure?.Size ?? 0);
+        + (MaxBytesPerChar * (reply.Error?.Length ?? 0)) + (reply.Failure?.Size ?? 0) + (reply.RefusalData?.Size ?? 0);
 
     static PooledBytes Write<T>(IMessage before, int field, IReadOnlyList<T> elements, Func<T, int> maxSizeOf,
         Writer<T> write, IMessage? after = null)

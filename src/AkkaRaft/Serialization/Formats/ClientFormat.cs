@@ -13,6 +13,8 @@ internal static class ClientFormat
     const uint RequestWithin = (Proto.ClientRequest.AnswerWithinMsFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint RequestRetry = (Proto.ClientRequest.RetryFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyRefused = (Proto.ClientReply.RefusedCopiesFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint ReplyRefusalData =
+        (Proto.ClientReply.RefusalDataFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
     const uint ReplyRequestId = (Proto.ClientReply.RequestIdFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyNotAgreed = (Proto.ClientReply.NotAgreedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyFailure = (Proto.ClientReply.FailureFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
@@ -172,6 +174,13 @@ internal static class ClientFormat
 
     public static void Write(ref BackwardWriter writer, ClientReply reply)
     {
+        if (reply.RefusalData is { } refusal)
+        {
+            var end = writer.Start;
+            writer.Message(NoteFormat.Write(refusal));
+            writer.Frame(ReplyRefusalData, end);
+        }
+
         writer.Int64(ReplyRefused, reply.Refused.Bits);
         if (reply.IsDenied) writer.Int64(ReplyDenied, 1);
         if (reply.IsKeyUnsupported) writer.Int64(ReplyKeyUnsupported, 1);
@@ -267,6 +276,7 @@ internal static class ClientFormat
         Failure = reply.Failure is { } failure ? NoteFormat.Read(failure) : null,
         IsTooLarge = reply.TooLarge,
         IsRefusal = reply.Refusal,
+        RefusalData = NoteFormat.Read(reply.RefusalData),
         IsKeyUnsupported = reply.KeyUnsupported,
         IsDenied = reply.Denied,
         Refused = new RequestCopies(reply.RefusedCopies),

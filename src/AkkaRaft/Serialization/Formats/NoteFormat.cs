@@ -49,11 +49,20 @@ internal static class NoteFormat
         Effect = WireEnum<FailureEffect, Proto.FailureEffect>.Write(failure.Effect, "effect of a failure"),
         Type = failure.Type,
         Message = failure.Message,
+        Refusal = failure.Refusal is { } refusal ? Write(refusal) : null,
     };
 
     public static CommandFailure Read(Proto.CommandFailure failure) =>
         new(WireEnum<FailureEffect, Proto.FailureEffect>.Read(failure.Effect, "effect of a failure"), failure.Type,
-            failure.Message);
+            failure.Message) { Refusal = Read(failure.Refusal) };
+
+    public static Proto.RefusalData Write(RefusalData refusal) =>
+        new() { Status = refusal.Status, Detail = refusal.Detail is { } detail ? EntryFormat.Write(detail) : null };
+
+    public static RefusalData? Read(Proto.RefusalData? refusal) => refusal is null ? null
+        : RefusalData.IsValid(refusal.Status)
+            ? new(refusal.Status, refusal.Detail is { } detail ? EntryFormat.Read(detail, "detail") : null)
+            : throw WireChecks.Bad($"its refusal has the status {refusal.Status}");
 
     /// <summary>Validates an offset in a large payload, or the length of a piece of it.</summary>
     public static int Offset(int bytes) => bytes >= 0 ? bytes : throw WireChecks.Bad($"its offset {bytes} is negative");

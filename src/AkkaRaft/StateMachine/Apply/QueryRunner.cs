@@ -6,9 +6,21 @@ namespace AkkaRaft.StateMachine;
 /// <summary>Answers queries from the current state.</summary>
 internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState state, IPayloadCodec codec, int maxBytes)
 {
+    public QueryAnswered Answer(RunQuery request)
+    {
+        try
+        {
+            return Run(request);
+        }
+        finally
+        {
+            machine.Services.EndRun();
+        }
+    }
+
     [SuppressMessage("Design", "CA1031",
         Justification = "A query changes nothing, so an exception fails only that query.")]
-    public QueryAnswered Answer(RunQuery request)
+    QueryAnswered Run(RunQuery request)
     {
         var query = request.Query;
         object? answer;
@@ -23,15 +35,9 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
 
             answer = handler(query);
         }
-        catch (RequestRefusedException refusal)
-        {
-            return Failed(request, CommandFailure.Of(FailureEffect.RolledBack, refusal).Message)
-                with { IsRefusal = true };
-        }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
-            return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {cause.GetType().Name}: "
-                + $"{UserErrors.MessageOf(cause)} Nothing was changed.", cause);
+            return Refused(request, cause) ?? Threw(request, cause);
         }
 
         if (TypedResults.WhyAsync(answer) is { } why)
@@ -54,16 +60,30 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
         }
         catch (Exception cause)
         {
-            return Failed(request,
+            return Refused(request, cause) ?? Failed(request,
                 $"The query {TypeNames.Of(query.GetType())} was answered with a {answer.GetType()} that cannot be "
                 + $"serialized: {QuotedError.WithoutOutcome(cause.Message)} Nothing was changed. Register the type "
                 + "with PayloadTypes, or answer with a type that can be serialized.", cause);
         }
     }
 
+    QueryAnswered? Refused(RunQuery request, Exception cause) =>
+        machine.Refusals.Translate(cause, codec, state.Format, isStored: false) switch
+        {
+            null => null,
+            RequestRefusedException refusal =>
+                Failed(request, CommandFailure.Of(FailureEffect.RolledBack, refusal).Message)
+                    with { IsRefusal = true, RefusalData = refusal.Encoded },
+            var error => Threw(request, error),
+        };
+
+    QueryAnswered Threw(RunQuery request, Exception cause) => Failed(request,
+        $"The query {TypeNames.Of(request.Query.GetType())} failed: {cause.GetType().Name}: "
+        + $"{UserErrors.MessageOf(cause)} Nothing was changed.", cause);
+
     QueryAnswered TooLarge(RunQuery request, string what) => new(request.ReadId, state.Applied, null,
-        $"The result {what}; the larger of {Settings.SettingKeys.AppendMaxBytes} and max-payload-size allows "
-        + $"{maxBytes}. Make the result smaller, or raise akka.raft.max-payload-size, up to 16MiB.")
+        $"The result {what}; the limit is {maxBytes} bytes. Make the result smaller, or raise "
+        + "akka.raft.max-payload-size, up to 16MiB.")
         { IsTooLarge = true };
 
     QueryAnswered Failed(RunQuery request, string error, Exception? cause = null)

@@ -172,6 +172,8 @@ internal sealed class CommandApplier(
         }
 
         var failure = CommandFailure.Of(isRolledBack ? FailureEffect.Unrecorded : FailureEffect.Partial, captured);
+        if (cause is RequestRefusedException refusal && state.Format >= Formats.Integrity)
+            failure = failure with { Refusal = RefusalData.Of(refusal.Status, detail: null) };
         report.Thrown = report.Thrown.Add(
             new ThrownCommand(entry, type, cause is RequestRefusedException ? cause : captured, failure));
         return failure;

@@ -21,6 +21,10 @@ internal sealed class MachineDefinition(Type type)
 
     public ActionDeclarations Actions { get; } = new();
 
+    public RefusalRules Refusals { get; } = new();
+
+    public HandlerServices Services { get; } = new();
+
     /// <summary>The version from which handlers run on the leader; null for a deterministic machine.</summary>
     public int? TransactionsSince { get; set; }
 
@@ -28,7 +32,8 @@ internal sealed class MachineDefinition(Type type)
     public Func<long>? Checksum { get; set; }
 
     /// <summary>The result types that the registrations declare.</summary>
-    public IReadOnlyList<Type> ResultTypes => [.. Commands.ResultTypes.Union(Queries.ResultTypes)];
+    public IReadOnlyList<Type> ResultTypes =>
+        [.. Commands.ResultTypes.Union(Queries.ResultTypes).Union(Refusals.DetailTypes)];
 
     /// <summary>The machine's tables; null if no version has any.</summary>
     public TableStore? Tables => _states.Values.OfType<TableStore>().FirstOrDefault();
@@ -72,6 +77,7 @@ internal sealed class MachineDefinition(Type type)
             HasValueState = _states.Values.Any(state => state.Form == Proto.SnapshotForm.Value),
             StateTypes = [.. _states.Values.SelectMany(state => state.Types).Concat(Actions.Types).Distinct()],
             Actions = Actions,
+            WhyNoServices = Services.WhyIncomplete(),
             Since = Commands.Since,
             Retired = Commands.Retired,
             Version = Versions.Newest,

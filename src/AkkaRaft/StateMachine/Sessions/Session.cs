@@ -13,12 +13,16 @@ internal sealed record SessionResult(LogIndex Index, Payload? Value, string? Err
     public CommandFailure? Failure { get; init; }
 
     /// <summary>The evicted form of this result. It still records whether the command failed.</summary>
-    public SessionResult Forgotten() =>
-        new(Index, null, null) { IsForgotten = true, Failure = Failure is null ? null : Failure with { Message = "" } };
+    public SessionResult Forgotten() => new(Index, null, null)
+    {
+        IsForgotten = true,
+        Failure = Failure is null ? null : Failure with
+            { Message = "", Refusal = Failure.Refusal is { } refusal ? refusal with { Detail = null } : null },
+    };
 
     /// <summary>Bytes that count against <see cref="SessionLimits.MaxResultBytes"/>.</summary>
     public int Size => (Value?.Size ?? 0) + (Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0)
-        + (Failure?.Message.Length ?? 0);
+        + (Failure?.Message.Length ?? 0) + (Failure?.Refusal?.Detail?.Size ?? 0);
 }
 
 /// <summary>One client's session. Only its <see cref="SessionTable"/> changes it.</summary>

@@ -73,12 +73,14 @@ internal sealed class CommandEvaluator(
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
-            outcome = outcome with { Error = cause };
+            // Nobody would receive the refusal of a timer or a delivery, so its exception stays one that is logged.
+            outcome = outcome with { Error = candidate.Proposal.Note is null ? AsRefusal(cause) ?? cause : cause };
         }
         finally
         {
             scope.End();
             scope.Transaction = null;
+            machine.Services.EndRun();
         }
 
         var error = outcome.Error;
@@ -130,6 +132,15 @@ internal sealed class CommandEvaluator(
         if (result is not null) outcome = outcome with { Result = Encode(result) };
         _tables.StoreChanges();
         Warnings.FindDroppedChanges(outcome.Type, _transaction);
+    }
+
+    // After the handler has returned, an exception is the library's own, unless a lazy sequence has thrown it.
+    Exception? AsRefusal(Exception cause)
+    {
+        var thrown = scope.IsRunning || cause is RequestRefusedException or PayloadUnwritableException ? cause
+            : cause.InnerException as PayloadUnwritableException;
+        scope.End();
+        return thrown is null ? null : machine.Refusals.Translate(thrown, start.Codec, state.Format, isStored: true);
     }
 
     Func<object, object?>? HandlerOf(object command, Proposal proposal)

@@ -43,6 +43,35 @@ public abstract class TransactionalStateMachine : TableStateMachine
     protected TimeProvider Clock => NodeTime;
 
     /// <summary>
+    /// Declares an exception as a refusal, so that it does not count as a bug. If the handler of a command or query
+    /// throws it, the caller gets a <see cref="RequestRefusedException"/> with the exception's message.
+    /// </summary>
+    /// <typeparam name="TException">Includes derived types, unless they have a declaration of their own.</typeparam>
+    /// <param name="status">The refusal's HTTP status code, from 400 to 599.</param>
+    /// <exception cref="ArgumentException">The type is declared already, or the status is out of range.</exception>
+    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    protected void Refuse<TException>(int status = RefusalData.DefaultStatus) where TException : Exception =>
+        Definition.ToRegister("A refusal").Refusals.Add(typeof(TException), status);
+
+    /// <summary>
+    /// Declares an exception as a refusal with a typed <see cref="RequestRefusedException.Detail"/>:
+    /// <c>Refuse((DomainException e) => new Problem(e.Field), status: 400)</c>.
+    /// </summary>
+    /// <typeparam name="TException">Includes derived types, unless they have a declaration of their own.</typeparam>
+    /// <typeparam name="TDetail">A type that could also be a result. This registers it.</typeparam>
+    /// <param name="detail">Creates the detail, which is omitted if it exceeds 16 KiB. If this function throws, the
+    /// request fails as it does for a bug in its handler.</param>
+    /// <param name="status">The refusal's HTTP status code, from 400 to 599.</param>
+    /// <inheritdoc cref="Refuse{TException}(int)" path="/exception" />
+    protected void Refuse<TException, TDetail>(Func<TException, TDetail> detail, int status = RefusalData.DefaultStatus)
+        where TException : Exception
+    {
+        ArgumentNullException.ThrowIfNull(detail);
+        Definition.ToRegister("A refusal").Refusals
+            .Add(typeof(TException), status, typeof(TDetail), thrown => detail((TException)thrown));
+    }
+
+    /// <summary>
     /// Declares a table that stores what handlers change in its objects: <c>Table("users", (User user) => user.Id)</c>.
     /// It stores the same rows as <c>Table&lt;TKey, TValue&gt;(name)</c>, so switching needs no migration.
     /// </summary>

@@ -38,7 +38,8 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         if (request.Options?.Inspects != true
             && ResultLimit.WhyNotSent(ref value, request.HighestFormat, _settings, context.Options.Codec) is { } why)
             Fail(request, ClientOutcome.ResultUnavailable, why, index);
-        else if (value is { } large && large.Size > _settings.AppendMaxBytes
+        // No frame limits a message to a client in this process.
+        else if (value is { } large && large.Size > _settings.AppendMaxBytes && !connections.Of(request.Client).IsLocal
             && (value = Lent.Lend(large, request.Client)) is null)
         {
             if (!request.IsQuery) WithholdResult(request, index);

@@ -109,7 +109,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             replies.Fail(query, ClientOutcome.ResultUnavailable, answered.Error!, answered.Index);
         else if (answered.IsRefusal)
             replies.Fail(query, new ClientReply(query.RequestId, ClientOutcome.QueryFailed, answered.Index, null,
-                answered.Error) { IsRefusal = true });
+                answered.Error) { IsRefusal = true, RefusalData = answered.RefusalData });
         else if (answered.Error is { } error) replies.Fail(query, ClientOutcome.QueryFailed, error);
         else replies.Succeed(query, answered.Index, answered.Value);
     }

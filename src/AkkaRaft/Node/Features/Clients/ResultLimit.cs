@@ -1,5 +1,4 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.Settings;
 
 namespace AkkaRaft.Node;
 
@@ -13,7 +12,8 @@ internal static class ResultLimit
     /// <returns>The error in place of the result; null if it can be sent.</returns>
     public static string? WhyNotSent(ref Payload? value, int format, RaftSettings settings, IPayloadCodec codec)
     {
-        var limit = Math.Max(settings.AppendMaxBytes, format < Formats.Tables ? 0 : settings.MaxPayloadSize);
+        // From release 0.3 on, a client fetches a large answer in pieces, whatever its own settings are.
+        var limit = format < Formats.Tables ? settings.AppendMaxBytes : settings.LargestAnswer;
         if (value is null || (format >= Formats.SelfRepair && value.Size <= limit)) return null;
         try
         {
@@ -25,9 +25,9 @@ internal static class ResultLimit
                 + $"of an older release: {QuotedError.WithoutOutcome(cause.Message)}";
         }
 
-        return value.Size <= limit ? null : $"The result has {value.Size} bytes; "
-            + $"{(limit > settings.AppendMaxBytes ? SettingKeys.MaxPayloadSize : SettingKeys.AppendMaxBytes)} "
-            + $"allows {limit}. The request was carried out; only its result is not sent. Make the result smaller, "
-            + "or raise akka.raft.max-payload-size, up to 16MiB.";
+        return value.Size <= limit ? null : $"The result has {value.Size} bytes; the limit is {limit} bytes. "
+            + "The request was carried out; only its result is not sent. Make the result smaller, "
+            + (format < Formats.Tables ? "or upgrade the client."
+                : "or raise akka.raft.max-payload-size, up to 16MiB.");
     }
 }
