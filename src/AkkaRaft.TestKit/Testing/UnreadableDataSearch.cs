@@ -18,10 +18,28 @@ internal sealed class UnreadableDataSearch(MachineDefinition machine, Replicated
         if (table.ValueType is null) return [];
         return from row in table.Rows.Scan(KeyRange.All)
             let trial = RowTrial.Of(table, row.Key, table.ValueOf(row), codec)
-            let why = trial.Error ?? WhyIncomplete(trial.Unknown)
+            let why = trial.Error ?? WhyIncomplete(trial.Unknown) ?? WhyMisplaced(table, row, trial.Value)
             where why is not null
             select new UnreadableData(
                 StoredDataKind.Row, table.Name, table.KeyType is null ? null : KeyText.Of(row.Key), why);
+    }
+
+    // Typically, the member that a tracked table takes its keys from is newer than the row.
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1031", Justification = "It is a finding.")]
+    static string? WhyMisplaced(StoredTable table, Row row, object? value)
+    {
+        const string Effect = "so no change to this row could be stored. Correct the row in a Version step.";
+        if (table.KeyOf is not { } selector || value is null) return null;
+        try
+        {
+            if (selector(value) is not { } own) return $"The table's key selector gives null, {Effect}";
+            var key = table.KeyType!.Encode(own);
+            return key.SequenceEqual(row.Key) ? null : $"The table's key selector gives {KeyText.Of(key)}, {Effect}";
+        }
+        catch (Exception cause)
+        {
+            return $"The table's key selector fails ({UserErrors.MessageOf(cause)}), {Effect}";
+        }
     }
 
     // The names of the library's own tables begin with a tilde.

@@ -51,7 +51,9 @@ internal sealed class NodeFeatures
         var large = new LargeRequests(context, replies);
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
         var fragments = new FragmentFeed(context, node, proposals, writes);
-        var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers, fatal, peers);
+        var unreadable = new UnreadableRows(context, node, types.Machine);
+        var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
+            unreadable, fatal, peers);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
         // Every hook runs in this order. FeatureOrder says where it matters, and why.
@@ -74,6 +76,7 @@ internal sealed class NodeFeatures
             admission,
             new ApplyDriver(context, node, writes, lookahead, deterministic),
             deterministic.Confirmations,
+            unreadable,
             health,
             new MachineOutput(context, All, deterministic.Gate, health, reads),
             deterministic.Witness,

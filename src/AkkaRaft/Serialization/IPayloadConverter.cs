@@ -1,7 +1,8 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// Stores the values of one type as values of another, wherever they occur in a command, result or state.
+/// Stores the values of one type as values of another, wherever they occur in a command, result or state. It
+/// also lets a type be a key of a table, or a part of one. Such keys sort as their stored values do.
 /// </summary>
 /// <remarks>
 /// <para>Register the converter's class like a payload type, on every node and client, before the node starts:

@@ -288,6 +288,9 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Replica.EndReads();
                 Sender.Tell(Capture(capture.At));
                 break;
+            case AuditRows { Audit: var audit }:
+                Replica.BeginRound(audit);
+                break;
             case RestoreSnapshot restore:
                 var node = Sender;
                 RunTask(() => Restore(restore, node));

@@ -47,7 +47,7 @@ internal sealed class Replica
     /// <summary>The current snapshot form (value, stream or tables); null if there are no snapshots.</summary>
     public IUserState? Form => _machine.StateAt(_state.Version);
 
-    /// <summary>In a transactional group: what this build lacks to use the last restored snapshot.</summary>
+    /// <summary>What this build lacks to use the last restored snapshot.</summary>
     public string? RestoredGap { get; private set; }
 
     public bool HasTables => Form is { Form: Proto.SnapshotForm.Tables };
@@ -70,6 +70,22 @@ internal sealed class Replica
         if (Disk?.Fault is { } fault) throw new TablesUnreadableException(fault);
     }
 
+    /// <summary>Collects the audit's next rows, and leaves their decoding to the thread pool.</summary>
+    public void BeginRound(RowAudit audit)
+    {
+        try
+        {
+            audit.Collect(_machine.Tables!);
+        }
+        finally
+        {
+            // It turns a failed read into the exception at which the node repairs its tables.
+            EndReads();
+        }
+
+        ThreadPool.UnsafeQueueUserWorkItem(audit, preferLocal: false);
+    }
+
     /// <summary>Replaces the state with a snapshot. After an exception the state is unusable.</summary>
     public async Task Restore(SnapshotReader reader, EntryId last)
     {
@@ -86,6 +102,10 @@ internal sealed class Replica
                 + "add the new one with a new Version (docs/deterministic-machines.md)");
         await form.Restore(header, reader, _start.Codec);
         RestoredGap = _machine.Tables?.RestoredGap?.Why ?? lacking;
+        // A transactional replica only stores such data, which waits for a leader that can use it. A deterministic one
+        // would stop at it. It fails only now, so that a test can list all that is wrong with the state.
+        if (RestoredGap is not null && !_state.IsTransactional)
+            throw _machine.Tables?.RestoredGap?.Cause ?? new IncompatibleStateException(RestoredGap);
         _state.Applied = last.Index;
         _commands.OnRestored(last.Index);
         _start.Observer?.Restored(last);
@@ -104,7 +124,6 @@ internal sealed class Replica
                 : new CanonicalBytes(codec.Canonical(codec.Decode(stored))))));
     }
 
-    // In a transactional group, a timer or message that this build lacks waits for a leader that has it.
     string? WhyActionsLackHandlers()
     {
         try
@@ -112,7 +131,7 @@ internal sealed class Replica
             _actions.RequireHandlers();
             return null;
         }
-        catch (IncompatibleStateException lacking) when (_state.IsTransactional)
+        catch (IncompatibleStateException lacking)
         {
             return lacking.Message;
         }

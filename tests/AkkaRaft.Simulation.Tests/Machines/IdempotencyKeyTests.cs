@@ -155,13 +155,14 @@ public sealed class IdempotencyKeyTests : IDisposable
     [Fact]
     public void Expired_keys_leave_the_state()
     {
+        var empty = _till.Snapshot().Length;
         for (var i = 0; i < 200; i++) Charged($"old-{i}");
         var full = _till.Snapshot().Length;
         _till.AdvanceTime(Day);
 
         for (var i = 0; i < 4; i++) Charged($"new-{i}");
 
-        _till.Snapshot().Length.ShouldBeLessThan(full / 20);
+        _till.Snapshot().Length.ShouldBeLessThan(empty + (full / 20));
     }
 
     [Fact]

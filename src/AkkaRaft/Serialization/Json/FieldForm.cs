@@ -24,10 +24,22 @@ internal abstract class FieldForm<TObject>
 
 internal sealed class FieldForm<TObject, TField>(FieldInfo field, JsonForms forms) : FieldForm<TObject>
 {
+    readonly FieldInfo _member = field;
     readonly FieldOf<TObject, TField> _field = Compiled(field);
     readonly JsonForm<TField> _form = forms.Declared<TField>();
 
-    public override void Write(JsonOutput output, ref TObject owner) => _form.Write(output, _field(ref owner));
+    public override void Write(JsonOutput output, ref TObject owner)
+    {
+        try
+        {
+            _form.Write(output, _field(ref owner));
+        }
+        catch (MemberPathException error) when (error.Passes(owner!, _member))
+        {
+            // The filter never accepts: rethrowing at each of a hundred levels could overflow the stack.
+            throw;
+        }
+    }
 
     public override void Read(ref Utf8JsonReader reader, JsonInput input, ref TObject owner) =>
         _field(ref owner) = _form.Read(ref reader, input);

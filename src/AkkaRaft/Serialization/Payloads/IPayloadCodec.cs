@@ -80,6 +80,8 @@ internal interface IPayloadCodec
     /// <summary>The renames and removals that the application has declared.</summary>
     TypeChanges Changes => TypeChanges.InSourceOnly;
 
+    PayloadConverters Converters => PayloadConverters.BuiltIn;
+
     /// <summary>The names that the type has in payloads: the current one, then the former ones.</summary>
     IEnumerable<string> NamesOf(Type type) => [TypeNames.Of(type)];
 

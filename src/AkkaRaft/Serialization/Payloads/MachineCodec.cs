@@ -26,6 +26,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public TypeChanges Changes => _process.Changes;
 
+    public PayloadConverters Converters => _process.Converters;
+
     PayloadTypes Own => _own.Value;
 
     // The bytes must follow the contracts that ShapesOf describes, even if a converter was registered after the start.

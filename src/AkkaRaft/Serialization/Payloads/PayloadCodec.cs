@@ -206,6 +206,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public TypeChanges Changes => types.Contracts.Changes;
 
+    public PayloadConverters Converters => types.Contracts.Converters;
+
     public IEnumerable<string> NamesOf(Type type) =>
         types.Contracts.Changes.FormerNames(type).Prepend(TypeNames.Of(type));
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Reflection;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Util;
@@ -34,11 +35,11 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
     /// <exception cref="ArgumentException">It is not plain data, or its attributes contradict each other.</exception>
     public PayloadTypeClosure Add(IEnumerable<Type> types)
     {
-        foreach (var type in types) Walk(type, TypeNames.Readable(type));
+        foreach (var type in types) Walk(type, new Place(TypeNames.Readable(type)));
         return this;
     }
 
-    void Walk(Type type, string path)
+    void Walk(Type type, Place path)
     {
         if (_found.ContainsKey(type)) return;
         if (PlainTypes.IsPlain(type))
@@ -65,7 +66,7 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
         });
     }
 
-    void WalkFields(Type type, string path)
+    void WalkFields(Type type, Place path)
     {
         if (WhyNotData(type) is { } reason) throw Refused(path, type, reason);
         _found.Add(type, true);
@@ -79,7 +80,7 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
 
         foreach (var argument in type.GetGenericArguments()) Walk(argument, path);
         foreach (var member in contracts.Of(type).Members)
-            Walk(member.Type, $"{path}.{ContractMember.NameOf(member.Field.Name)}");
+            Walk(member.Type, new Place($"{path.Text}.{ContractMember.NameOf(member.Field.Name)}", member.Field));
     }
 
     // For types that the application did not register explicitly: one that cannot be stored or loaded is omitted.
@@ -130,7 +131,13 @@ internal sealed class PayloadTypeClosure(TypeContracts contracts, TypeReach reac
         type.Assembly == typeof(object).Assembly || type.Namespace is "System"
         || (type.Namespace?.StartsWith("System.", StringComparison.Ordinal) ?? false);
 
-    static ArgumentException Refused(string path, Type type, string reason) => new(
-        $"{path} cannot be a payload type: {TypeNames.Readable(type)} is not admitted, because {reason}. Nothing was "
-        + "registered.");
+    static ArgumentException Refused(Place path, Type type, string reason) => new(
+        $"{path.Text} cannot be a payload type: {TypeNames.Readable(type)} is not admitted, because {reason}. "
+        + (path.Member is not { } member ? ""
+            : $"{MemberAdvice.HowToOmit(member)}. If you cannot edit {TypeNames.Readable(member.DeclaringType!)}, "
+                + "register an IPayloadConverter for that type. ")
+        + "Nothing was registered.");
+
+    /// <summary>Where a type was found: the path from the registered type, and the last member on it.</summary>
+    readonly record struct Place(string Text, FieldInfo? Member = null);
 }

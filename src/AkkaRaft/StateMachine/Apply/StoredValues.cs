@@ -42,9 +42,11 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
             when (IsStrict && refused.InnerException is null or UnregisteredTypeException)
         {
             var type = (refused.InnerException as UnregisteredTypeException)?.Type ?? refused.PayloadType;
+            var omit = refused.InnerException is UnregisteredTypeException { HowToOmit: { } how }
+                ? $"{how}. Otherwise: " : "";
             StopIfAgreed(type);
             throw new PayloadUnwritableException(refused.PayloadType, $"The value was not stored: the type {type} is "
-                + $"not registered on all members. {PayloadTypes.HowToRegister("it")}, before the node starts."
+                + $"not registered on all members. {omit}{PayloadTypes.HowToRegister("it")}, before the node starts."
                 + (!type.IsAssignableTo(typeof(System.Collections.IEnumerable)) ? ""
                     : " A sequence also needs an IPayloadConverter, and a member that is declared as its class. Or "
                     + "store a standard collection, such as its ToList() or ToDictionary()."), refused);

@@ -84,13 +84,12 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
     public TableRange<TKey, TValue> Prefix<TPrefix>(TPrefix prefix) where TPrefix : notnull
     {
-        var type = KeyTypes<TPrefix>.Value;
+        var type = KeyType.OfPrefix(typeof(TPrefix));
         if (!KeyType.StartsWith(type))
             throw new ArgumentException($"The keys of \"{Stored.Name}\" are {KeyType.Shape}, which does not begin with "
                 + $"{type.Shape}. Give the first members of a key, in their order.", nameof(prefix));
         var start = type.Encode(prefix);
-        if (typeof(TKey) != typeof(string) && typeof(TKey) != typeof(byte[]))
-            return Within([.. start], [.. start, AboveAll]);
+        if (!KeyType.IsSequence) return Within([.. start], [.. start, AboveAll]);
 
         // Drops the string's terminator. The range ends at the first key that does not have this prefix.
         byte[] before = [.. start[..^1].TrimEnd(byte.MaxValue)];
@@ -145,11 +144,6 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     {
         var range = new KeyRange(_from ?? All.From, _before ?? All.To, _isDescending);
         foreach (var row in Stored.Rows.Scan(range)) yield return row;
-    }
-
-    static class KeyTypes<T>
-    {
-        public static KeyType Value => field ??= new KeyType(typeof(T));
     }
 }
 

@@ -33,8 +33,9 @@ public abstract class TableStateMachine : RaftStateMachine
 
     /// <summary>Declares a table. Its rows are ordered by key, equally on all nodes and in all cultures.</summary>
     /// <typeparam name="TKey">A string, an integer, an enum, bool, double, decimal, Guid, a date or time,
-    /// <c>byte[]</c>, or a tuple or record of these. A record must not have its own <c>Equals</c>. The type cannot
-    /// change once the table is deployed.</typeparam>
+    /// <c>byte[]</c>, a type with an <see cref="IPayloadConverter{T, TStored}"/>, or a tuple or record of these. With
+    /// any other type the node refuses to start. A record must not have its own <c>Equals</c>. The type cannot change
+    /// once the table is deployed.</typeparam>
     /// <typeparam name="TValue">Any type that a command could have. It may change as docs/changing-types.md
     /// says.</typeparam>
     /// <param name="name">The name under which it is stored.</param>

@@ -1,6 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Serialization;
 using AkkaRaft.Storage;
+using static AkkaRaft.StateMachine.RowValues;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
@@ -32,7 +32,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public long? Bytes => Disk?.BufferedBytes ?? _tables.Values.Sum(table => table.Rows.Bytes);
 
-    /// <summary>In a transactional group: what this build lacks to use a row of the last restored snapshot.</summary>
+    /// <summary>What this build lacks to use a row of the last restored snapshot.</summary>
     public BuildGap? RestoredGap { get; private set; }
 
     public KeyCatalog Keys => field ??= new KeyCatalog(state, _tables.Values);
@@ -82,8 +82,22 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public string? Open(IPayloadCodec codec, IEnumerable<Type> types)
     {
         _codec = codec;
-        foreach (var table in _tables.Values) table.Keys = new DeclaredKeys(table.Name, table.KeyType, codec.Changes);
-        return null;
+        string? error = null;
+        foreach (var table in _tables.Values)
+        {
+            try
+            {
+                if (table.KeyType is { } keys) table.KeyShape = keys.Bind(codec.Converters).Shape;
+            }
+            catch (ArgumentException refused)
+            {
+                error ??= $"in the table \"{table.Name}\", {refused.Message}";
+            }
+
+            table.Keys = new DeclaredKeys(table.Name, table.KeyType, codec.Changes);
+        }
+
+        return error;
     }
 
     /// <summary>Decodes a row. Read-only bytes are shared, since no row ever changes.</summary>
@@ -108,12 +122,13 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             var (stored, type) = (table.ValueOf(row), table.ValueType!);
             var read = IsSerialized(stored) ? scope.Transaction?.Read(Codec, table, row, stored) : null;
             var value = read?.Value ?? Decode(stored, Codec, type);
-            return TryConvert(stored, type, ref value)
+            return TryConvert(ref value, stored, type, Codec)
                 ? new RowObject(table, row, value, read?.IsVerbatim == true, IsOriginal: true)
                 : throw Flattened(table, row);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
+            table.Rows.LastUnreadable = row;
             // Another build may read the row, so this must never become a command's outcome.
             throw scope.Poison(Unreadable(table, row, cause));
         }
@@ -350,35 +365,18 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         {
             var stored = table.ValueOf(row);
             var value = Decode(stored, Codec, type);
-            TryConvert(stored, type, ref value);
+            TryConvert(ref value, stored, type, Codec);
             if (state.IsTransactional && IsSerialized(stored) && Codec.InspectRow(stored, type).Unknown is { } members)
                 RestoredGap ??= BuildGap.Of(members);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {
-            // A replica of a transactional group stores rows that a newer build wrote, and never reads them to apply.
-            if (!state.IsTransactional) throw Unreadable(table, row, cause);
             RestoredGap ??= BuildGap.Of(Unreadable(table, row, cause));
         }
     }
 
-    static bool IsSerialized([NotNullWhen(true)] Payload? stored) =>
-        stored is not null && ValueForm.Of(stored) != ValueForm.Bytes;
-
     static object? Decode(Payload? stored, IPayloadCodec codec, Type type) =>
         IsSerialized(stored) ? codec.InspectRow(stored, type).Value : stored?.Bytes.ToArray();
-
-    /// <returns>False for a value that is also a sequence, of which log format 5 stored only the elements.</returns>
-    bool TryConvert(Payload? stored, Type type, ref object? value)
-    {
-        if (value is byte[] bytes && type == typeof(ReadOnlyMemory<byte>)) value = new ReadOnlyMemory<byte>(bytes);
-        if (type.IsInstanceOfType(value) || (value is null && ContractMember.CanBeNull(type))) return true;
-        value = value is not null && FlattenedValues.Includes(stored!, value, type)
-            ? FlattenedValues.Recover(stored!, type, Codec)
-            : TypedResults.Widened(value, type)
-            ?? throw new InvalidCastException($"it is {value?.GetType().ToString() ?? "null"}, not {type}.");
-        return value is not null;
-    }
 
     // This may be a command's outcome in any format: no replica can read the row, and release 0.3 stops at it.
     static InvalidOperationException Flattened(StoredTable table, Row row) => new(

@@ -80,8 +80,11 @@ internal sealed class RowTree
     public Frozen Freeze()
     {
         _owner = new object();
-        return new Frozen(_root, Count, Bytes);
+        return Peek();
     }
+
+    /// <summary>A view that is valid only until the next write, which therefore need not copy any node.</summary>
+    public Frozen Peek() => new(_root, Count, Bytes);
 
     void Remove(Node node, ReadOnlySpan<byte> key)
     {

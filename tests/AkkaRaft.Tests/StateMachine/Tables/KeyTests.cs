@@ -43,8 +43,10 @@ public sealed class KeyTests
     [Fact]
     public void A_key_without_a_shared_order_or_too_long_is_refused()
     {
-        Should.Throw<ArgumentException>(() => new KeyType(typeof(Uri))).Message.ShouldContain("cannot be a key");
-        Should.Throw<ArgumentException>(() => new KeyType(typeof((int, List<int>))));
+        var none = AkkaRaft.Serialization.PayloadConverters.BuiltIn;
+        Should.Throw<ArgumentException>(() => new KeyType(typeof(Uri)).Bind(none))
+            .Message.ShouldContain("cannot be a key");
+        Should.Throw<ArgumentException>(() => new KeyType(typeof((int, List<int>))).Bind(none));
         Should.Throw<ArgumentException>(() => Hex(new string('a', 5000))).Message.ShouldContain("at most 4096");
         Should.Throw<ArgumentException>(() => Hex("\ud800"));
     }

@@ -15,8 +15,8 @@ namespace AkkaRaft.Node;
 /// until it returns.
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
-    StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers, FatalHandlers fatal,
-    PeerLinks peers) : INodeFeature
+    StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
+    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers) : INodeFeature
 {
     static readonly TimeSpan MaxTransferAfter = TimeSpan.FromMinutes(5);
     static readonly TimeSpan BackoffResetAfter = TimeSpan.FromHours(1);
@@ -134,7 +134,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
                 + "meanwhile. If that code never returns, fix it and restart the process.",
             // The replay has yet to show whether the cause is gone.
             _ when deterministic.IsReplaying => before.Trouble,
-            _ => deterministic.Problem ?? snapshots.Problem ?? checks.Problem ?? fatal.Problem,
+            _ => deterministic.Problem ?? snapshots.Problem ?? fatal.Problem ?? unreadable.Problem ?? checks.Problem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

@@ -95,6 +95,8 @@ internal static class KeyEncoding
         }
     }
 
+    public static bool StartsWithNull(ReadOnlySpan<byte> key) => key is [Null, ..];
+
     /// <summary>Consumes the first part. An integer is a long, or a ulong if that does not fit.</summary>
     public static object? Read(ref ReadOnlySpan<byte> key)
     {

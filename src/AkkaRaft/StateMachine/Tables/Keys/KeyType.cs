@@ -5,7 +5,10 @@ using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Maps a .NET type to the parts of a key. A tuple or record is its members' parts, in their order.</summary>
+/// <summary>
+/// Maps a .NET type to the parts of a key. A tuple or record is its members' parts, in their order. A converted type
+/// has the parts, order and shape of the type that it is stored as.
+/// </summary>
 internal sealed class KeyType
 {
     /// <summary>A key's size limit: keys are compared often, and reports and continuations quote them.</summary>
@@ -24,48 +27,82 @@ internal sealed class KeyType
     static ArrayBufferWriter<byte>? _buffer;
 
     readonly Type _type;
+    readonly int _depth;
+    readonly bool _isOptional;
 
-    // The members of a tuple or record; null for a single value.
-    readonly (FieldInfo Field, KeyType Type)[]? _members;
+    // The members of a tuple or record; null for a single or converted value.
+    (FieldInfo Field, KeyType Type)[]? _members;
+    (KeyConverter By, KeyType To)? _converted;
+    PayloadConverters? _converters;
+    ImmutableDictionary<Type, KeyType> _prefixes = [];
+    string? _shape;
 
-    /// <exception cref="ArgumentException">The type has no order that all nodes share.</exception>
+    /// <summary>A type that needs a converter can be used only after <see cref="Bind"/>.</summary>
+    /// <exception cref="ArgumentException">The type contains itself, or is an optional tuple or record.</exception>
     public KeyType(Type type, int depth = 0)
     {
-        _type = Nullable.GetUnderlyingType(type) ?? type;
+        (_type, _depth) = (Nullable.GetUnderlyingType(type) ?? type, depth);
+        _isOptional = _type != type;
         if (_type.IsEnum || Values.Contains(_type))
         {
-            Parts = [_type];
+            (Parts, IsUsable) = ([_type], true);
             return;
         }
 
-        var isTuple = typeof(ITuple).IsAssignableFrom(type);
-        var isRecord = type.GetMethod("PrintMembers", BindingFlags.Instance | BindingFlags.NonPublic) is not null
-            && !type.IsAbstract && (type.IsValueType || type.BaseType == typeof(object));
-        if (!(isTuple || isRecord) || depth == MaxDepth)
-            throw new ArgumentException($"{type} cannot be a key of a table, or a part of one. Use a string, an "
-                + "integer, an enum, bool, double, decimal, Guid, a date or time, byte[], or a tuple or record of "
-                + "these. Such a record cannot derive from another one, be optional, or contain itself.");
-
-        _members = [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+        if (depth == MaxDepth) throw Refusal();
+        if (!typeof(ITuple).IsAssignableFrom(_type) && !IsRecord) return;
+        _members = [.. _type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
             .OrderBy(field => field.MetadataToken).Select(field => (field, new KeyType(field.FieldType, depth + 1)))];
-        Parts = [.. _members.SelectMany(member => member.Type.Parts)];
-        OwnEquality = isRecord && HasOwnEquals(type) ? type
-            : _members.Select(member => member.Type.OwnEquality).FirstOrDefault(own => own is not null);
+        if (_members.All(member => member.Type.IsUsable)) UseMembers();
     }
 
     /// <summary>Describes the parts; stored with a table. Types of one shape read each other's keys.</summary>
-    public string Shape => field ??= Shapes(TypeChanges.InSourceOnly).First();
+    public string Shape => _shape ??= Shapes(TypeChanges.InSourceOnly).First();
 
     /// <summary>A record in the key that has a handwritten <c>Equals</c>, which a table ignores; or null.</summary>
-    public Type? OwnEquality { get; }
+    public Type? OwnEquality { get; private set; }
 
     /// <summary>The types of the single values, in order.</summary>
-    public IReadOnlyList<Type> Parts { get; }
+    public IReadOnlyList<Type> Parts { get; private set; } = [];
+
+    /// <summary>Whether the whole key is stored as one string or <c>byte[]</c>.</summary>
+    public bool IsSequence => _converted?.To.IsSequence ?? (_type == typeof(string) || _type == typeof(byte[]));
+
+    bool IsUsable { get; set; }
+
+    bool IsRecord => _type.GetMethod("PrintMembers", BindingFlags.Instance | BindingFlags.NonPublic) is not null
+        && !_type.IsAbstract && (_type.IsValueType || _type.BaseType == typeof(object));
+
+    /// <summary>Completes the type with the application's converters, which are known when a machine starts.</summary>
+    /// <remarks>A type that can be a key by itself never uses its converter, because that would change the keys of
+    /// existing tables.</remarks>
+    /// <exception cref="ArgumentException">The type has no order that all nodes share.</exception>
+    public KeyType Bind(PayloadConverters converters)
+    {
+        (_converters, _shape) = (converters, null);
+        if (IsUsable) return this;
+        if (converters.IsRegistered(_type) && converters.Find(_type) is { } converter)
+        {
+            var stored = new KeyType(converter.Stored, _depth + 1).Bind(converters);
+            (_members, _converted) = (null, (KeyConverter.Of(converter), stored));
+            (Parts, OwnEquality, IsUsable) = (stored.Parts, stored.OwnEquality, true);
+            return this;
+        }
+
+        foreach (var (_, member) in _members ?? throw Refusal()) member.Bind(converters);
+        UseMembers();
+        return this;
+    }
+
+    /// <summary>The type of a prefix of these keys, with the same converters.</summary>
+    public KeyType OfPrefix(Type prefix) => !IsUsable ? throw NotBound() : ImmutableInterlocked.GetOrAdd(ref _prefixes,
+        prefix, static (type, known) => new KeyType(type).Bind(known), _converters ?? PayloadConverters.BuiltIn);
 
     /// <summary>Encodes a key. The bytes are valid until this thread encodes another key.</summary>
     public ReadOnlySpan<byte> Encode(object key)
     {
         ArgumentNullException.ThrowIfNull(key);
+        if (!IsUsable) throw NotBound();
         var bytes = _buffer is { Capacity: <= 8 * MaxBytes } kept ? kept : _buffer = new ArrayBufferWriter<byte>();
         bytes.ResetWrittenCount();
         Write(bytes, key);
@@ -82,12 +119,28 @@ internal sealed class KeyType
 
     /// <summary>The current <see cref="Shape"/>, and then those with former names of members.</summary>
     public IEnumerable<string> Shapes(TypeChanges changes) => _members is null
-        ? [(_type.IsEnum ? _type.GetEnumUnderlyingType() : _type).Name]
+        ? _converted?.To.Shapes(changes) ?? [(_type.IsEnum ? _type.GetEnumUnderlyingType() : _type).Name]
         : _members.Aggregate<(FieldInfo Field, KeyType Type), IEnumerable<string>>([""], (starts, member) =>
             from start in starts
             from shape in member.Type.Shapes(changes)
             from label in LabelsOf(member.Field, changes)
             select $"{start}{(start.Length == 0 ? "" : ", ")}{shape}{label}").Select(members => $"({members})");
+
+    void UseMembers()
+    {
+        if (_isOptional) throw Refusal();
+        (Parts, IsUsable) = ([.. _members!.SelectMany(member => member.Type.Parts)], true);
+        OwnEquality = IsRecord && HasOwnEquals(_type) ? _type
+            : _members!.Select(member => member.Type.OwnEquality).FirstOrDefault(own => own is not null);
+    }
+
+    ArgumentException Refusal() => new($"{_type}{(_isOptional ? "?" : "")} cannot be a key of a table, or a part of "
+        + "one. Use a string, an integer, an enum, bool, double, decimal, Guid, a date or time, byte[], or a tuple or "
+        + "record of these. Such a record cannot derive from another one, be optional, or contain itself. For any "
+        + "other type, register an IPayloadConverter to one of these before the node starts (docs/serializers.md).");
+
+    InvalidOperationException NotBound() => new($"A key of {_type} needs a converter, and was used before its state "
+        + "machine started. Use the table in a handler, not in the constructor.");
 
     // A shape includes a record's member names. Otherwise swapping two members of the same type would go unnoticed.
     IEnumerable<string> LabelsOf(FieldInfo field, TypeChanges changes)
@@ -107,6 +160,13 @@ internal sealed class KeyType
 
     void Write(ArrayBufferWriter<byte> bytes, object? value)
     {
+        if (_converted is var (converter, stored))
+        {
+            if (value is null) KeyEncoding.Write(bytes, null);
+            else WriteConverted(bytes, stored, converter.ToStored(value));
+            return;
+        }
+
         if (_members is null)
         {
             KeyEncoding.Write(bytes, value);
@@ -119,8 +179,24 @@ internal sealed class KeyType
         foreach (var (field, type) in _members) type.Write(bytes, field.GetValue(value));
     }
 
+    void WriteConverted(ArrayBufferWriter<byte> bytes, KeyType stored, object? value)
+    {
+        var start = bytes.WrittenCount;
+        stored.Write(bytes, value);
+        if (KeyEncoding.StartsWithNull(bytes.WrittenSpan[start..]))
+            throw new ArgumentException($"The converter of {_type} returned null, or a value whose first member is "
+                + "null. In a key that stands for a missing value. Return another value, such as an empty string.");
+    }
+
     object? Read(ref ReadOnlySpan<byte> key)
     {
+        if (_converted is var (converter, stored))
+        {
+            return KeyEncoding.StartsWithNull(key)
+                ? KeyEncoding.Read(ref key)
+                : converter.FromStored(stored.Read(ref key)!);
+        }
+
         if (_members is null)
         {
             return KeyEncoding.Read(ref key) switch

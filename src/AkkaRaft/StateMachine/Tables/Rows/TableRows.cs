@@ -46,6 +46,12 @@ internal sealed class TableRows
     /// <summary>The table's number in the file; 0 before its first flush.</summary>
     public int Id { get; private set; }
 
+    /// <summary>The row that was written last, for the <see cref="RowAudit"/>. It may be gone by now.</summary>
+    public Row LastPut { get; private set; }
+
+    /// <summary>Likewise, the last row that a handler could not read.</summary>
+    public Row LastUnreadable { get; set; }
+
     public static TableRows In(TableFile file, TablePart part) => new()
     {
         _file = file, Id = part.Id, _sum = part.Sum, Count = part.Count, Bytes = part.Bytes,
@@ -59,7 +65,7 @@ internal sealed class TableRows
     /// <returns>The row that it replaces, or the default.</returns>
     public Row Put(Row row)
     {
-        var old = Overlay(row);
+        var old = Overlay(LastPut = row);
         if (!old.Exists) _empty?.Fill(row.Key);
         Account(row, 1);
         Account(old, -1);
@@ -100,10 +106,15 @@ internal sealed class TableRows
     }
 
     /// <param name="version">The last flush's version, if the image is read during later flushes.</param>
-    public RowImage Freeze(long version = IRowFile.Latest)
+    public RowImage Freeze(long version = IRowFile.Latest) => Over(_recent.Freeze(), version);
+
+    /// <inheritdoc cref="RowTree.Peek" />
+    public RowImage Peek() => Over(_recent.Peek(), IRowFile.Latest);
+
+    RowImage Over(RowTree.Frozen recent, long version)
     {
         var (file, id, end) = (_file, Id, _end);
-        return new RowImage(Count, _recent.Freeze(), _flushing?.Freeze(), file is null ? null
+        return new RowImage(Count, recent, _flushing?.Freeze(), file is null ? null
             : range => range.From.AsSpan().SequenceCompareTo(end) < 0 ? file.Scan(id, range, version) : []);
     }
 

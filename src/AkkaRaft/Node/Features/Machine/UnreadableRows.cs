@@ -1,0 +1,37 @@
+using Akka.Actor;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>Paces the <see cref="RowAudit"/> of this node's tables, and keeps its latest result.</summary>
+internal sealed class UnreadableRows(NodeContext context, ActiveNode node, MachineStarted machine) : INodeFeature
+{
+    static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(1);
+
+    // The audit needs a second thread, which would make a simulation unrepeatable.
+    readonly bool _isOn = machine.TablesSince is not null && !RaftSetup.Of(context.System).IsSimulated;
+
+    RowAudit? _audit;
+    IActorRef? _audited;
+    (TimeSpan Time, LogIndex Applied) _lastRound = (context.Now.Monotonic, LogIndex.Zero);
+
+    /// <inheritdoc cref="RowAudit.Problem" />
+    public string? Problem { get; private set; }
+
+    public void OnRestored(SnapshotRestored restored) => _audit = null;
+
+    public void OnTick()
+    {
+        if (!_isOn) return;
+        // A machine that was replaced may never end its round.
+        if (!context.Children.Machine.Equals(_audited)) (_audit, _audited) = (null, context.Children.Machine);
+        if (_audit is { IsRunning: true }) return;
+        if (_audit is not null) Problem = _audit.Problem;
+        var pause = RoundInterval * Math.Max(1, (_audit?.Bytes ?? 0) / RowAudit.RoundBytes);
+        if (context.Now.Monotonic - _lastRound.Time < pause
+            || (_audit is { IsComplete: true } && _lastRound.Applied == node.State.Applied)) return;
+        _lastRound = (context.Now.Monotonic, node.State.Applied);
+        (_audit ??= new RowAudit(context.Options.Codec)).IsRunning = true;
+        context.Children.Machine.Tell(new AuditRows(_audit), context.Self);
+    }
+}
