@@ -60,7 +60,7 @@ public sealed class RequestRefusedException : CommandFailedException, IHasRefusa
     /// <typeparam name="T">The type that the caller expects.</typeparam>
     /// <param name="detail">The detail.</param>
     /// <returns>False if there is no detail, or if it has another type.</returns>
-    public bool TryGetDetail<T>([MaybeNullWhen(false)] out T detail)
+    public bool TryGetDetail<T>([NotNullWhen(true)] out T? detail)
     {
         var found = _detail ??= _readDetail?.Invoke(typeof(T));
         detail = found is T typed ? typed : default;
