@@ -89,8 +89,6 @@ public sealed class RowChangesTests
 
         await Old(group, 3);
 
-        (await Should.ThrowAsync<CommandFailedException>(client.Propose(new Deposit("member")))).Message
-            .ShouldContain("[Removed(\"Frozen\")]");
         (await Should.ThrowAsync<CommandFailedException>(client.Propose(new Deposit("enum")))).Message
             .ShouldContain("Gold");
         (await Should.ThrowAsync<QueryFailedException>(client.Query(new Show("subtype")))).Message
@@ -110,6 +108,22 @@ public sealed class RowChangesTests
         using var data = RaftStoredData.Open(Path.GetDirectoryName(group.Cluster.FolderOf(3))!);
         data.Entries().Where(entry => entry.Kind == "timer").ShouldHaveSingleItem().Json
             .ShouldContain("\"held\":true");
+    }
+
+    [Theory, InlineData("memory"), InlineData("disk")]
+    public async Task After_a_rollback_the_old_build_writes_rows_and_keeps_their_new_members(string store)
+    {
+        await using var group = await WithOneNewNode($"akka.raft.table-store = {store}");
+        await group.Client.Propose(new NewLedger.Change("member"));
+
+        await Old(group, 3);
+        (await group.Client.Propose(new Deposit("member"))).ShouldBe(1);
+        await Eventually.Holds("the warning", () => group.Warnings.Any(text => text.Contains("keep its value")));
+
+        await (await New(group, 3)).WhenReady;
+        await group.Cluster.Lead(3);
+        (await group.Cluster.Groups[3].Query(new Show("member"), new ReadOptions { From = ReadFrom.LocalNode }))
+            .ShouldMatch("Balance = 1,.*Frozen = True");
     }
 
     [Theory, InlineData(true), InlineData(false)]

@@ -81,7 +81,8 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
     {
         if (extra.IsExtended) output.Extend(typeof(T));
         _ownNames ??= Fields.Length == 0 ? "" : StoredMember.NamesOf(contract, forms) + StoredMember.Separator;
-        output.WriteNames(JsonEncodedText.Encode(_ownNames + extra.Names, JavaScriptEncoder.UnsafeRelaxedJsonEscaping));
+        output.WriteNames(
+            JsonEncodedText.Encode(_ownNames + extra.Names, JavaScriptEncoder.UnsafeRelaxedJsonEscaping));
         foreach (var field in Fields) field.Write(output, ref value);
         output.Writer.WriteRawValue(extra.Values, skipInputValidation: true);
     }

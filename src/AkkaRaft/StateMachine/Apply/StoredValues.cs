@@ -19,8 +19,10 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
     /// <param name="value">Not null.</param>
     /// <param name="borrows">Whether the result may share the application's array; then copy it at once.</param>
     /// <param name="extraOf">See <see cref="JsonWriting.ExtraOf"/>.</param>
+    /// <param name="allowance">The size of a row that it is compared with. A step may have stored a larger row than a
+    /// command can write, and a command must still be able to read it.</param>
     /// <exception cref="PayloadUnwritableException">The value is refused.</exception>
-    public Payload Write(object value, bool borrows, Func<object, ExtraMembers?>? extraOf = null)
+    public Payload Write(object value, bool borrows, Func<object, ExtraMembers?>? extraOf = null, int allowance = 0)
     {
         var format = Math.Max(state.Format, Formats.Tables);
         try
@@ -29,7 +31,7 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
             if (scope.Transaction?.IsMigration ?? scope.IsUpgrade) return Codec.EncodeStored(value, format, borrows);
             using var limit = scope.Transaction is null
                 ? PayloadLimit.ForReplicas(state.Format)
-                : new PayloadLimit(TransactionScope.MaxBytes);
+                : new PayloadLimit(TransactionScope.MaxBytes + allowance);
             return Codec.EncodeStored(value, format, borrows, extraOf);
         }
         catch (PayloadUnwritableException refused) when (PayloadLimit.HasCaused(refused))

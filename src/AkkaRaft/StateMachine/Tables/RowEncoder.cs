@@ -11,7 +11,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     /// <param name="value">What the handler stores.</param>
     public Row RowOf(StoredTable table, ReadOnlySpan<byte> key, object? value)
     {
-        if (value is not null) return Accept(table, key, value, Encode(table, key, value));
+        if (value is not null) return Accept(table, key, value, Encode(table, key, value, allowance: 0));
         return !table.IsTracked ? table.RowOf(key, null) : throw new ArgumentNullException(nameof(value),
             $"Null cannot be stored in \"{table.Name}\", which takes its keys from its values. Remove the row instead.");
     }
@@ -24,7 +24,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     public Row ChangeOf(in RowObject tracked)
     {
         var (table, row, value) = (tracked.Table, tracked.Row, tracked.Value!);
-        var encoded = Encode(table, row.Key, value);
+        var encoded = Encode(table, row.Key, value, row.Bytes.Length);
         if (table.Holds(row, encoded.Payload)) return default;
         var isVerbatim = tracked.IsVerbatim && table.FormOf(row) == ValueForm.Of(encoded.Payload);
         return isVerbatim || !encoded.Payload.Equals(Fresh(table, row))
@@ -36,22 +36,24 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     public bool WasChanged(in RowObject kept)
     {
         var (table, row) = (kept.Table, kept.Row);
-        var now = Encode(table, row.Key, kept.Value!).Payload;
+        var now = Encode(table, row.Key, kept.Value!, row.Bytes.Length).Payload;
         return !table.Holds(row, now) && Fresh(table, row) is var fresh && !fresh.Equals(now)
             && fresh.Equals(Fresh(table, row));
     }
 
-    Payload Fresh(StoredTable table, Row row) =>
-        Encode(table, row.Key, row.Form == Row.NoValue ? store.NewInitial(table) : store.Read(table, row).Value!)
-            .Payload;
+    Payload Fresh(StoredTable table, Row row)
+    {
+        var value = row.Form == Row.NoValue ? store.NewInitial(table) : store.Read(table, row).Value!;
+        return Encode(table, row.Key, value, row.Bytes.Length).Payload;
+    }
 
-    Encoded Encode(StoredTable table, ReadOnlySpan<byte> key, object value, bool mayRepeat = true)
+    Encoded Encode(StoredTable table, ReadOnlySpan<byte> key, object value, int allowance, bool mayRepeat = true)
     {
         var kept = scope.Transaction?.Kept;
         var (members, rows) = (kept?.BeginWrite(codec, table, key, value), kept?.RowCount);
-        var payload = store.Values.Write(value, borrows: true, members is null ? null : members.ExtraOf);
+        var payload = store.Values.Write(value, borrows: true, members is null ? null : members.ExtraOf, allowance);
         // A lazy member has read rows with unknown members, too late for this attempt to write them.
-        return mayRepeat && kept?.RowCount != rows ? Encode(table, key, value, mayRepeat: false)
+        return mayRepeat && kept?.RowCount != rows ? Encode(table, key, value, allowance, mayRepeat: false)
             : new Encoded(RenamedRows.Marked(payload, value, table.ValueType!, state.Format), members);
     }
 

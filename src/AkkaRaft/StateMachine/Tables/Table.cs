@@ -31,7 +31,8 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     /// <exception cref="KeyNotFoundException">The key is read and has no row.</exception>
     public TValue this[TKey key]
     {
-        get => TryGetValue(key, out var value) ? value : throw NotFound(key);
+        get => TryGetValue(key, out var value) ? value
+            : throw new KeyNotFoundException($"The table \"{Stored.Name}\" has no key {TextOf(key)}.");
         set => Store.Put(Stored, KeyType.Encode(key), value, Tracks);
     }
 
@@ -88,9 +89,6 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
 
     /// <summary>Removes all rows.</summary>
     public void Clear() => Store.Clear(Stored);
-
-    private protected KeyNotFoundException NotFound(TKey key) =>
-        new($"The table \"{Stored.Name}\" has no key {TextOf(key)}.");
 
     bool TryRead(Row row, [MaybeNullWhen(false)] out TValue value)
     {

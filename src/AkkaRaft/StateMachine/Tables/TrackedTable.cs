@@ -63,7 +63,9 @@ public sealed class TrackedTable<TKey, TValue> : Table<TKey, TValue> where TKey 
     public void Update(TValue value)
     {
         var key = KeyOf(value);
-        this[key] = ContainsKey(key) ? value : throw NotFound(key);
+        // Reading the row also makes the new value inherit the members that this build lacks.
+        _ = _untracked[key];
+        this[key] = value;
     }
 
     /// <summary>Removes the row that has the key of this value, if there is one.</summary>

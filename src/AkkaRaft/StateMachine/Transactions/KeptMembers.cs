@@ -16,11 +16,12 @@ namespace AkkaRaft.StateMachine;
 /// </remarks>
 internal sealed class KeptMembers
 {
-    const int MaxEarlyValues = 1024;
+    const int MaxEarlyBytes = 1024 * 1024;
 
     // A row that is moved onto another one must not inherit from it, so even values without unknown members are
     // remembered. Almost no command meets such a member, and until then a short list is much cheaper than _decoded.
     readonly List<object> _earlyValues = [];
+    long _earlyBytes;
     ConditionalWeakTable<object, ExtraMembers?>? _decoded;
 
     // The rows with unknown members that the command has read or written. A hash does not keep the row in memory.
@@ -38,7 +39,7 @@ internal sealed class KeptMembers
     {
         _earlyValues.Clear();
         AtRisk.Clear();
-        (_decoded, _rows) = (null, null);
+        (_earlyBytes, _decoded, _rows) = (0, null, null);
     }
 
     /// <summary>Decodes a row, and remembers the unknown members of its objects.</summary>
@@ -49,7 +50,7 @@ internal sealed class KeptMembers
         if (read.Unknown is null && _rows?.ContainsKey(IdOf(table, row.Key)) != true)
         {
             if (_decoded is not null) _decoded.TryAdd(read.Value, null);
-            else if (_earlyValues.Count < MaxEarlyValues) _earlyValues.Add(read.Value);
+            else if ((_earlyBytes += stored.Size) <= MaxEarlyBytes) _earlyValues.Add(read.Value);
             return read;
         }
 

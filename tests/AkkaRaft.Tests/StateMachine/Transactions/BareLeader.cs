@@ -32,13 +32,16 @@ internal sealed class BareLeader
     /// <param name="types">The registry of its process.</param>
     /// <param name="declares">False for a build that has none of the tables, types and handlers.</param>
     /// <param name="format">The format in which its group begins.</param>
-    public BareLeader(PayloadTypes types, bool declares = true, int format = Formats.Newest)
+    /// <param name="declare">Declares further tables.</param>
+    public BareLeader(PayloadTypes types, bool declares = true, int format = Formats.Newest,
+        Action<TableStore>? declare = null)
     {
         Format = format;
         var machine = new MachineDefinition(GetType()) { TransactionsSince = 1 };
         var store = _store = new TableStore(Scope, State, 1);
         machine.Add(store);
         KeyTables.Declare(store);
+        declare?.Invoke(store);
         _codec = new MachineCodec(types);
         Actions = new ActionScope(machine, Scope, State);
         if (declares)

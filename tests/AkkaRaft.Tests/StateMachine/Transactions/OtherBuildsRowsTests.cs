@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Serialization;
 
@@ -13,7 +14,9 @@ public sealed class OtherBuildsRowsTests : CodecTest
         var leader = With(new NewerPurse(100, "", Guid.Empty, Available: 0));
 
         leader.Run(() => leader.Purses[1].Coins).Failure.ShouldBeNull();
-        leader.Run(() => leader.Purses[1] = leader.Purses[1]).Failure!.Message.ShouldContain("\"Available\"");
+        leader.Run(() => leader.Purses[1] = leader.Purses[1]).Failure.ShouldBeNull();
+
+        Encoding.UTF8.GetString(((CommandEntry)leader.Log[^1]).Command.Bytes.Span).ShouldContain("Available");
     }
 
     [Fact]
