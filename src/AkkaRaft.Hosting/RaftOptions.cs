@@ -81,6 +81,9 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.StallTimeout" />
     public TimeSpan? StallTimeout { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.MigrationTimeout" />
+    public TimeSpan? MigrationTimeout { get; set; }
+
     /// <inheritdoc cref="RaftSettings.StateCheckInterval" />
     public TimeSpan? StateCheckInterval { get; set; }
 

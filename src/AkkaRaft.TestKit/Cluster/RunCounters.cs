@@ -90,6 +90,15 @@ public sealed record RunCounters
     /// <summary>Runs whose group changed to a newer state machine during the faults.</summary>
     public long VersionsRaised { get; set; }
 
+    /// <summary>How often a leader has run the <c>Version</c> steps of a transactional machine.</summary>
+    public long MigrationAttempts { get; set; }
+
+    /// <summary>Those attempts in which a step has thrown.</summary>
+    public long FailedMigrations { get; set; }
+
+    /// <summary>Those attempts that the simulation has made hang.</summary>
+    public long StepHangs { get; set; }
+
     /// <summary>Of one run: a bit for each format in which commands were committed before the faults ended.</summary>
     internal int FormatsUnderFaults { get; set; }
 
@@ -215,6 +224,12 @@ public sealed record RunCounters
         if (committed is CommandEntry entry && PayloadReference.In(entry.Command) is not null) LargeCommands++;
     }
 
+    internal void Count(StateMachine.MigrationEvaluated migration)
+    {
+        MigrationAttempts++;
+        if (migration.Failure is not null) FailedMigrations++;
+    }
+
     internal void Count(Effect effect)
     {
         if (effect is SendSnapshotChunk { Length: > 0 }) SnapshotChunks++;
@@ -251,6 +266,7 @@ public sealed record RunCounters
         + $"asked {TransfersDone} done, {Reconfigurations} reconfigurations, {DisksWiped} disks wiped {WipedRefused} "
         + $"refused, {Recoveries} recoveries, {Bootstraps} bootstrap attempts {MajoritiesLost} majorities lost, "
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
+        + $"{MigrationAttempts} migration attempts {FailedMigrations} failed {StepHangs} hung, "
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
         + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
         + $"{Transactions} transactions {RepeatedKeys} repeated keys {SkippedTransactions} skipped, "

@@ -193,6 +193,7 @@ internal sealed class SimulatedNode : INodeObserver
             foreach (var invariant in History.Invariants) invariant.OnCommandsArrived(View, commands, History.View);
         }
 
+        if (line.Message is AkkaRaft.StateMachine.MigrationEvaluated evaluated) _world.Counters.Count(evaluated);
         _world.OnTrace(line, View.State);
     }
 
@@ -399,6 +400,25 @@ internal sealed class SimulatedNode : INodeObserver
         if (IsFromReplacedMachine) return;
         OnBegins(proposal);
         _transactions.OnEvaluated(entry, proposal, transaction);
+    }
+
+    public void StepsEvaluated(AgreementEntry entry)
+    {
+        if (IsFromReplacedMachine) return;
+        _transactions.OnSteps(entry);
+        _world.StepsEvaluated?.Invoke(this);
+    }
+
+    /// <summary>Called from within the steps of a migration: makes them return only after this time.</summary>
+    public void HangInSteps(TimeSpan time)
+    {
+        var (host, activity, applied) = (Host!, Machine!.Replica.Entries.Activity, AppliedUpTo);
+        host.HandlerTime.Spend(ActorNames.Stable(RunningActor), time);
+        // The machine's message ends in an instant, but its node must see it in the steps.
+        _world.Kernel.At(_world.Now, host.Key, host,
+            () => activity.BeginSteps(AkkaRaft.StateMachine.HandlerRunId.Migration, applied));
+        host.HandlerTime.Defer(activity.End);
+        _world.Counters.StepHangs++;
     }
 
     void OnBegins(Proposal proposal)

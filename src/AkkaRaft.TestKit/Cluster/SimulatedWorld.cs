@@ -214,6 +214,9 @@ internal sealed class SimulatedWorld : IDisposable
         return host;
     }
 
+    /// <summary>Called on a leader's state machine, when the steps of a migration have returned.</summary>
+    public Action<SimulatedNode>? StepsEvaluated { get; set; }
+
     public void OnElected(Term term, NodeId leader)
     {
         if ((term, leader) != _lastElected) Counters.Elections++;

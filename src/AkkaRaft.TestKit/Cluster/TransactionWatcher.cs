@@ -20,6 +20,9 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
             transaction with { Rows = Rows(transaction.Written) });
     }
 
+    public void OnSteps(AgreementEntry entry) =>
+        node.History.View.Transactions.Migrations.Add((entry, Rows(new HashSet<ulong>())));
+
     public void OnEnded()
     {
         if (_before is not { } before || Image() is not { } after) return;
@@ -29,11 +32,15 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
 
     /// <inheritdoc cref="NodeView.Rows" />
     /// <remarks>
-    /// A version step, and any handler before a switch, runs on each node. Two releases may then store equal values as
-    /// different bytes, so of the other rows only the keys count.
+    /// Any handler before a switch runs on each node, and so does a version step before format 7. Two releases may then
+    /// store equal values as different bytes, so of the other rows only the keys count.
     /// </remarks>
     public ulong? Rows(IReadOnlySet<ulong> written) =>
-        Hash(world.HasNextRelease && node.Machine!.Replicated.Version > 1 ? written.Contains : _ => true);
+        Hash(world.HasNextRelease && node.Machine!.Replicated.Version > 1 && !OnlyLeadersWrite
+            ? written.Contains
+            : _ => true);
+
+    bool OnlyLeadersWrite => node.Machine!.Definition is { TransactionsSince: 1, Tables.HasTrackedTables: true };
 
     /// <summary>Whether a client's output is the value of a result, as far as its codec can tell.</summary>
     public static bool IsResult(IPayloadCodec codec, object? output, Payload? result)
@@ -70,6 +77,8 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
             var hash = 0UL;
             foreach (var table in machine.Definition.Tables!.All)
             {
+                // Pieces are no state: they come and go between two transactions.
+                if (table.Name == MigrationPieces.Name) continue;
                 foreach (var row in table.Rows.Freeze().Scan())
                 {
                     var key = EvaluatedTransaction.KeyOf(table.Name, row.Key);

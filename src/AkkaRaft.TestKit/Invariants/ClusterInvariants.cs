@@ -37,7 +37,8 @@ internal static class ClusterInvariants
             new EvaluationChangesNothing(),
             new NoHandlerAtApply(committed),
             new ResultsAreKept(committed),
-            new KeysApplyOnce(committed),
+            new MigrationsAreAtomic(committed),
+        new KeysApplyOnce(committed),
             new PromisesAreKept(),
             new NoWorkAfterDeadline(),
         ];

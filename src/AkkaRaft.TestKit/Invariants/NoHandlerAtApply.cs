@@ -21,6 +21,7 @@ internal sealed class NoHandlerAtApply(CommittedLog committed) : ClusterInvarian
             var entry = committed[_seen = _seen.Next].Entry;
             if (entry is NoOpEntry { IsTransactional: true } or AgreementEntry { Gained.IsTransactional: true })
                 _since ??= entry.Index;
+            if (entry is CommandEntry { Command.Manifest: StateMachine.MigrationPieces.Name }) continue;
             if (entry is CommandEntry { IsTransaction: true })
             {
                 Holds(_since is not null, cluster, $"entry {entry.Id} is a transaction in a deterministic group");

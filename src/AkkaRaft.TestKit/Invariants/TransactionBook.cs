@@ -18,6 +18,9 @@ internal sealed class TransactionBook
     /// <inheritdoc cref="RaftSettings.IdempotencyRetention" />
     public TimeSpan KeyRetention { get; set; } = TimeSpan.MaxValue;
 
+    /// <summary>Each run of steps that has returned on a leader, and the <see cref="NodeView.Rows"/> it left.</summary>
+    public List<(AgreementEntry Entry, ulong? Rows)> Migrations { get; } = [];
+
     // A batch that was not appended is evaluated again, so the last evaluation for an entry is the one in the log.
     public void Add(EntryId entry, SessionStamp? stamp, Payload payload, EvaluatedTransaction transaction) =>
         _evaluated[(entry, payload.Checksum, stamp)] = transaction;

@@ -117,7 +117,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     {
         ArgumentNullException.ThrowIfNull(query);
         var copy = _codec.Decode(Encode(isCommand: false, query));
-        var answer = _hosted.Run(replica => replica.Queries.Answer(new RunQuery(0, copy)));
+        var answer = _hosted.Serve(replica => replica.Queries.Answer(new RunQuery(0, copy)));
         if (answer.Error is not { } error) return Decode(answer.Value, error: null, answer.Index, isQuery: true);
         throw answer.IsRefusal ? new RequestRefusedException(RaftOutcome.NotApplied, error, answer.Index)
             : new QueryFailedException(error);
@@ -201,8 +201,12 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     {
         var to = version ?? Machine.Definition.Versions.Newest;
         var build = new MachineTypes(_hosted.Started, _codec).Capabilities;
-        Append(id => new AgreementEntry(id, Time,
-            build with { Version = to, IsTransactional = Machine.Definition.TransactionsSince <= to }));
+        var (state, since) = (Machine.Replicated, Machine.Definition.TransactionsSince);
+        // As in a group, only the steps up to the switch to transactions run when their entry is applied.
+        if (!state.IsTransactional && since < to) Upgrade(since);
+        var gained = build with { Version = to, IsTransactional = since <= to };
+        if (state.IsTransactional && to > state.Version) AppendPieces(gained);
+        Append(new Proposal { Agreement = gained });
     }
 
     /// <summary>Takes a snapshot, for this tester or for one of another build.</summary>
@@ -330,13 +334,26 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     ApplyOutput Propose(Proposal proposal)
     {
         if (!Machine.Replicated.IsTransactional) return Append(proposal);
-        var batch = _hosted.Run(replica => replica.Evaluator.Evaluate(new EvaluateBatch(
+        var batch = _hosted.Serve(replica => replica.Evaluator.Evaluate(new EvaluateBatch(
             new BatchBasis(NextId, Time, Moment), [], [new Candidate(proposal)],
             EvaluationRules.Unfragmented with { Keys = IdempotencyLimits.Of(Limits) })));
         var output = Append(batch.Entries.Single());
         return batch.Failures is [var (failed, _, cause, _)]
             ? throw CommandFailedException.Of(CommandFailure.Of(FailureEffect.RolledBack, cause), failed.Index, cause)
             : output;
+    }
+
+    void AppendPieces(Capabilities gained)
+    {
+        var request = new EvaluateMigration(new BatchBasis(NextId, Time, Moment), gained, Limits.FragmentBytes);
+        var evaluated = _hosted.Run(replica => replica.Migrations.Evaluate(request));
+        if (evaluated.Failure is { } failure)
+            throw new StateMachineFailedException(NextId,
+                $"the upgrade from version {Machine.Replicated.Version} to {gained.Version}",
+                $"{typeof(T)} cannot migrate to version {gained.Version}, because {failure}. Nothing was changed, and "
+                + "a group would keep serving in its old version. Correct the step or the data.",
+                UserErrors.Restore(failure.Cause));
+        while (evaluated.Pieces.TryDequeue(out var piece)) Append(new Proposal(0, piece));
     }
 
     ApplyOutput Append(Proposal proposal) => Append(id => Proposals.EntryOf(proposal, id, Time, Moment));

@@ -28,6 +28,7 @@ internal static class OperatorActions
         BackupChunkRequest m => ($"the download of the snapshot at {m.Snapshot.Last}", m.RequestId),
         VerifyRequest m => ("a comparison of the replicas", m.RequestId),
         ResyncRequest m => ($"a resync from node {m.Source}", m.RequestId),
+        ActionsRequest m when m.Order == ActionOrder.RetryMigration => ("to retry the migration", m.RequestId),
         ActionsRequest { Order: { } order } m =>
             ($"to {(order.Drops ? "drop" : "resume")} {Kind(order.OfOutbox)}: {order.Selection}", m.RequestId),
         ActionsRequest m => ($"a list of {Kind(m.OfOutbox)}", m.RequestId),

@@ -484,6 +484,14 @@ public sealed class RaftClient : IAsyncDisposable
         CancellationToken cancellationToken = default) =>
         _actions.Order(new(true, true, selection), timeout, cancellationToken);
 
+    /// <summary>
+    /// Lets the leader run the <c>Version</c> steps of a failed migration again (docs/upgrades.md). It does not wait
+    /// for them: the leader's status shows the outcome.
+    /// </summary>
+    /// <inheritdoc cref="ResumeTimers" path="/param[@name!='selection']" />
+    public Task RetryMigration(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        _actions.Order(ActionOrder.RetryMigration, timeout, cancellationToken);
+
     /// <summary>Closes the client. Completes when all operations have ended: as not applied, or as unknown.</summary>
     public async ValueTask DisposeAsync() => await Channel.Close().NoContext();
 

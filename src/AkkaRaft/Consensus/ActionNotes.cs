@@ -67,5 +67,11 @@ internal sealed record FeedTrimmed(string Feed, ActionOrdinal Through) : Machine
 /// <summary>An operator resumes or drops timers or outbox messages.</summary>
 internal sealed record ActionOrder(bool OfOutbox, bool Drops, RaftSelection Selection) : MachineNote
 {
+    /// <summary>
+    /// Asks the leader for another attempt at a migration. It is a resume, because a resume makes all nodes forget the
+    /// deaths for which a migration may be withheld, and because nodes of release 0.4 can apply it.
+    /// </summary>
+    public static readonly ActionOrder RetryMigration = new(false, false, RaftSelection.Named("~migration"));
+
     public override int Size => Encoding.UTF8.GetByteCount(Selection.Name ?? "") + 24;
 }

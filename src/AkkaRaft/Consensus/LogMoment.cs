@@ -46,6 +46,9 @@ internal static class Formats
     /// <summary>Release 0.5: rules that keep stored data from changing its meaning without an error.</summary>
     public const int Integrity = 7;
 
+    /// <summary>The same format, for <c>Version</c> steps that run on the leader.</summary>
+    public const int Migrations = Integrity;
+
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = Integrity;
 }

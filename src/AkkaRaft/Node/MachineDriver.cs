@@ -116,6 +116,8 @@ internal sealed class MachineDriver(NodeContext context)
 
     public void Evaluate(EvaluateBatch batch) => Send(batch);
 
+    public void Evaluate(EvaluateMigration migration) => Send(migration);
+
     public void Run(RunQueries queries) => Send(queries);
 
     public void Capture(SnapshotMeta at) => Send(new CaptureSnapshot(at));

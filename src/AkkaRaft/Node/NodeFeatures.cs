@@ -36,7 +36,9 @@ internal sealed class NodeFeatures
         Quiescence = new QuiescenceDriver(context, node, peers);
         Transfers = new TransferRequests(context, node, hints);
         var handover = new BuildHandover(context, node, agreement, Transfers, types);
-        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover);
+        var migration = new LeaderMigration(context, node, agreement, proposals, Transfers,
+            new MigrationGate(context, node, agreement, fatal, types.Machine));
+        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration);
         Resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
         var digests = new ReplicaDigests(context, node);
@@ -53,7 +55,7 @@ internal sealed class NodeFeatures
         var fragments = new FragmentFeed(context, node, proposals, writes);
         var unreadable = new UnreadableRows(context, node, types.Machine);
         var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
-            unreadable, fatal, peers);
+            unreadable, fatal, peers, migration);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
         // Every hook runs in this order. FeatureOrder says where it matters, and why.
@@ -94,7 +96,8 @@ internal sealed class NodeFeatures
             new ExtraSnapshots(context, node, requests, deterministic),
             Snapshots,
             handover,
-            new LeaderEvaluation(context, node, waiting, handover, fatal),
+            migration,
+            new LeaderEvaluation(context, node, waiting, handover, fatal, migration),
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
                 deterministic, replies, retained.Connections, Quiescence));
     }

@@ -150,6 +150,15 @@ public sealed class RaftSettings
     /// <inheritdoc cref="StallTimeout" />
     public RaftSettings WithStallTimeout(TimeSpan value) => With(SettingKeys.StallTimeout, value);
 
+    /// <summary>
+    /// How long a leader may run the <c>Version</c> steps of a migration before it transfers leadership. Default 10
+    /// minutes.
+    /// </summary>
+    public TimeSpan MigrationTimeout => Get(SettingKeys.MigrationTimeout);
+
+    /// <inheritdoc cref="MigrationTimeout" />
+    public RaftSettings WithMigrationTimeout(TimeSpan value) => With(SettingKeys.MigrationTimeout, value);
+
     /// <summary>Whether the replicas compare their states in the background. Default: for tables.</summary>
     public RaftStateCheckMode StateCheck => Get(SettingKeys.StateCheck);
 

@@ -42,6 +42,7 @@ internal static class SettingKeys
     public static readonly SettingKey<RaftTableStore> TableStore = Choice<RaftTableStore>("table-store");
     public static readonly SettingKey<RaftStateCheckMode> StateCheck = Choice<RaftStateCheckMode>("state-check");
     public static readonly SettingKey<TimeSpan> StallTimeout = Duration("stall-timeout");
+    public static readonly SettingKey<TimeSpan> MigrationTimeout = Duration("migration-timeout");
     public static readonly SettingKey<TimeSpan> StateCheckInterval = Duration("state-check-interval");
     public static readonly SettingKey<bool> AcceptChangedReplay = Switch("accept-changed-replay");
 

@@ -51,6 +51,13 @@ internal sealed class HostedMachine : IDisposable
         }
     }
 
+    /// <summary>Like <see cref="Run"/>, for the evaluation of commands and for queries.</summary>
+    public TResult Serve<TResult>(Func<Replica, TResult> work) => Run(replica =>
+    {
+        using var aliases = replica.Renames.Use();
+        return work(replica);
+    });
+
     public void Dispose() => _system.Stop(_actor);
 
     static RaftStateMachine Make(Func<RaftStateMachine> make, TaskCompletionSource<(RaftStateMachine, ActorCell)> made)

@@ -33,6 +33,9 @@ internal interface INodeObserver
     /// <summary>A proposal has become a transaction, which may never be appended. The tables have its writes.</summary>
     void Evaluated(EntryId entry, Proposal proposal, Payload transaction) { }
 
+    /// <summary>The steps of a migration have returned, which may never be appended. The tables have them.</summary>
+    void StepsEvaluated(AgreementEntry entry) { }
+
     /// <summary>The batch is rolled back.</summary>
     void EvaluationEnded() { }
 

@@ -45,6 +45,8 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     /// <summary>The keys of the declared tables and cells.</summary>
     public IReadOnlyList<DeclaredKeys> Tables { get; init; } = [];
 
+    public bool HasTrackedTables { get; init; }
+
     public bool HasChecksum { get; init; }
 
     public ActionDeclarations Actions { get; init; } = new();

@@ -6,14 +6,22 @@ namespace AkkaRaft;
 public abstract partial class RaftStateMachine
 {
     /// <summary>
+    /// The version that the group runs, in any handler. It is below this build's newest <see cref="Version"/> until the
+    /// migration has succeeded. A step sees the version to which the group is migrating.
+    /// </summary>
+    protected int MachineVersion => Replicated.Version;
+
+    /// <summary>
     /// Declares a version, to migrate the state, or to change what a deterministic machine's commands do. The group
     /// upgrades to it in one entry, once all members have it; until then each node behaves as the previous version.
     /// Afterwards a node without it refuses to start.
     /// </summary>
     /// <param name="number">2 for the first change, then 3, and so on. Keep a declaration as long as a group may have
     /// an older version.</param>
-    /// <param name="upgrade">Turns the state of the version before into that of this one. It runs once on each node, in
-    /// the entry with which the group upgrades, and must be deterministic: no clock, randomness or I/O.</param>
+    /// <param name="upgrade">Turns the state of the version before into that of this one. In a
+    /// <see cref="TransactionalStateMachine"/> it runs on the leader like a handler: perhaps more than once, and
+    /// without any effect if it throws. In a deterministic machine, and in the version that switches one to
+    /// transactions, it runs once on each node, and must be deterministic: no clock, randomness or I/O.</param>
     /// <exception cref="ArgumentException">The version is declared already, or less than 2.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Version(int number, Action? upgrade = null) =>
@@ -52,6 +60,26 @@ public abstract partial class RaftStateMachine
     protected void Command<TCommand, TResult>(Func<TCommand, TResult> handler, int since) where TCommand : notnull =>
         CommandsFor<TCommand>().Add(typeof(TCommand), typeof(TResult), handler,
             command => handler((TCommand)command), since);
+
+    /// <summary>
+    /// Registers the handler of a query from a version on, for example because it reads a table that a step fills.
+    /// Until then an older handler of the type answers; if there is none, the query fails.
+    /// </summary>
+    /// <typeparam name="TQuery">The exact, concrete type of the query.</typeparam>
+    /// <param name="handler">Answers from the state; null is an answer.</param>
+    /// <param name="since">The version, declared with <see cref="Version"/>.</param>
+    /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object}, int)" path="/exception" />
+    protected void Query<TQuery>(Func<TQuery, object?> handler, int since) where TQuery : notnull =>
+        QueriesFor<TQuery>().Add(typeof(TQuery), null, handler, query => handler((TQuery)query), since);
+
+    /// <summary>
+    /// Registers the handler of a query from a version on, and its answer's type with the payload serializer.
+    /// </summary>
+    /// <typeparam name="TQuery">The exact, concrete type of the query.</typeparam>
+    /// <typeparam name="TResult">The type of the answer.</typeparam>
+    /// <inheritdoc cref="Query{TQuery}(Func{TQuery, object}, int)" path="/param|/exception" />
+    protected void Query<TQuery, TResult>(Func<TQuery, TResult> handler, int since) where TQuery : notnull =>
+        QueriesFor<TQuery>().Add(typeof(TQuery), typeof(TResult), handler, query => handler((TQuery)query), since);
 
     /// <summary>
     /// Retires a command: leaders refuse it from now on, and it is definitely not applied. Its handler must stay for

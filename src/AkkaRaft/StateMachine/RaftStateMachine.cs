@@ -127,14 +127,15 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <c>Query((Find q, IPriceList prices) => ...)</c>.
     /// </summary>
     /// <param name="handler">Takes the query, followed by the services, and returns the answer.</param>
+    /// <param name="since">The <see cref="Version"/> from which this handler is used.</param>
     /// <inheritdoc cref="Command(Delegate, int)" path="/remarks|/exception" />
     [OverloadResolutionPriority(-1)]
-    protected void Query(Delegate handler)
+    protected void Query(Delegate handler, int since = 1)
     {
         ArgumentNullException.ThrowIfNull(handler);
         if (handler.Method.ReturnType == typeof(void))
             throw new ArgumentException("The handler of a query returns nothing. Return the answer, or use Command.");
-        InjectedHandler.Register(handler, since: 1, Definition.ToRegister("A handler").Queries, Definition.Services);
+        InjectedHandler.Register(handler, since, Definition.ToRegister("A handler").Queries, Definition.Services);
     }
 
     /// <summary>
@@ -262,21 +263,21 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     void Handle(object message)
     {
-        if (message is ApplyEntries or EvaluateBatch or RunQueries or CaptureSnapshot) _activity.OnTaken();
+        if (message is ApplyEntries or EvaluateBatch or EvaluateMigration or RunQueries or CaptureSnapshot)
+            _activity.OnTaken();
         switch (message)
         {
             case ApplyEntries apply:
                 Apply(apply);
                 break;
             case EvaluateBatch batch:
-                var evaluated = Replica.Evaluator.Evaluate(batch);
-                Replica.EndReads();
-                Sender.Tell(evaluated);
+                using (Replica.Renames.Use()) Reply(Replica.Evaluator.Evaluate(batch));
+                break;
+            case EvaluateMigration migration:
+                Reply(Replica.Migrations.Evaluate(migration));
                 break;
             case RunQueries queries:
-                var answered = Replica.QueryTurn.Run(queries);
-                Replica.EndReads();
-                Sender.Tell(answered);
+                using (Replica.Renames.Use()) Reply(Replica.QueryTurn.Run(queries));
                 break;
             case StartMachine start:
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
@@ -301,8 +302,15 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
     }
 
+    void Reply(object output)
+    {
+        Replica.EndReads();
+        Sender.Tell(output);
+    }
+
     void HandleUserMessage(object message)
     {
+        using var aliases = _replica?.Renames.Use();
         _activity.Begin(MachineWork.Message, 0, message.GetType());
         try
         {

@@ -25,7 +25,10 @@ internal sealed class Replica
         Disk = machine.Tables?.Disk;
         _commands = new CommandApplier(machine, scope, state, start.Codec, actions)
             { Observer = start.Observer, FailsCommands = start.FailsCommands, Disk = Disk, Activity = start.Activity };
-        Entries = new EntryApplier(machine, scope, state, actions, _commands)
+        var steps = new StepRunner(machine, scope, state, actions);
+        Migrations = new MigrationEvaluator(steps, state, start);
+        Renames = new PendingRenames(machine, state, steps, start.Activity);
+        Entries = new EntryApplier(machine, state, _commands, steps)
             { Observer = start.Observer, Capture = CaptureForCheck, Activity = start.Activity, Time = start.Time };
         _evaluator = new(() => new BatchEvaluator(machine, state, start,
             new CommandEvaluator(machine, scope, state, start, actions)));
@@ -36,6 +39,11 @@ internal sealed class Replica
     public EntryApplier Entries { get; }
 
     public BatchEvaluator Evaluator => _evaluator.Value;
+
+    public MigrationEvaluator Migrations { get; }
+
+    /// <summary>Must be in use whenever a handler of a command, a query or a message runs outside an entry.</summary>
+    public PendingRenames Renames { get; }
 
     public QueryRunner Queries { get; }
 

@@ -5,10 +5,10 @@ namespace AkkaRaft;
 /// state machine is fixed.
 /// </summary>
 /// <remarks>
-/// In any machine the cause may be a <c>Version</c> step that threw, or a build that does not fit the group's data. In
-/// a deterministic machine it may also be a command that has no handler or cannot be read, or a handler that threw and
+/// In any machine the cause may be a build that does not fit the group's data. In a deterministic machine it may also
+/// be a <c>Version</c> step that threw, a command that has no handler or cannot be read, or a handler that threw and
 /// cannot be rolled back. If a transactional handler throws, only its command fails, unless it has exhausted the node's
-/// memory.
+/// memory. A <c>MachineTester</c> also reports a failed migration with this exception, although no node would stop.
 /// </remarks>
 public sealed class StateMachineFailedException : RaftException
 {

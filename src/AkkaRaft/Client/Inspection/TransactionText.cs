@@ -32,7 +32,7 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
                     // A firing that could not run has no cause. Its one write holds the timer.
                     null when transaction is { Failure: not null, Writes: [{ Kind: Proto.WriteKind.SetTimer }] } =>
                         "timer",
-                    _ => entry.Kind,
+                    _ => payload.Manifest == MigrationPieces.Name ? "migration" : entry.Kind,
                 },
                 Json = Encoding.UTF8.GetString(text.WrittenSpan),
                 Failure = transaction.Failure is { } failure ? $"{failure.Type}: {failure.Message}" : null,
@@ -82,6 +82,11 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
         json.WriteString("op", JsonNamingPolicy.KebabCaseLower.ConvertName($"{write.Kind}"));
         switch (write.Kind)
         {
+            case Proto.WriteKind.Put when target.Name == MigrationPieces.Name && !raw:
+                json.WriteString("table", target.Name);
+                WriteJson("key", KeyText.Of(write.Key.Span));
+                json.WriteNumber("bytes", write.Value.Length);
+                break;
             case Proto.WriteKind.Put or Proto.WriteKind.Remove or Proto.WriteKind.Clear:
                 json.WriteString("table", target.Name);
                 if (write.Kind != Proto.WriteKind.Clear) WriteJson("key", KeyText.Of(write.Key.Span));

@@ -62,6 +62,11 @@ internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
         foreach (var each in all) each.Evaluated(entry, proposal, transaction);
     }
 
+    public void StepsEvaluated(AgreementEntry entry)
+    {
+        foreach (var each in all) each.StepsEvaluated(entry);
+    }
+
     public void EvaluationEnded()
     {
         foreach (var each in all) each.EvaluationEnded();

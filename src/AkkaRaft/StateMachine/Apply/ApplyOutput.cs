@@ -24,6 +24,9 @@ internal sealed class ApplyOutput(CommandReport commands)
     /// <summary>The last entry with which an operator has resumed timers or outbox messages; zero if none.</summary>
     public LogIndex ResumedAt { get; set; }
 
+    /// <summary>Whether an operator has asked for another attempt at a migration.</summary>
+    public bool RetriesMigration { get; set; }
+
     /// <summary>Set if an entry could not be applied. The machine's state is then unusable.</summary>
     public Exception? Fault { get; set; }
 }

@@ -23,6 +23,9 @@ internal sealed class ApplyScope
     /// <summary>The transaction that the leader is evaluating; null in any other handler.</summary>
     public TransactionScope? Transaction { get; set; }
 
+    /// <summary>The record of the steps that are running on a fork of the tables; otherwise null.</summary>
+    public MigrationWrites? Migration { get; set; }
+
     /// <summary>An error of this node alone. It stops the node even if the handler catches it.</summary>
     public Exception? Fault { get; private set; }
 

@@ -13,7 +13,7 @@ namespace AkkaRaft.StateMachine;
 /// million entries would be over before tiered compilation got to them.
 /// </remarks>
 internal sealed class EntryApplier(
-    MachineDefinition machine, ApplyScope scope, ReplicatedState state, ActionScope actions, CommandApplier commands)
+    MachineDefinition machine, ReplicatedState state, CommandApplier commands, StepRunner steps)
 {
     readonly TransactionApplier _transactions = new(machine, state);
 
@@ -75,6 +75,7 @@ internal sealed class EntryApplier(
             AgreementEntry agreement => Agree(agreement, output),
             NoteEntry note => Apply(note, committed, output),
             NoOpEntry { Index.Value: 1 } => RequireSameKind(entry),
+            NoOpEntry { Seed: var seed } when seed != 0 && state.Format >= Formats.Migrations => DiscardPieces(),
             _ => null,
         };
         if (ended is { } answer && committed.WantsResult) output.Results.Add(answer);
@@ -105,6 +106,7 @@ internal sealed class EntryApplier(
                 var selected = order.OfOutbox ? state.Outbox.ApplyOrder(order) : state.Timers.ApplyOrder(order);
                 output.Orders = output.Orders.Add((entry.Id, selected));
                 if (!order.Drops) output.ResumedAt = entry.Index;
+                output.RetriesMigration |= order == ActionOrder.RetryMigration;
                 break;
             // Only a deterministic group appends the following. A transaction contains its firing or delivery.
             case TimerFired or DeliveryEnded:
@@ -118,9 +120,16 @@ internal sealed class EntryApplier(
         return null;
     }
 
+    // A new leader never completes its predecessor's migration, because it cannot know whether it has all pieces.
+    EntryResult? DiscardPieces()
+    {
+        machine.Tables?.Schema.Drop(MigrationPieces.Name);
+        return null;
+    }
+
     EntryResult? Agree(AgreementEntry entry, ApplyOutput output)
     {
-        var from = state.Version;
+        var (from, wasEvaluated) = (state.Version, state.IsTransactional && state.Format >= Formats.Migrations);
         if (machine.Versions.WhyTooOld(entry.Gained) is { } why)
             throw ApplyFault.Of(machine, entry, "the group's agreement", why, null);
         state.Agree(entry.Gained);
@@ -128,22 +137,23 @@ internal sealed class EntryApplier(
         if (state.Version == from) return null;
         output.LastRun = entry.Index;
         if (state.IsTransactional) output.UpgradedAt = entry.Index;
-        scope.Begin(entry, state);
+        var upgrade = $"the upgrade from version {from} to {state.Version}";
+        if (wasEvaluated) ApplyPieces(entry, upgrade);
+        else if (steps.Apply(entry, from) is { Cause: var cause })
+            throw ApplyFault.Of(machine, entry, upgrade, $"it threw {UserErrors.TypeOf(cause).Name}: {cause.Message}",
+                UserErrors.Restore(cause));
+        return null;
+    }
+
+    void ApplyPieces(AgreementEntry entry, string upgrade)
+    {
         try
         {
-            machine.Versions.Upgrade(from, state.Version);
-            actions.Commit();
-            return (scope.Fault ?? machine.Tables?.Disk?.Fault) is { } fault ? throw fault : null;
+            MigrationPieces.Apply(machine.Tables!, state, entry.Index, Activity);
         }
-        catch (Exception cause)
+        catch (Exception cause) when (cause is not RaftInvariantException)
         {
-            throw ApplyFault.Of(machine, entry, $"the upgrade from version {from} to {state.Version}",
-                $"it threw {cause.GetType().Name}: {UserErrors.MessageOf(cause)}",
-                UserErrors.Restore(UserErrors.Capture(cause)));
-        }
-        finally
-        {
-            scope.End();
+            throw ApplyFault.Of(machine, entry, upgrade, $"its writes cannot be stored: {cause.Message}", cause);
         }
     }
 }

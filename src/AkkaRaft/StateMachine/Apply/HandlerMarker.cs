@@ -177,6 +177,8 @@ internal sealed class HandlerMarker : IDisposable
                 + "build that completes it"
                 + (work == MachineWork.Command ? ", or refuses the command by its result" : "")
                 + $". akkaraft log DIR --from {number} --to {number} prints the entry.",
+            MachineWork.Transaction when number is HandlerRunId.Migration or HandlerRunId.RenameTrial =>
+                "That run changed nothing. Once two leaders have ended in the steps, the group stays in its version.",
             MachineWork.Transaction => "That run changed nothing. Once two leaders have ended in it, its command "
                 + "fails or its timer is held, and the group continues.",
             _ => "Deploy a build that fixes it.",

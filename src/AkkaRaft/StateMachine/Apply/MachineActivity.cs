@@ -29,6 +29,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 {
     volatile int _steps;
     volatile int _taken;
+    volatile bool _isRenameTrialWithheld;
     object? _type;
     string? _timer;
 
@@ -49,10 +50,18 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     /// <summary>Whether the current work has made the node stop.</summary>
     public bool IsAborted { get; private set; }
 
+    public bool IsMigrating => Work == MachineWork.Transaction && Number == HandlerRunId.Migration;
+
+    /// <summary>Set by the node, while any node reports a death in <see cref="HandlerRunId.RenameTrial"/>.</summary>
+    public bool IsRenameTrialWithheld { get => _isRenameTrialWithheld; set => _isRenameTrialWithheld = value; }
+
     public static string Describe(MachineWork work, long number, string? type, string? timer) => work switch
     {
         MachineWork.Entry => $"the deserialization, version step or state check at index {number}",
         MachineWork.Command => $"the handler of command {type} at index {number}",
+        MachineWork.Transaction when number == HandlerRunId.Migration => "the Version steps of a migration",
+        MachineWork.Transaction when number == HandlerRunId.RenameTrial =>
+            "a trial of the pending Version steps on empty tables",
         MachineWork.Transaction when string.IsNullOrEmpty(timer) => $"the handler of command {type}",
         MachineWork.Transaction => $"the handler of command {type} for the timer \"{timer}\"",
         MachineWork.Query => $"the handler of query {type}",
@@ -79,6 +88,13 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
         (Work, Number, _type, _timer) = (work, number, type, timer);
         marker?.Write(work, number, type, timer);
         _steps++;
+    }
+
+    /// <summary>Begins a run of <c>Version</c> steps. A death in it counts like one in a handler.</summary>
+    public void BeginSteps(long run, LogIndex applied)
+    {
+        Prepare(commandType: 0, applied);
+        Begin(MachineWork.Transaction, run);
     }
 
     public void End() => Begin(MachineWork.None, 0);

@@ -28,10 +28,8 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
         {
             if (query is Inspection raw)
                 return new(request.ReadId, state.Applied, raw.AnswerFrom(machine.Tables?.All ?? []), null);
-            if (machine.Queries.Find(query) is not { } handler)
-                return Failed(request,
-                    $"The query {query.GetType()} has no handler in {machine.Type}. Nothing was changed. Register one "
-                    + $"with Query<{query.GetType().Name}>.");
+            if (machine.Queries.Find(query, state.Version) is not { } handler)
+                return Failed(request, WhyNoHandler(query.GetType()));
 
             answer = handler(query);
         }
@@ -80,6 +78,12 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
     QueryAnswered Threw(RunQuery request, Exception cause) => Failed(request,
         $"The query {TypeNames.Of(request.Query.GetType())} failed: {cause.GetType().Name}: "
         + $"{UserErrors.MessageOf(cause)} Nothing was changed.", cause);
+
+    string WhyNoHandler(Type query) => machine.Queries.Since.TryGetValue(query, out var since)
+        ? $"The query {query} needs version {since} of the state machine, and the group runs {state.Version}. Nothing "
+            + "was changed. Retry after the migration; the leader's status says what it waits for."
+        : $"The query {query} has no handler in {machine.Type}. Nothing was changed. Register one with "
+            + $"Query<{query.Name}>.";
 
     QueryAnswered TooLarge(RunQuery request, string what) => new(request.ReadId, state.Applied, null,
         $"The result {what}; the limit is {maxBytes} bytes. Make the result smaller, or raise "

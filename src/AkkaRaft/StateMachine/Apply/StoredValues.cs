@@ -14,7 +14,10 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
     bool IsStrict => state.Format >= Formats.Containment;
 
     // No other member needs the types of a transaction in order to store it.
-    IPayloadCodec Codec => IsStrict ? codec.Under(scope.Transaction is null ? state.Agreed : null) : codec;
+    IPayloadCodec Codec => IsStrict ? codec.Under(RunsOnEachNode ? state.Agreed : null) : codec;
+
+    bool RunsOnEachNode =>
+        scope.Transaction is null || (scope.Transaction.IsMigration && state.Format < Formats.Migrations);
 
     /// <param name="value">Not null.</param>
     /// <param name="borrows">Whether the result may share the application's array; then copy it at once.</param>

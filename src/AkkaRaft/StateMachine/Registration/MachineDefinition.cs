@@ -73,6 +73,7 @@ internal sealed class MachineDefinition(Type type)
             TablesSince = _states.Where(state => state.Value.Form == Proto.SnapshotForm.Tables)
                 .Select(state => (int?)state.Key).FirstOrDefault(),
             TransactionsSince = TransactionsSince,
+            HasTrackedTables = Tables is { HasTrackedTables: true },
             HasChecksum = Checksum is not null,
             HasValueState = _states.Values.Any(state => state.Form == Proto.SnapshotForm.Value),
             StateTypes = [.. _states.Values.SelectMany(state => state.Types).Concat(Actions.Types).Distinct()],

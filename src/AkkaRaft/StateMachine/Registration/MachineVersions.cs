@@ -4,6 +4,7 @@ namespace AkkaRaft.StateMachine;
 internal sealed class MachineVersions
 {
     readonly SortedDictionary<int, Action?> _upgrades = [];
+    int _lastStep;
 
     /// <summary>The highest declared version; 1 if there is none.</summary>
     public int Newest => _upgrades.Count == 0 ? 1 : _upgrades.Keys.Last();
@@ -15,6 +16,7 @@ internal sealed class MachineVersions
                 "A state machine begins with version 1; the first one to declare is 2.");
         if (!_upgrades.TryAdd(number, upgrade))
             throw new ArgumentException($"Version {number} is declared twice. Keep one of the two.");
+        if (upgrade is not null) _lastStep = Math.Max(_lastStep, number);
     }
 
     /// <summary>An error, unless this build has the version that the group runs.</summary>
@@ -23,11 +25,8 @@ internal sealed class MachineVersions
         + "application that has it"
         : null;
 
-    public void Upgrade(int from, int to)
-    {
-        foreach (var (number, upgrade) in _upgrades)
-        {
-            if (number > from && number <= to) upgrade?.Invoke();
-        }
-    }
+    public bool HasStepsAfter(int version) => _lastStep > version;
+
+    public IEnumerable<(int Version, Action Step)> StepsBetween(int from, int to) => _upgrades
+        .Where(one => one.Key > from && one.Key <= to && one.Value is not null).Select(one => (one.Key, one.Value!));
 }

@@ -37,6 +37,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public KeyCatalog Keys => field ??= new KeyCatalog(state, _tables.Values);
 
+    public TableSchema Schema => field ??= new TableSchema(_tables, Keys, state);
+
     public StoredValues Values => _values ??= new StoredValues(Codec, scope, state);
 
     public RowEncoder Encoder => field ??= new RowEncoder(this, Codec, scope, state);
@@ -68,9 +70,10 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     }
 
     /// <summary>Returns the table for a handler's use, and throws if this build would misread its keys.</summary>
-    public StoredTable Usable(StoredTable table) => _codec is not null && Keys.ConflictOf(table) is { } why
-        ? throw scope.Poison(new IncompatibleStateException(why))
-        : table;
+    public StoredTable Usable(StoredTable table) =>
+        _codec is not null && (table.WhyUnusable ?? Keys.ConflictOf(table)) is { } why
+            ? throw scope.Poison(new IncompatibleStateException(why))
+            : table;
 
     /// <summary>Finds the tables whose values need one object per key. The codec must know their types.</summary>
     public void FindMutableValues()
@@ -216,25 +219,25 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public void Drop(string name)
     {
-        if (ForUpgrade(name) is { } table) Drop(table);
-        Keys.Forget(name);
+        RequireStep(name);
+        scope.Migration?.AddDrop(name);
+        Schema.Drop(name);
     }
 
     public void Rename(string from, string to)
     {
-        if (ForUpgrade(from) is { } old) MoveRows(old, to);
-        Drop(from);
-    }
+        RequireStep(from);
+        scope.Migration?.Renames.Add((from, to));
+        if (Schema.TargetOfRename(from, to) is not { } target)
+        {
+            Drop(from);
+            return;
+        }
 
-    void MoveRows(StoredTable old, string to)
-    {
-        if (_tables.GetValueOrDefault(to) is not { ValueType: not null, Rows.Count: 0 } next
-            || !next.Keys!.Description.Any(shape => shape == old.KeyShape || Keys.Knows(old, shape)))
-            throw new InvalidOperationException($"\"{old.Name}\" cannot be renamed: \"{to}\" must be declared, be "
-                + $"empty, and have keys of the same type, {old.KeyShape}.");
-        // In a deterministic group, a conflict with the moved record would stop all nodes at the next command.
-        if (state.IsTransactional && old.Rows.Count > 0) Keys.Move(old.Name, to);
-        old.ShareRowsWith(next);
+        // The objects of the old table are not tracked under the new name.
+        StoreChanges();
+        scope.Migration?.AddRename(from, target);
+        Schema.Rename(from, target);
     }
 
     public bool Commit()
@@ -267,7 +270,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         RestoredGap = null;
         // Cleared first, so that the old rows and the new ones are not in memory at once.
-        foreach (var table in _tables.Values.ToList()) Drop(table);
+        Schema.EmptyAll();
         Disk?.Reset(reader.OnDisk());
         if (Disk is not null && reader.OnDisk() is { } version)
         {
@@ -314,12 +317,6 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         written.Rows.Put(initial is ReadOnlyMemory<byte> bytes ? written.RowOf([], ValueForm.Bytes, bytes.Span)
             : written.RowOf([], codec.Encode(initial, Formats.Tables)));
         return written.Freeze();
-    }
-
-    void Drop(StoredTable table)
-    {
-        table.Replace(new TableRows(), []);
-        if (table.ValueType is null) _tables.Remove(table.Name);
     }
 
     void PrepareSnapshot(ReplicatedState group)
@@ -392,9 +389,10 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         try
         {
-            if (scope.Transaction is { } transaction) transaction.Write(write, Undo);
-            // An upgrade that fails stops the node, so it needs no undo log, which would hold a copy of the state.
-            else write.ApplyToTable(scope.IsUpgrade ? null : Undo);
+            // A step needs no undo log: it runs on a fork of the tables, or else its failure stops the node.
+            var undo = scope.IsUpgrade ? null : Undo;
+            if (scope.Transaction is { } transaction) transaction.Write(write, undo);
+            else write.ApplyToTable(undo);
         }
         catch (OutOfMemoryException cause)
         {
@@ -403,8 +401,10 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         }
     }
 
-    StoredTable? ForUpgrade(string name) => scope is { IsRunning: true, IsUpgrade: true }
-        ? _tables.GetValueOrDefault(name)
-        : throw new InvalidOperationException($"\"{name}\" can be dropped or renamed only in a Version step, which "
-            + "runs when all nodes have the build that expects it. Nothing was changed.");
+    void RequireStep(string name)
+    {
+        if (scope is not { IsRunning: true, IsUpgrade: true })
+            throw new InvalidOperationException($"\"{name}\" can be dropped or renamed only in a Version step, which "
+                + "runs when all nodes have the build that expects it. Nothing was changed.");
+    }
 }

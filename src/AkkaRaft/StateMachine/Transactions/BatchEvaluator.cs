@@ -94,6 +94,8 @@ internal sealed class BatchEvaluator
             else
             {
                 // No other entry changes what a handler or the overlay would find, except that a session may end.
+                // A new version must come with the writes of its steps, so only LeaderMigration appends it.
+                Invariant.Holds(!(proposal.Agreement?.Version > _state.Version));
                 output.Entries.Add(proposal);
                 output.IsBarrier = proposal is { Agreement: not null } or { Note: ActionOrder };
             }

@@ -11,6 +11,12 @@ namespace AkkaRaft.StateMachine;
 /// </summary>
 internal static class HandlerRunId
 {
+    /// <summary>The pending <c>Version</c> steps of this build.</summary>
+    public const long Migration = 1;
+
+    /// <summary>Their trial on empty tables (<see cref="PendingRenames"/>).</summary>
+    public const long RenameTrial = 3;
+
     public static long Of(Proposal proposal) => proposal switch
     {
         { Command: { } command } when KeyedPayload.In(command) is { Key: var key } =>

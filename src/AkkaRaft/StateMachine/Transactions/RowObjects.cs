@@ -47,8 +47,7 @@ internal sealed class RowObjects(bool isMigration)
     public RowObject Find(StoredTable table, Row row)
     {
         if (!Keeps(table)) return default;
-        // After a rename, the same rows belong to a table whose values may have another type.
-        if (_kept.TryGetValue(new RowKey(table.Rows, row), out var kept)) return kept.Table == table ? kept : default;
+        if (_kept.TryGetValue(new RowKey(table.Rows, row), out var kept)) return kept;
         if (_bytes <= MaxBytes || !_notKept.TryGetValue(table.Rows, out var range) || IsBelow(row, range.Lowest)
             || IsBelow(range.Highest, row)) return default;
         throw Exceeded ??= new InvalidOperationException($"The command has used more than {MaxBytes >> 20} MiB of "

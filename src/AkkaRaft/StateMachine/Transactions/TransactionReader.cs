@@ -94,7 +94,7 @@ internal sealed class TransactionReader(TableStore? tables)
             else if (fields.Tag == TransactionTags.WriteValue) value = fields.Bytes().Span;
         }
 
-        if (kind is <= Proto.WriteKind.Unspecified or > Proto.WriteKind.Publish)
+        if (kind is <= Proto.WriteKind.Unspecified or > Proto.WriteKind.Rename)
             throw WireChecks.Bad("it has a write of no kind that this version of AkkaRaft knows");
         if (kind > Proto.WriteKind.Clear)
             return new StateWrite(kind, Row.Of(key, Row.NoValue, value)) { Feed = target?.Name };

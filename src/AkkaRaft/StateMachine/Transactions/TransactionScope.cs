@@ -42,10 +42,16 @@ internal sealed class TransactionScope
     /// <summary>Set once a limit is exceeded. It counts even if the handler caught it.</summary>
     public Exception? TooLarge { get => field ?? Objects.Exceeded; private set; }
 
-    public void Reset()
+    /// <summary>Empties <see cref="Writes"/>. The objects stay tracked.</summary>
+    public void ForgetWrites()
     {
         RowKey.Clear(_written);
         Writes.Clear();
+    }
+
+    public void Reset()
+    {
+        ForgetWrites();
         Objects.Clear();
         Unknown.Clear();
         Kept.Clear();
@@ -76,12 +82,11 @@ internal sealed class TransactionScope
         _hasRemoved && kept.Table.KeyType is not null && !kept.Table.Rows.Find(kept.Row.Key).Exists;
 
     /// <summary>Changes a table. A key that is written again needs no second write in the log, and no undo.</summary>
-    public void Write(StateWrite write, UndoLog undo)
+    public void Write(StateWrite write, UndoLog? undo)
     {
         var key = new RowKey(write.Table!.Rows, write.Row);
         _hasRemoved |= write.Kind != WriteKind.Put;
-        // A write that follows a rename of the rows' table cannot take the place of one before it.
-        if (write.Kind != WriteKind.Clear && _written.TryGetValue(key, out var at) && Writes[at].Table == write.Table)
+        if (write.Kind != WriteKind.Clear && _written.TryGetValue(key, out var at))
         {
             Count(write.Size - Writes[at].Size);
             (Writes[at] = write).ApplyToTable(undo: null);

@@ -14,10 +14,10 @@ internal sealed class TransactionWriter
     const int FieldOverhead = 8;
 
     // The serialized targets, by table or feed name, by key shape, and by serializer.
-    readonly Dictionary<(object Owner, string Shape, ValueForm? Form), byte[]> _known = [];
+    readonly Dictionary<(string Owner, string Shape, ValueForm? Form), byte[]> _known = [];
     readonly List<byte[]> _targets = [];
     readonly List<int> _targetOfWrite = [];
-    (object? Owner, string Shape, ValueForm? Form, byte[] Bytes) _last = (null, "", null, []);
+    (string? Owner, string Shape, ValueForm? Form, byte[] Bytes) _last = (null, "", null, []);
 
     public Payload Write(Transaction transaction, string commandType)
     {
@@ -92,15 +92,15 @@ internal sealed class TransactionWriter
 
     byte[]? TargetOf(in StateWrite write)
     {
-        if (((object?)write.Table ?? write.Feed) is not { } owner) return null;
+        if ((write.Table?.Name ?? write.Feed) is not { } owner) return null;
         var form = write.Kind == Proto.WriteKind.Put ? write.Table!.FormOf(write.Row) : null;
         var shape = write.Table?.KeyShape ?? "";
-        if (ReferenceEquals(owner, _last.Owner) && shape == _last.Shape && form == _last.Form) return _last.Bytes;
+        if (owner == _last.Owner && shape == _last.Shape && form == _last.Form) return _last.Bytes;
         if (!_known.TryGetValue((owner, shape, form), out var bytes))
         {
             _known[(owner, shape, form)] = bytes = new Proto.WriteTarget
             {
-                Name = write.Table?.Name ?? write.Feed,
+                Name = owner,
                 KeyShape = shape,
                 Form = form is var (id, manifest) ? new() { Serializer = id, Manifest = manifest } : null,
             }.ToByteArray();

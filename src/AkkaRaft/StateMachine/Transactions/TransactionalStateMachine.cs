@@ -9,8 +9,7 @@ namespace AkkaRaft;
 /// </summary>
 /// <remarks>
 /// <para>A handler may read the clock, random numbers, configuration and injected services, and you can edit and deploy
-/// it like any other code: what was acknowledged never changes. Only <c>Version</c> steps run on every node, and must
-/// be deterministic.</para>
+/// it like any other code: what was acknowledged never changes. <c>Version</c> steps run on the leader too.</para>
 /// <para>A handler may run more than once for one command, and only one run takes effect. So side effects belong in an
 /// <c>Outbox</c>, and state in tables, not in fields. It is synchronous, and holds up the group while it runs. If it
 /// throws, or writes more than 16 MiB, the command fails and changes nothing.</para>

@@ -86,6 +86,13 @@ internal sealed class RowTree
     /// <summary>A view that is valid only until the next write, which therefore need not copy any node.</summary>
     public Frozen Peek() => new(_root, Count, Bytes);
 
+    /// <summary>A copy in constant time. Neither tree sees the other's later writes.</summary>
+    public RowTree Fork()
+    {
+        _owner = new object();
+        return new RowTree { _root = _root, Count = Count, Bytes = Bytes };
+    }
+
     void Remove(Node node, ReadOnlySpan<byte> key)
     {
         if (node.Children is not { } children)

@@ -16,7 +16,7 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
     StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
-    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers) : INodeFeature
+    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration) : INodeFeature
 {
     static readonly TimeSpan MaxTransferAfter = TimeSpan.FromMinutes(5);
     static readonly TimeSpan BackoffResetAfter = TimeSpan.FromHours(1);
@@ -28,14 +28,22 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     TimeSpan _nextTransferAt;
     TimeSpan _lastStall;
     bool _hasTransferred;
+    bool _wasMigrating;
 
     RaftMachineCondition Condition => deterministic.WhyInDoubt is not null ? RaftMachineCondition.InDoubt
         : checks.IsInMinority ? RaftMachineCondition.Diverged
-        : _stalledFor >= context.Settings.StallTimeout ? RaftMachineCondition.Stalled
+        : _stalledFor >= StallTimeout ? RaftMachineCondition.Stalled
         : RaftMachineCondition.Healthy;
+
+    // Steps take as long as the state is large. The time that they took must not count against the work after them,
+    // which may begin before the next tick resets it.
+    TimeSpan StallTimeout => _wasMigrating ? context.Settings.MigrationTimeout : context.Settings.StallTimeout;
+
+    bool IsTransferDue => _stalledFor >= (_wasMigrating ? StallTimeout : _transferAfter);
 
     public void OnTick()
     {
+        var isMigrating = context.Machine.Activity.IsMigrating;
         var (now, steps) = (context.Now.Monotonic, context.Machine.Activity.Steps);
         if (steps != _steps || !context.Machine.IsBusy)
         {
@@ -51,6 +59,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
         }
 
         (_checkedAt, _steps) = (now, steps);
+        _wasMigrating = isMigrating && node.State.Role == RaftRole.Leader;
         UpdateDeaths(now);
         context.Options.Liveness?.Update(context.Machine.Activity, _stalledFor,
             node.State.Role == RaftRole.Leader, ApplyBacklog.IsFull(node.State));
@@ -68,12 +77,15 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     /// <summary>Reports a new condition to the core, and starts a leadership transfer if one is due.</summary>
     public void Update()
     {
+        context.Machine.Activity.IsRenameTrialWithheld = fatal.IsRenameTrialFatal;
         // A deposed leader does not wait for the stall timeout, because its successor is about to get the same command.
         if (_stalledFor > TimeSpan.Zero && node.State.Role != RaftRole.Leader) CountDeath();
         // A replay that has failed before will probably fail again. If its node passed for healthy meanwhile, it would
         // take the leadership after every replay, and hold all output as soon as it got to that command.
         var condition = Condition;
-        var announced = condition == RaftMachineCondition.Healthy && deterministic.RepeatsReplay
+        // A machine in the steps of a migration may never return, so a successor must not begin them too.
+        var announced = condition == RaftMachineCondition.Healthy
+            && (deterministic.RepeatsReplay || migration.IsEvaluating)
             ? RaftMachineCondition.Stalled
             : condition;
         if (announced != node.State.Machine)
@@ -82,7 +94,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             Report(condition);
         }
 
-        if ((node.State.IsStateSuspect || _stalledFor >= _transferAfter) && context.Now.Monotonic >= _nextTransferAt
+        if ((node.State.IsStateSuspect || IsTransferDue) && context.Now.Monotonic >= _nextTransferAt
             && LeadershipTransfer.HasSuccessor(node.State)) TransferAway();
     }
 
@@ -90,7 +102,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     {
         // A transfer that fails has blocked writes for an election timeout.
         _nextTransferAt = context.Now.Monotonic + (3 * context.Settings.ElectionTimeoutMax);
-        _hasTransferred = _stalledFor >= _transferAfter;
+        _hasTransferred = IsTransferDue;
         // Its client would send the query to the next leader, and block that one too.
         if (_hasTransferred && context.Machine.Activity is { Work: MachineWork.Query } running)
             reads.OnAnswered(new QueryAnswered(running.Number, node.State.Applied, null,
@@ -130,11 +142,12 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
                 + "linearizable read and no snapshot. Run akkaraft verify, which says how to repair that.",
             RaftMachineCondition.Stalled => before.Condition == condition ? before.Trouble
                 : $"its state machine has been stuck in {context.Machine.Activity} for more than "
-                + $"{Phrase.Time(context.Settings.StallTimeout)}. The node applies no entry and answers no query "
+                + $"{Phrase.Time(StallTimeout)}. The node applies no entry and answers no query "
                 + "meanwhile. If that code never returns, fix it and restart the process.",
             // The replay has yet to show whether the cause is gone.
             _ when deterministic.IsReplaying => before.Trouble,
-            _ => deterministic.Problem ?? snapshots.Problem ?? fatal.Problem ?? unreadable.Problem ?? checks.Problem,
+            _ => deterministic.Problem ?? snapshots.Problem ?? migration.Problem
+                ?? fatal.Problem ?? unreadable.Problem ?? checks.Problem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

@@ -31,7 +31,8 @@ internal sealed class MachineLiveness(RaftSettings settings)
     {
         // A long version step may have ended since its stall was measured, so one observation must not stop a host.
         var wasHung = _whyHung is not null;
-        var stalls = stalledFor / settings.StallTimeout;
+        var overdue = activity.IsMigrating ? stalledFor - settings.MigrationTimeout : stalledFor;
+        var stalls = overdue / settings.StallTimeout;
         var limit = activity.Work switch
         {
             MachineWork.Transaction or MachineWork.Query or MachineWork.Message => StallsUntilHung,
@@ -42,7 +43,7 @@ internal sealed class MachineLiveness(RaftSettings settings)
         var why = _whyHung = stalls < limit ? null
             : _whyHung ?? $"The state machine of node {settings.NodeId} has been stuck in {activity} for more than "
             + $"{Phrase.Time(stalledFor)}. Restart the process, and fix that code. If the code is only slow, raise "
-            + $"{settings.PathOf(SettingKeys.StallTimeout)}.";
+            + $"{settings.PathOf(activity.IsMigrating ? SettingKeys.MigrationTimeout : SettingKeys.StallTimeout)}.";
 
         // Repeated work is slow on all replicas at once, so all hosts would stop, and again after each start.
         if (!wasHung || why is null || limit != StallsUntilHung) return;

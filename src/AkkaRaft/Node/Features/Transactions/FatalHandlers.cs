@@ -48,6 +48,9 @@ internal sealed class FatalHandlers
 
     public WithheldRuns Withheld { get; private set; } = WithheldRuns.None;
 
+    /// <summary>Whether a node has died or hangs in <see cref="HandlerRunId.RenameTrial"/>.</summary>
+    public bool IsRenameTrialFatal { get; private set; }
+
     /// <summary>The peers whose last report has a run that may still return.</summary>
     public IReadOnlyList<NodeId> HangingPeers { get; private set; } = [];
 
@@ -142,6 +145,7 @@ internal sealed class FatalHandlers
             : hanging.Count > 0 ? $"two nodes hang in {HandlersOf(hanging)}. Until one of them returns or is "
                 + "restarted, commands of that type fail, and their timers wait."
             : null;
+        IsRenameTrialFatal = all.Exists(each => each.Death.Run == HandlerRunId.RenameTrial);
         HangingPeers = [.. all.Where(each => each.Death.MayReturn && each.Node != _self).Select(each => each.Node)];
         Withheld = runs.Count + held.Count + hanging.Count == 0 ? WithheldRuns.None : new WithheldRuns
         {

@@ -15,7 +15,7 @@ namespace AkkaRaft.Node;
 /// costs more than it saves. So behind many entries a batch waits, and grows.
 /// </remarks>
 internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, WaitingProposals waiting,
-    BuildHandover handover, FatalHandlers fatal) : INodeFeature
+    BuildHandover handover, FatalHandlers fatal, LeaderMigration migration) : INodeFeature
 {
     const int MaxStaged = 16;
     const int MaxStagedBytes = 1024 * 1024;
@@ -36,7 +36,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
 
     public void AfterMessage()
     {
-        if (waiting.Count == 0 || _isEvaluating || !MayEvaluate()) return;
+        if (waiting.Count == 0 || _isEvaluating || migration.IsUnderWay || !MayEvaluate()) return;
         node.Step(PrepareBatch.Instance);
         var state = node.State;
         // The step may have ended the leadership, or appended an entry.

@@ -28,6 +28,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     public IReadOnlyList<StateMachine.DeclaredKeys> Tables => mine.Machine.Tables;
 
+    /// <inheritdoc cref="StateMachine.MachineDefinition.TransactionsSince" />
+    public int? TransactionsSince => mine.Machine.TransactionsSince;
+
     /// <summary>The agreement as of the last applied entry.</summary>
     public Capabilities? Agreed
     {
@@ -87,23 +90,30 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         members.Members.Select(member => member.Id).Where(id => id != me && !_announced.ContainsKey(id));
 
     /// <summary>The shared capabilities, if they exceed the agreement. Returned once per term.</summary>
-    public Capabilities? ToPropose(Configuration members, Term term)
+    public Capabilities? ToPropose(Configuration members, Term term, int maxVersion = int.MaxValue)
     {
         // Runs at each tick, so the result is kept.
         UseConfiguration(members);
         if (_evaluatedIn == term) return null;
         _evaluatedIn = term;
-        var common = Mine;
-        foreach (var member in members.Members)
-        {
-            if (AnnouncedBy(member.Id) is not { } known) return null;
-            common = common.Intersect(known);
-        }
-
+        if (SharedBy(members) is not { } common) return null;
+        common = common with { Version = Math.Min(common.Version, maxVersion) };
         if (Agreed is not null && common.IsWithin(Agreed)) return null;
         if (_proposed.Term == term && common.IsWithin(_proposed.Gained)) return null;
         _proposed = (term, common);
         return common;
+    }
+
+    /// <summary>What all members have announced; null while a handshake is missing.</summary>
+    public Capabilities? SharedBy(Configuration members) => members.Members.Aggregate((Capabilities?)Mine,
+        (all, member) => AnnouncedBy(member.Id) is { } known ? all?.Intersect(known) : null);
+
+    /// <summary>The version of <see cref="SharedBy"/>, or 0. It is cheap enough to ask after each message.</summary>
+    public int VersionSharedBy(Configuration members)
+    {
+        var version = Mine.Version;
+        foreach (var member in members.Members) version = Math.Min(version, AnnouncedBy(member.Id)?.Version ?? 0);
+        return version;
     }
 
     /// <summary>What all members can read. Without a member's handshake, the agreement counts.</summary>
@@ -113,6 +123,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         return _readers ??= members.Members.Select(member => AnnouncedBy(member.Id) ?? _agreed).OfType<Capabilities>()
             .Aggregate(Mine, (all, one) => all.Intersect(one));
     }
+
+    /// <inheritdoc cref="MachineTypes.VersionOf" />
+    public int VersionOf(Type type) => mine.VersionOf(type);
 
     /// <summary>Whether the type has no handler in the version that the group runs.</summary>
     public bool NeedsNewerVersion(Type type) => mine.VersionOf(type) > Version;

@@ -9,7 +9,8 @@ namespace AkkaRaft.Node;
 /// version that all members support, and proposes only commands that all can apply.
 /// </summary>
 internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
-    ProposalQueue proposals, TransferRequests transfers, BuildHandover handover) : INodeFeature
+    ProposalQueue proposals, TransferRequests transfers, BuildHandover handover, LeaderMigration migration)
+    : INodeFeature
 {
     readonly KeyRecorder _keys = new(context);
 
@@ -23,6 +24,13 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
 
     /// <summary>New commands and versions may use what the next format brings, so the switch comes first.</summary>
     bool AwaitsFormat => FormatSwitch.IsPending(node.State);
+
+    /// <summary>
+    /// The steps of the versions that are agreed here run on each node. That ends with the switch to transactions:
+    /// later versions belong to <see cref="LeaderMigration"/>.
+    /// </summary>
+    int MaxVersion => agreement.IsTransactional || proposals.Evaluates ? agreement.Version
+        : Math.Max(agreement.Version, agreement.TransactionsSince ?? int.MaxValue);
 
     public void Start()
     {
@@ -57,7 +65,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         foreach (var member in agreement.Unannounced(state.Configuration))
             peers.RequestHandshake(member, context.Now.Monotonic, context.Self);
         if (!Agrees || transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
-        var gained = agreement.ToPropose(state.Configuration, state.Term);
+        var gained = agreement.ToPropose(state.Configuration, state.Term, MaxVersion);
         // The first agreement must list the commands, because from then on the group accepts no others.
         if ((gained ?? agreement.Agreed) is not null) gained = _keys.AddTo(gained, state);
         if (gained is null) return;
@@ -65,7 +73,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         proposals.Submit();
     }
 
-    public bool AwaitsAgreement => Agrees && !KnowsTheLog;
+    public bool AwaitsAgreement => (Agrees && !KnowsTheLog) || migration.IsUnderWay;
 
     /// <summary>Rewrites the command so that members with other versions of the application read the same.</summary>
     public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
@@ -82,6 +90,9 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
             if (whyNot is null && Agrees && AwaitsFormat)
                 whyNot = $"The group does not take commands of type {type} yet: {FormatSwitch.HeldUp(node.State)
                     ?? "it is switching to a newer format"}. This one was definitely not applied. Try again.";
+            if (whyNot is null && agreement.VersionOf(type) > Math.Max(agreement.Version, SwitchVersion))
+                whyNot = $"The group does not take commands of type {type} yet: {migration.HeldUp
+                    ?? "it is about to migrate"}. This one was definitely not applied.";
             if (whyNot is not null) return (null, whyNot);
         }
 
@@ -117,6 +128,9 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         }
     }
 
+    // A command of this version may follow its agreement into the queue, because that agreement cannot fail.
+    int SwitchVersion => agreement.IsTransactional ? 0 : agreement.TransactionsSince ?? int.MaxValue;
+
     int Largest =>
         node.State.LastMoment.Format < Formats.Tables ? context.Settings.MaxCommandSize
             : context.Settings.LargestRequest;
@@ -136,6 +150,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         {
             if (FormatSwitch.HeldUp(state) is { } why) heldUp.Add(why);
             if (format >= Formats.Upgrades) heldUp.AddRange(agreement.Blocked(state.Configuration));
+            if (migration.HeldUp is { } waiting) heldUp.Add(waiting);
         }
 
         var upgrade = new RaftUpgradeStatus(format, agreement.Version)

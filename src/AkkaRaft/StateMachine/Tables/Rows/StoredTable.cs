@@ -7,7 +7,7 @@ internal sealed class StoredTable(string name, string keyShape)
 {
     ImmutableArray<ValueForm> _forms = [];
 
-    public string Name => name;
+    public string Name { get; private set; } = name;
 
     /// <summary>The shape under which the rows were written, which may have former names of members.</summary>
     public string KeyShape { get; set; } = keyShape;
@@ -37,6 +37,16 @@ internal sealed class StoredTable(string name, string keyShape)
 
     public TableRows Rows { get; set; } = new();
 
+    /// <summary>What is replicated of the table, as opposed to what this build declares.</summary>
+    public (string Name, string KeyShape, ImmutableArray<ValueForm> Forms, TableRows Rows) Contents
+    {
+        get => (Name, KeyShape, _forms, Rows);
+        set => (Name, KeyShape, _forms, Rows) = value;
+    }
+
+    /// <summary>Set while its rows may be under another name (<see cref="PendingRenames"/>).</summary>
+    public string? WhyUnusable { get; set; }
+
     public Row RowOf(ReadOnlySpan<byte> key, Payload? value) => value is null ? Row.Of(key, Row.NoValue, [])
         : RowOf(key, ValueForm.Of(value), value.Bytes.Span);
 
@@ -58,11 +68,9 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <summary>Replaces the rows, and the list of serializers and manifests that they refer to.</summary>
     public void Replace(TableRows rows, ImmutableArray<ValueForm> forms) => (Rows, _forms) = (rows, forms);
 
-    public void ShareRowsWith(StoredTable other) => other.Replace(Rows, _forms);
-
     /// <inheritdoc cref="TableRows.Freeze" />
     public TableImage Freeze(long version = IRowFile.Latest) =>
-        new(name, KeyShape, SavedEnums, _forms, Rows.Freeze(version));
+        new(Name, KeyShape, SavedEnums, _forms, Rows.Freeze(version));
 }
 
 /// <summary>A table at one moment; any thread may read it.</summary>

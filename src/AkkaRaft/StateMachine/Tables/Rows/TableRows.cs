@@ -118,6 +118,14 @@ internal sealed class TableRows
             : range => range.From.AsSpan().SequenceCompareTo(end) < 0 ? file.Scan(id, range, version) : []);
     }
 
+    /// <summary>A copy in constant time. Both share the lower layers, so only one of them may be flushed.</summary>
+    public TableRows Fork()
+    {
+        var fork = (TableRows)MemberwiseClone();
+        (fork._recent, fork._empty) = (_recent.Fork(), null);
+        return fork;
+    }
+
     /// <summary>Freezes the write buffer. If the last flush failed, its buffer is merged in.</summary>
     /// <returns>The table after the flush, and the rows and tombstones to write.</returns>
     public (TablePart Part, RowTree.Frozen Changes) BeginFlush(Func<int> nextId, byte[] header)

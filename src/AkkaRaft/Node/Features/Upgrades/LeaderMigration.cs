@@ -1,0 +1,157 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaRaft.StateMachine;
+
+namespace AkkaRaft.Node;
+
+/// <summary>
+/// Raises the version of a transactional group. The leader's machine evaluates the pending steps, this feature appends
+/// their writes as <see cref="MigrationPieces"/>, and then the agreement at which every replica applies them.
+/// </summary>
+/// <remarks>
+/// The writes are valid only for the state that the steps saw. That state has the leader's whole log, no batch is
+/// evaluated while <see cref="IsUnderWay"/>, and an attempt ends with its leadership. So no other transaction comes
+/// between the steps and their agreement, and by log matching (Raft 5.3) that holds in every log with this agreement.
+/// The agreement finds only the pieces of its own attempt, because each leader's first entry discards earlier ones, and
+/// so does a leader that abandons an attempt. Without the agreement, the pieces change nothing that a handler can see,
+/// and the old build can still start.
+/// </remarks>
+internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agreement agreement,
+    ProposalQueue proposals, TransferRequests transfers, MigrationGate gate) : INodeFeature
+{
+    /// <summary>The most bytes of pieces that are appended and not yet applied, so that followers keep up.</summary>
+    const int WindowBytes = 4 * 1024 * 1024;
+
+    Attempt? _attempt;
+    IActorRef? _evaluator;
+    bool _isAboutToBegin;
+
+    /// <summary>Whether requests and other proposals must wait.</summary>
+    public bool IsUnderWay => _isAboutToBegin || _attempt is not null;
+
+    /// <summary>Whether this node's machine is running the steps, perhaps for a leadership that has ended.</summary>
+    public bool IsEvaluating => _evaluator?.Equals(context.Children.Machine) == true;
+
+    /// <inheritdoc cref="MigrationGate.Problem" />
+    public string? Problem => _attempt is null ? gate.Problem : null;
+
+    /// <summary>For the leader's status: what a version that all members have is waiting for.</summary>
+    public string? HeldUp => _attempt is { } running
+        ? $"the migration to version {running.Version} is running"
+        : gate.HeldUp;
+
+    public void AfterMessage()
+    {
+        if (_attempt is { } attempt) Advance(attempt);
+        if (_attempt is null) BeginIfDue();
+    }
+
+    public bool OnMessage(object message, IActorRef sender)
+    {
+        if (message is not MigrationEvaluated evaluated) return false;
+        if (sender.Equals(_evaluator)) _evaluator = null;
+        if (_attempt is not { } attempt || !ReferenceEquals(attempt.Request, evaluated.Request)) return true;
+
+        attempt.Pieces = evaluated.Pieces;
+        if (evaluated.Failure is not { } failure) return true;
+        _attempt = null;
+        gate.OnFailed(attempt.Request, failure);
+        context.Log.Error(failure.Cause, "node {0}: the migration to version {1} has changed nothing, because {2}.",
+            context.Id, attempt.Version, failure);
+        return true;
+    }
+
+    public void OnApplied(EntriesApplied applied)
+    {
+        if (applied.Output is { RetriesMigration: true }) gate.ForgetFailure();
+    }
+
+    public void OnLeadershipLost(string why)
+    {
+        (_attempt, _isAboutToBegin) = (null, false);
+        gate.ForgetFailure();
+    }
+
+    void BeginIfDue()
+    {
+        var verdict = gate.Judge();
+        _isAboutToBegin = verdict != MigrationVerdict.NotNow;
+        if (verdict != MigrationVerdict.Due || IsEvaluating || !proposals.MayPropose || transfers.HoldsRequests
+            || node.State.Leadership is not { Evaluating: null } || node.State.Applied < node.State.Log.Last.Index)
+            return;
+
+        if (Append(_ => []) is not { } basis || basis.First.Index != node.State.Applied.Next) return;
+        var request = new EvaluateMigration(basis, agreement.SharedBy(node.State.Configuration)!,
+            context.Settings.FragmentBytes);
+        (_attempt, _evaluator) = (new Attempt(request, context.Now.Monotonic), context.Children.Machine);
+        context.Log.Info("node {0}: migrating from version {1} to {2}. Requests wait meanwhile.", context.Id,
+            agreement.Version, _attempt.Version);
+        context.Machine.Evaluate(request);
+    }
+
+    void Advance(Attempt attempt)
+    {
+        if (attempt.End is { } end)
+        {
+            if (node.State.Applied < end) return;
+            _attempt = null;
+            context.Log.Info("node {0}: the migration to version {1} {2} after {3}.", context.Id, attempt.Version,
+                agreement.Version >= attempt.Version ? "is complete" : "was abandoned without a change",
+                Phrase.Time(context.Now.Monotonic - attempt.BeganAt));
+        }
+        else if (attempt.Pieces is { } pieces && node.State.Leadership is { Transfer: null } leader
+            && Math.Min(WindowBytes, context.Settings.MaxPendingProposalBytes) - leader.UnsettledBytes
+                is > 0 and var room)
+        {
+            Append(basis => NextEntries(attempt, pieces, basis, room));
+        }
+    }
+
+    List<Proposal> NextEntries(Attempt attempt, Queue<Payload> pieces, BatchBasis basis, long room)
+    {
+        List<Proposal> entries = [];
+        // A member that was rolled back meanwhile would stop at the agreement. After a format switch, the agreement
+        // would apply pieces that a trial of format 6 has not made. And a suspect state may lack writes.
+        var isValid = agreement.VersionSharedBy(node.State.Configuration) >= attempt.Version
+            && basis.Moment.Format == attempt.Request.Basis.Moment.Format && !node.State.IsStateSuspect;
+        while (isValid && room > 0 && pieces.TryDequeue(out var piece))
+        {
+            entries.Add(new Proposal(0, piece));
+            room -= piece.Size;
+        }
+
+        // The agreement ends rollback, so it is a batch of its own, with its own check.
+        if (entries.Count > 0) return entries;
+        attempt.End = basis.First.Index;
+        return [isValid ? new Proposal { Agreement = attempt.Request.Gained } : new(0, MigrationPieces.Discarding())];
+    }
+
+    /// <returns>The basis of the batch; null if the leader may not append now.</returns>
+    BatchBasis? Append(Func<BatchBasis, List<Proposal>> entries)
+    {
+        node.Step(PrepareBatch.Instance);
+        if (node.State.Leadership is not { Evaluating: { } basis } leader) return null;
+        // The step may have begun a transfer, or appended an entry. The core would then drop the batch.
+        var isCurrent = leader.Transfer is null && basis.First.Index == node.State.Log.Last.Index.Next;
+        var batch = isCurrent ? entries(basis) : [];
+        node.Step(new AppendBatch(basis, batch));
+        if (node.State.Leadership != leader) return null;
+        Invariant.Holds(batch.Count == 0 || node.State.Log.Last.Index >= basis.IdAt(batch.Count - 1).Index);
+        return isCurrent ? basis : null;
+    }
+
+    sealed class Attempt(EvaluateMigration request, TimeSpan beganAt)
+    {
+        public EvaluateMigration Request => request;
+
+        public int Version => request.Gained.Version;
+
+        public TimeSpan BeganAt => beganAt;
+
+        /// <summary>What remains to be appended; null while the steps run.</summary>
+        public Queue<Payload>? Pieces { get; set; }
+
+        /// <summary>The agreement, or the entry that discards the pieces, once it is appended.</summary>
+        public LogIndex? End { get; set; }
+    }
+}

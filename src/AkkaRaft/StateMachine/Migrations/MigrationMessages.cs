@@ -1,0 +1,24 @@
+using Akka.Actor;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// Leader to machine: run the pending <c>Version</c> steps, and keep no change. Answered by
+/// <see cref="MigrationEvaluated"/>.
+/// </summary>
+/// <param name="Basis">The entry after the last applied one, whose index and clocks the steps see.</param>
+/// <param name="Gained">The agreement that will end the migration. It has the new version.</param>
+/// <param name="EntryBytes">The size limit of a piece's entry.</param>
+internal sealed record EvaluateMigration(BatchBasis Basis, Capabilities Gained, int EntryBytes)
+    : INoSerializationVerificationNeeded;
+
+/// <summary>Machine to leader: the transactions to append before the agreement, or why the steps failed.</summary>
+internal sealed record MigrationEvaluated(EvaluateMigration Request, Queue<Payload> Pieces, FailedStep? Failure)
+    : INoSerializationVerificationNeeded;
+
+/// <summary>A step that has failed. Its cause is safe to print (<see cref="UserErrors.Capture"/>).</summary>
+internal sealed record FailedStep(int Version, Exception Cause)
+{
+    public override string ToString() => $"the step of version {Version} has failed with "
+        + $"{UserErrors.TypeOf(Cause).Name}: {QuotedError.Short(Cause.Message).TrimEnd('.')}";
+}

@@ -1,0 +1,69 @@
+using System.Text;
+using AkkaRaft.Storage;
+using Google.Protobuf;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Collects what one run of the pending steps writes, as <see cref="MigrationPieces"/>.</summary>
+internal sealed class MigrationWrites(int entryBytes)
+{
+    readonly int _pieceBytes = entryBytes - MigrationPieces.Overhead;
+    readonly TransactionWriter _writer = new();
+    readonly List<StateWrite> _chunk = [];
+    int _chunks;
+
+    public TransactionScope Transaction { get; } = new() { IsMigration = true };
+
+    /// <summary>The transactions that store the pieces, in order.</summary>
+    public Queue<Payload> Pieces { get; } = [];
+
+    /// <summary>All calls of <c>RenameTable</c>, also those that found no rows to move.</summary>
+    public List<(string From, string To)> Renames { get; } = [];
+
+    /// <summary>Call it before the table is dropped.</summary>
+    public void AddDrop(string name) => Add(Proto.WriteKind.Drop, name, []);
+
+    /// <summary>Call it before the rows are moved.</summary>
+    public void AddRename(string from, StoredTable to) => Add(Proto.WriteKind.Rename, from,
+        new Proto.WriteTarget { Name = to.Name, KeyShape = to.KeyShape }.ToByteArray());
+
+    /// <summary>Serializes the writes to tables since the last call, and then these.</summary>
+    public void Add(IEnumerable<StateWrite> others)
+    {
+        var bytes = 0L;
+        foreach (var write in Transaction.Writes.Concat(others))
+        {
+            if (bytes + write.Size > _pieceBytes)
+            {
+                EndChunk();
+                bytes = 0;
+            }
+
+            _chunk.Add(write);
+            bytes += write.Size;
+        }
+
+        EndChunk();
+        Transaction.ForgetWrites();
+    }
+
+    // A row refers to its serializer by a number, and dropping or renaming a table renumbers those. So earlier writes
+    // are serialized now, and later ones begin a new chunk, which a replica reads only after it has applied this one.
+    void Add(Proto.WriteKind kind, string table, byte[] value) =>
+        Add([new StateWrite(kind, Row.Of(Encoding.UTF8.GetBytes(table), Row.NoValue, value))]);
+
+    void EndChunk()
+    {
+        if (_chunk.Count == 0) return;
+        var bytes = _writer.Write(new Transaction(_chunk), MigrationPieces.Name).Bytes.Span;
+        for (var offset = 0; offset < bytes.Length; offset += _pieceBytes)
+        {
+            var length = Math.Min(_pieceBytes, bytes.Length - offset);
+            Pieces.Enqueue(MigrationPieces.Storing(_chunks, offset, bytes.Slice(offset, length)));
+        }
+
+        _chunk.Clear();
+        _chunks++;
+    }
+}

@@ -1,0 +1,73 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Runs the <c>Version</c> steps that lead to the version of an agreement.</summary>
+internal sealed class StepRunner(
+    MachineDefinition machine, ApplyScope scope, ReplicatedState state, ActionScope actions)
+{
+    /// <summary>
+    /// Runs the steps on the real state, as each replica does in a deterministic group, at its switch to transactions,
+    /// and in format 6. After a failure the state is unusable.
+    /// </summary>
+    public FailedStep? Apply(AgreementEntry entry, int from)
+    {
+        // Only a transaction tracks objects.
+        scope.Transaction = machine.Tables is { HasTrackedTables: true } ? new() { IsMigration = true } : null;
+        var failure = Run(entry, from);
+        if (failure is null) actions.Commit();
+        return failure;
+    }
+
+    /// <summary>Runs the steps on a fork of the tables, and keeps nothing but a record of their writes.</summary>
+    /// <param name="entry">What the steps see as their entry.</param>
+    /// <param name="writes">The record. It is incomplete after a failure.</param>
+    /// <param name="onEmptyTables">Whether the fork begins without rows.</param>
+    /// <param name="observer">Sees the fork if the steps have succeeded.</param>
+    public FailedStep? Try(AgreementEntry entry, MigrationWrites writes, bool onEmptyTables = false,
+        INodeObserver? observer = null)
+    {
+        var (agreed, from, discardFork) = (state.Agreed, state.Version, machine.Tables!.Schema.Fork(onEmptyTables));
+        state.Agree(entry.Gained);
+        (scope.Transaction, scope.Migration) = (writes.Transaction, writes);
+        var failure = Run(entry, from);
+        if (failure is null) observer?.StepsEvaluated(entry);
+        actions.Discard();
+        discardFork();
+        // A write that ran out of memory has torn only the fork.
+        (state.Agreed, scope.TornWrite) = (agreed, null);
+        return failure;
+    }
+
+    [SuppressMessage("Design", "CA1031", Justification = "What a step throws is the outcome of its migration.")]
+    FailedStep? Run(AgreementEntry entry, int from)
+    {
+        var version = state.Version;
+        if (scope.Transaction is not null) machine.Tables!.FindMutableValues();
+        scope.Begin(entry, state);
+        try
+        {
+            foreach (var (number, step) in machine.Versions.StepsBetween(from, state.Version))
+            {
+                version = number;
+                step();
+                if (scope.Transaction is not null) machine.Tables!.StoreChanges();
+                // The step may have caught one of these, and gone on without a row.
+                if ((scope.Fault ?? scope.Transaction?.Unreadable ?? scope.TornWrite ?? machine.Tables?.Disk?.Fault)
+                    is { } fault) throw fault;
+            }
+
+            scope.Migration?.Add(actions.Staged);
+            return null;
+        }
+        catch (Exception cause) when (cause is not RaftInvariantException)
+        {
+            return new FailedStep(version, UserErrors.Capture(cause));
+        }
+        finally
+        {
+            scope.End();
+            (scope.Transaction, scope.Migration) = (null, null);
+        }
+    }
+}
