@@ -20,7 +20,7 @@ public static class Hunts
     const string Archived = "-archived";
 
     /// <summary>Those that switch are deterministic at first, and with upgrades begin in an older release.</summary>
-    static readonly string[] Transactional = ["bank", "reminders", "switch", "switch-actions"];
+    static readonly string[] Transactional = ["bank", "reminders", "switch", "switch-actions", "migration"];
 
     public static readonly IReadOnlyList<string> Kinds =
     [
@@ -122,6 +122,7 @@ public static class Hunts
             .Faults(faults).WithReminderClients(),
         "switch-actions" => cluster => cluster
             .StateMachine(() => new TransactionalReminders(since: 2)).Faults(faults).WithReminderClients(),
+        "migration" => cluster => cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(),
         "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine,
             $"There is no such machine. There are: {string.Join(", ", Machines)}."),
@@ -130,6 +131,15 @@ public static class Hunts
     static Scenario WithSmallEntries(this Scenario cluster) => cluster
         .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
             .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024).WithIdempotencyRetention(3.Seconds()));
+
+    static void WithMigration(this Scenario cluster)
+    {
+        var smallEntries = cluster.WithSmallEntries().ChangeSettings;
+        cluster.StateMachine(() => new Migrating.OldStock()).NextStateMachine(() => new Migrating.NewStock())
+            .Settings(settings => smallEntries(settings).WithMigrationTimeout(Migrating.MigrationFaults.Timeout))
+            .Clients(5, MapInput).LocalReads().Check(history => Linearizability.Of(history, Map))
+            .Application = running => new Migrating.MigrationFaults(running);
+    }
 
     static Scenario WithLedgerClients(this Scenario cluster, bool hasKeys = true) => cluster.WithSmallEntries()
         .Clients(5, hasKeys ? LedgerInputWithKeys : LedgerInput).LocalReads()

@@ -61,7 +61,7 @@ internal sealed class PaymentsCluster : IAsyncDisposable
     public async Task<string> RunTool(string verb)
     {
         var run = await ToolProgram.Run(
-            [verb, "--cluster", PaymentsNode.Verb, "--peers", _peers, "--timeout", Hashmap.Timeout]);
+            [.. verb.Split(' '), "--cluster", PaymentsNode.Verb, "--peers", _peers, "--timeout", Hashmap.Timeout]);
         run.ExitCode.ShouldBe(0, run.ToString());
         return run.Output;
     }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 
 namespace AkkaRaft.Process.Tests.Transactional;
 
-/// <summary>This assembly as a program: one build of <see cref="Payments"/>, until a line of input.</summary>
+/// <summary>This assembly as a program: one of this folder's machines, until a line of input.</summary>
 internal static class PaymentsNode
 {
     public const string Verb = "payments";
@@ -15,8 +15,9 @@ internal static class PaymentsNode
         var system = ActorSystem.Create(Verb, MistakenNode.Remoting(port));
         var settings = RaftSettings.Create(system).WithClusterId(ClusterId.Parse(Verb)).WithNodeId(NodeId.Parse(node))
             .WithMembers(members).WithDataDir(Path.Combine(folder, node));
-        var machine = Props.Create(build == nameof(FirstPayments) ? typeof(FirstPayments) : typeof(EditedPayments),
-            Options.Create(new BranchOptions { Name = node }));
+        var type = Type.GetType($"{typeof(Payments).Namespace}.{build}", throwOnError: true)!;
+        var machine = Props.Create(type,
+            type.IsAssignableTo(typeof(Payments)) ? [Options.Create(new BranchOptions { Name = node })] : []);
         await Raft.Get(system).Start(machine, settings).WhenReady;
         Console.WriteLine("Ready.");
         await Console.In.ReadLineAsync();

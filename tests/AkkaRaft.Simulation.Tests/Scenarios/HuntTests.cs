@@ -84,6 +84,19 @@ public sealed class HuntTests(ITestOutputHelper output)
         (total.TimersFired + total.RepeatedKeys).ShouldBePositive();
     }
 
+    [Theory, Trait("Category", "Properties")]
+    [InlineData("migration", nameof(Faults.Upgrades)), InlineData("migration-on-disk-archived", nameof(Faults.All))]
+    public void No_seed_breaks_a_group_whose_steps_throw_hang_and_differ_by_node(string machine, string faults)
+    {
+        if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
+        var (total, seed) = (new RunCounters(), CommitSeeds.First(output));
+        while (total.Runs < ManyRuns && !HasSeenAll()) total.Add(RunnerOf(machine, faults).Run(++seed, 1));
+
+        HasSeenAll().ShouldBeTrue($"{total}");
+
+        bool HasSeenAll() => total is { FailedMigrations: > 0, StepHangs: > 0, Rollbacks: > 0, VersionsRaised: > 0 };
+    }
+
     /// <summary>One disk is wiped in six runs of changing members: too few for a short hunt.</summary>
     [Fact, Trait("Category", "Properties")]
     public void Rare_faults_happen_too()
