@@ -5,7 +5,7 @@ namespace AkkaRaft.Simulator.Migrating;
 
 /// <summary>
 /// Aims faults at a running migration, which is too short for planned faults to hit it often. It also plays the
-/// operator, who retries a migration that has failed.
+/// operator, who keeps deploying the new build, and retries a migration that has failed.
 /// </summary>
 internal sealed class MigrationFaults : ISimulatedApplication
 {
@@ -14,6 +14,7 @@ internal sealed class MigrationFaults : ISimulatedApplication
     readonly SimulatedCluster _cluster;
     readonly SimulationRandom _random;
     bool _isWatching;
+    long _retried;
 
     public MigrationFaults(SimulatedCluster cluster)
     {
@@ -38,10 +39,20 @@ internal sealed class MigrationFaults : ISimulatedApplication
 
     void Watch()
     {
-        if (_cluster.Leader is { } leader && World.NodeAt(leader) is { RunsNext: true, Machine.Replicated.Version: 1 }
-            && World.Counters.MigrationAttempts > 0)
-            World.Clients[0].Run(client => client.RetryMigration(400.Milliseconds()));
-        World.Kernel.After(_random.Between(500.Milliseconds(), 1500.Milliseconds()), 0, null, Watch);
+        if (_cluster.Leader is { } leader && World.NodeAt(leader) is { Machine.Replicated.Version: 1 } node)
+        {
+            if (node.RunsNext && (World.AreFaultsOver || World.Counters.FailedMigrations > _retried))
+            {
+                _retried = World.Counters.FailedMigrations;
+                World.Clients[0].Run(client => client.RetryMigration(400.Milliseconds()));
+            }
+
+            if (!World.AreFaultsOver && World.Counters.Transactions > 10 && _random.Chance(0.5)
+                && Array.Find(World.Nodes, one => one is { RunsNext: false, Host: not null }) is { } old)
+                _cluster.Upgrade(old.Number);
+        }
+
+        World.Kernel.After(_random.Between(200.Milliseconds(), 800.Milliseconds()), 0, null, Watch);
     }
 
     void Strike(SimulatedNode leader)

@@ -26,6 +26,7 @@ public sealed class OldStock : TransactionalStateMachine
     public OldStock()
     {
         var items = Table("stok", (OldItem item) => item.Key);
+        ChangeFeed<string>("news");
         var dropped = Cell<int>("dropped");
         Command<Put>(put => { Set(put.Key, put.Value); });
         Command((Add add) => !items.ContainsKey(add.Key) && Set(add.Key, add.Value));
