@@ -150,6 +150,9 @@ const verdicts = { good: 'Healthy', warn: 'Needs attention', bad: 'Unavailable f
 /** A group's health: {level, word}. */
 export function state(group) {
   if (!isKnown(group)) return { level: 'bad', word: 'Status unknown' };
+  if (group.hasDiverged) {
+    return { level: 'bad', word: group.canWrite === false ? 'Diverged, and unavailable for writes' : 'Diverged' };
+  }
   if (group.canWrite === false) return { level: 'bad', word: verdicts.bad };
   const odd = worst(group.nodes.flatMap(node => oddities(node, group).map(oddity => oddity.level)));
   const level = group.isWell && group.findings.length === 0 && (odd === 'good' || odd === 'note') ? 'good' : 'warn';

@@ -6,6 +6,8 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
 {
     public bool IsWell { get; init; }
 
+    public bool HasDiverged { get; init; }
+
     /// <summary>Whether writes commit. Null if no node or only followers answer, or with two clusters.</summary>
     public bool? CanWrite { get; init; }
 

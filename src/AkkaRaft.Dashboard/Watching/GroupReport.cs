@@ -16,17 +16,21 @@ internal static class GroupReport
         List<RaftFinding> findings = [.. report.NoLeader.Findings, .. report.CommitStuck.Findings
             .Where(finding => finding.Cause != RaftCause.NoLeader), .. report.OddNodes.Findings];
         var hasTwoClusters = findings is [{ Cause: RaftCause.TwoClusters }, ..];
+        // An outage ends when its cause does, while replicas that differ keep giving wrong answers.
+        var hasDiverged = Diagnosis.DivergenceIn(report.Explanations) is not null;
         return data with
         {
             IsWell = findings.Count == 0,
+            HasDiverged = hasDiverged,
             CanWrite = unreached is null && !hasTwoClusters ? report.IsWell : null,
             Leader = (leader?.Status.Node ?? unreached)?.Value,
             Term = report.Explanations.Max(answer => answer.Status.Term.Value),
             MachineVersion = report.Explanations.Max(answer => answer.Status.Upgrade?.MachineVersion),
             Actions = report.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions,
             HeldUp = leader?.Status.Upgrade?.HeldUp ?? [],
-            Verdict = leader is null ? report.NoLeader.Verdict : VerdictOf(leader.Status, report),
-            Findings = [.. findings.Select(Of)],
+            Verdict = (hasDiverged ? $"{NodesDiagnosis.DivergedHeadline} " : "")
+                + (leader is null ? report.NoLeader.Verdict : VerdictOf(leader.Status, report)),
+            Findings = [.. findings.OrderBy(finding => finding.Cause != RaftCause.StateDiverged).Select(Of)],
             Nodes = [.. report.Explanations.Select(node => (node.Status.Node, Data: Of(node, leader?.Status, report)))
                 .Concat(report.Silent.Select(silent => (silent.Node, Data: Of(silent, leader?.Status, report))))
                 .OrderBy(node => node.Node).Select(node => node.Data)],

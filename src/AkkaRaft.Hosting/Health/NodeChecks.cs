@@ -56,9 +56,12 @@ internal static class NodeChecks
     static async Task<string?> WhyStateIsUnhealthy(RaftGroup? node, CancellationToken cancellationToken) =>
         node is null ? null : (await node.GetProgress(cancellationToken).NoContext()).Status switch
         {
+            { StateCheck.Divergence: { } found, Machine: var own } =>
+                $"In group {node.Settings.GroupId} {found}. {found.Advice}"
+                + (own is { Trouble: not null, Condition: not RaftMachineCondition.Diverged }
+                    ? $" Node {node.Settings.NodeId}: {own.Trouble}" : ""),
             { Machine: { Trouble: { } trouble, Condition: not RaftMachineCondition.Diverged } } =>
                 $"Node {node.Settings.NodeId} of group {node.Settings.GroupId}: {trouble}",
-            { StateCheck.Divergence: { } found } => $"In group {node.Settings.GroupId} {found}. {found.Advice}",
             _ => null,
         };
 }

@@ -18,6 +18,9 @@ public static class StatusText
             .OrderBy(row => row.Node).Select(row => row.Cells);
         var text = Table(["node", "address", "role", "term", "leader", "base", "last", "durable", "commit", "applied",
             "snapshot", "disk mean/max", "up"], 3, rows);
+        // The table stays at the top, where scripts expect it.
+        if (told.Explanations.Select(answer => answer.Status.StateCheck).MaxBy(check => check.CheckedAt)
+            is { Divergence: { } found }) text += $"\n{found}\n";
 
         foreach (var leader in told.Explanations.Where(answer => answer.Status.Role == RaftRole.Leader))
         {
@@ -47,8 +50,6 @@ public static class StatusText
                 text += $"\nnode {answer.Status.Node} has dropped {dropped.Count} messages: {dropped.Reason}\n";
         }
 
-        if (told.Explanations.Select(answer => answer.Status.StateCheck).MaxBy(check => check.CheckedAt)
-            is { Divergence: { } found }) text += $"\n{found}\n";
         if (told.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions is { } actions
             && actions != RaftActionStatus.None) text += $"\n{actions}\n";
         return (text + Releases(told)).TrimEnd('\n');
@@ -59,7 +60,10 @@ public static class StatusText
     {
         ArgumentNullException.ThrowIfNull(told);
         var text = new StringBuilder();
-        foreach (var answer in (RaftAnswer[])[told.NoLeader, told.CommitStuck, told.OddNodes])
+        RaftAnswer[] answers = told.OddNodes.Findings is [{ Cause: RaftCause.StateDiverged }, ..]
+            ? [told.OddNodes, told.NoLeader, told.CommitStuck]
+            : [told.NoLeader, told.CommitStuck, told.OddNodes];
+        foreach (var answer in answers)
         {
             text.Append(answer.Verdict).Append('\n');
             foreach (var finding in answer.Findings)

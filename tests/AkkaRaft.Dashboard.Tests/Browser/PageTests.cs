@@ -102,6 +102,18 @@ public sealed class PageTests(Chromium chromium)
     }
 
     [FactWith(Needs.Chromium)]
+    public async Task Divergence_is_the_headline_and_is_red_although_writes_commit()
+    {
+        await using var served = await ServedPage.Start();
+        var group = GroupReport.Of(new("orders"), new("main"), AkkaRaft.Tests.Diagnostics.Told.Diverged());
+        await using var window = await chromium.Open(served, page => MadeUpState.Show(page, group));
+
+        await Expect(window.Page.Locator("#verdict")).ToHaveTextAsync("The replicas have diverged.");
+        await Expect(window.Page.Locator("#head")).ToHaveAttributeAsync("data-level", "bad");
+        await Expect(window.Page.Locator("#more")).ToContainTextAsync("Node 3 is unreachable");
+    }
+
+    [FactWith(Needs.Chromium)]
     public async Task An_unhealthy_node_is_highlighted_by_text()
     {
         await using var served = await ServedPage.Start();

@@ -48,6 +48,16 @@ public sealed class GroupReportTests
             .ShouldStartWith("Entry 9 of term 7 has waited");
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void Divergence_comes_before_any_outage(bool hasLeader)
+    {
+        var data = GroupReport.Of(new ClusterId("orders"), new GroupId("main"), Told.Diverged(hasLeader));
+
+        (data.HasDiverged, data.CanWrite).ShouldBe((true, hasLeader));
+        data.Verdict.ShouldStartWith("The replicas have diverged. ");
+        data.Findings[0].What.ShouldContain("node 1 against node 2 against node 3");
+    }
+
     [Fact]
     public void Without_a_leader_clients_cannot_write() =>
         Of([Told.By(1), Told.By(2), Told.By(3)]).ShouldSatisfyAllConditions(

@@ -9,6 +9,16 @@ internal static class Told
 
     public static TimeSpan Ms(double milliseconds) => TimeSpan.FromMilliseconds(milliseconds);
 
+    /// <summary>Three replicas with three different states, of which node 3 is also down.</summary>
+    public static RaftDiagnosis Diverged(bool hasLeader = true)
+    {
+        var found = new RaftDivergence(new(3), new(7), [[new("1")], [new("2")], [new("3")]]);
+        RaftExplanation[] answers = hasLeader ? [ByLeader(commit: 9, stored: [9, 9, 0]), By(2).Follows(1)] : [By(1)];
+        return Diagnosis.Of(
+            answers.Select(one => one.With(status => status with { StateCheck = new(new(7), new(3), found) })),
+            [Silent(3)]);
+    }
+
     public static RaftSilentNode Silent(int node) => new(Id(node), $"h:{node}");
 
     /// <summary>By default a follower without a leader whose election timer runs.</summary>

@@ -15,6 +15,17 @@ public sealed class AccountTextTests
     static readonly RaftDiagnosis Group = Diagnosis.Of([Leader, Stopped], [Told.Silent(3)]);
 
     [Fact]
+    public void Divergence_is_reported_before_a_dead_node()
+    {
+        var told = Told.Diverged();
+
+        StatusText.Diagnosis(told).ShouldStartWith(
+            "The replicas have diverged. 2 nodes are unhealthy.\n  * The replicas have diverged in entries 4 to 7");
+        StatusText.Status(told).Split("\n\n")[1].ShouldStartWith("the replicas have diverged");
+        $"{told}".ShouldStartWith("The replicas have diverged");
+    }
+
+    [Fact]
     public void Status_is_a_line_for_each_node_and_each_of_the_leaders_peers()
     {
         var lines = StatusText.Status(Group).Split('\n');

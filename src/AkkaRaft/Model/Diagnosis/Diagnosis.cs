@@ -19,6 +19,10 @@ internal static class Diagnosis
             .OrderBy(status => status.Configuration!.Members.Count > 0).ThenBy(status => status.Term)
             .ThenBy(status => status.LastEntry.Index).LastOrDefault()?.Configuration;
 
+    /// <summary>What the latest comparison of the replicas has found. A node that lags reports an older one.</summary>
+    public static RaftDivergence? DivergenceIn(IEnumerable<RaftExplanation> answers) =>
+        answers.Select(answer => answer.Status.StateCheck).MaxBy(check => check.CheckedAt)?.Divergence;
+
     /// <summary>The failure that a silent node reported to its peers, unless one of them has heard it since.</summary>
     public static string? WhyStopped(NodeId node, IEnumerable<RaftExplanation> answers) => answers
         .SelectMany(answer => answer.Status.Peers).Where(peer => peer.Node == node && peer.HeardAgo is not null)

@@ -3,6 +3,8 @@ namespace AkkaRaft.Model;
 /// <summary>Diagnoses each node separately, because a working group masks the faults of a minority.</summary>
 internal static class NodesDiagnosis
 {
+    public const string DivergedHeadline = "The replicas have diverged.";
+
     public static RaftAnswer Of(GroupEvidence group, RaftAnswer noLeader)
     {
         // Nodes that the leader diagnosis has reported as not participating.
@@ -14,18 +16,19 @@ internal static class NodesDiagnosis
         var members = Diagnosis.MembersOf(group.Answers);
         List<RaftFinding> findings =
         [
+            .. Diverged(group),
             .. group.Silent.Select(silent => silent.Node)
                 .Where(node => !reported.Contains(node) && (members is null || members.Find(node) is not null))
                 .Select(node => Silent(group, node)),
             .. group.Answers.SelectMany(answer => FindingsOf(answer, reported.Contains(answer.Status.Node)))
                 .Where(own => own.Cause != RaftCause.BootstrapRefused
                     || noLeader.Findings.All(finding => finding.Cause != own.Cause)),
-            .. Diverged(group),
             .. group.Answers.MaxBy(answer => (answer.Status.Actions.NeededKeyBytes, answer.Status.AppliedIndex))
                 ?.Status.Actions.Findings() ?? [],
         ];
         var count = findings.SelectMany(finding => finding.Evidence).Select(fact => fact.Node).Distinct().Count();
-        return new RaftAnswer(count switch
+        var worst = findings is [{ Cause: RaftCause.StateDiverged }, ..] ? $"{DivergedHeadline} " : "";
+        return new RaftAnswer(worst + count switch
         {
             0 => reported.Count > 0 ? "No other node is unhealthy." : "No node is unhealthy.",
             1 => "One node is unhealthy.",
@@ -37,10 +40,8 @@ internal static class NodesDiagnosis
         + (status.Bootstrap.PreventedBy is { } other ? $"node {other.Id} at {other.Address}" : "a node")
         + ", which has data";
 
-    // Every node reports the group's last check, and one that lags an older one.
     static IEnumerable<RaftFinding> Diverged(GroupEvidence group) =>
-        group.Answers.Select(answer => answer.Status.StateCheck).MaxBy(check =>
-            check.CheckedAt)?.Divergence is { } found
+        Diagnosis.DivergenceIn(group.Answers) is { } found
             ? [new RaftFinding(RaftCause.StateDiverged, $"T{$"{found}"[1..]}.", found.Advice,
                 [.. found.Replicas.Skip(1).SelectMany(nodes => nodes).Select(node =>
                     new RaftEvidence(node, $"has another state than {Phrase.Nodes(found.Replicas[0])}"))])]

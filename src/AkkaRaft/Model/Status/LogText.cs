@@ -102,7 +102,9 @@ internal static class LogText
     public static string Of(RaftTraffic traffic) =>
         $"{traffic.Committed} commands committed, {traffic.Refused} refused, {traffic.Unknown} with an unknown outcome";
 
-    public static string Of(RaftDiagnosis diagnosis) => $"{diagnosis.NoLeader} {diagnosis.CommitStuck}"
+    public static string Of(RaftDiagnosis diagnosis) =>
+        (diagnosis.OddNodes.Findings is [{ Cause: RaftCause.StateDiverged } diverged, ..] ? $"{diverged.What} " : "")
+        + $"{diagnosis.NoLeader} {diagnosis.CommitStuck}"
         + (diagnosis.Silent.Count == 0
             ? ""
             : $" No answer came from {List(diagnosis.Silent, silent => $"node {silent.Node} at {silent.Address}")}.");
