@@ -85,6 +85,29 @@ public sealed class BackupFileTests : IDisposable
     }
 
     [Fact]
+    public void A_deterministic_build_that_would_not_start_gets_the_whole_list_although_a_step_drops_the_rows()
+    {
+        using var other = new MachineTester<OtherTheatre>();
+
+        var error = Should.Throw<UnreadableDataException>(
+            () => other.RestoreBackupFile(Released("theatre/memory.backup")));
+
+        error.Message.ShouldContain("would refuse to start");
+        string.Join(' ', error.Items.Select(item => item.Kind))
+            .ShouldBe("Row Row Timer Timer OutboxMessage OutboxMessage Feed");
+    }
+
+    [Fact]
+    public async Task A_row_whose_key_differs_from_that_of_its_tracked_value_is_listed()
+    {
+        await Save([new Guest("ann", 0), new Guest("bob", 7)]);
+        using var next = new MachineTester<TrackedGuests>();
+
+        Should.Throw<UnreadableDataException>(() => next.RestoreBackupFile(_file)).Items.ShouldHaveSingleItem()
+            .ToString().ShouldStartWith("Row 1 of \"guests\": The table's key selector gives 7");
+    }
+
+    [Fact]
     public async Task Rows_in_the_middle_of_a_table_are_found_and_can_be_ignored()
     {
         await Save(Enumerable.Range(0, 1000).Select(n => new Guest("ann", n is >= 500 and < 508 ? long.MaxValue : n)));
@@ -213,6 +236,20 @@ public sealed class BackupFileTests : IDisposable
         public override byte[] ToBinary(object obj) => JsonSerializer.SerializeToUtf8Bytes((Guest)obj);
 
         public override object FromBinary(byte[] bytes, Type type) => JsonSerializer.Deserialize<Guest>(bytes)!;
+    }
+
+    sealed class TrackedGuests : TransactionalStateMachine
+    {
+        public TrackedGuests()
+        {
+            Table("guests", (Guest guest) => (int)guest.Visits);
+            Version(2);
+        }
+    }
+
+    sealed class OtherTheatre : TableStateMachine
+    {
+        public OtherTheatre() => Version(2, Table<(string, int), Guid>("seats").Clear);
     }
 
     sealed class OtherCinema : TransactionalStateMachine
