@@ -10,7 +10,7 @@ internal static class BarCommands
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
             Archive(), Overload(),
-            Transactions(), FailOver(), Process() };
+            Transactions(), Tracking(), FailOver(), Process() };
 
     static Command Recovery()
     {
@@ -60,6 +60,9 @@ internal static class BarCommands
             [parts, commands],
             (run, parsed) => TransactionsBar.Measure(run, parsed.GetValue(parts) ?? [], parsed.GetValue(commands)));
     }
+
+    static Command Tracking() => New(OwnBar.Tracking, "A change in a tracked table beside one with a write-back.", [],
+        (run, _) => TrackingBar.Measure(run));
 
     static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
         [], (run, _) => ActionsBar.Measure(run));

@@ -28,6 +28,8 @@ internal sealed record OwnBar(
     public static OwnBar Transactions { get; } =
         new("transactions", "Transactions", 5, 1.25, run => TransactionsBar.Measure(run, [], TransactionsBar.Commands));
 
+    public static OwnBar Tracking { get; } = new("tracking", "Tracked tables", 9, 1, TrackingBar.Measure);
+
     /// <summary>Not in <see cref="All"/>: it needs another build.</summary>
     public static OwnBar Builds { get; } =
         new("builds", "Two builds", 5, 3, run => BuildsBar.Measure(run, null, "", Enum.GetValues<BuildsPart>()));
@@ -73,7 +75,7 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive, Overload];
+        Template, LargeJournal, Archive, Overload, Tracking];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];
