@@ -6,20 +6,26 @@ internal static class Library
     public const string Machine = "AkkaRaft.RaftStateMachine";
     public const string TableMachine = "AkkaRaft.TableStateMachine";
     public const string TransactionalMachine = "AkkaRaft.TransactionalStateMachine";
+    public const string TrackedTable = "AkkaRaft.TrackedTable";
     public const string Entry = "AkkaRaft.EntryContext";
     public const string TypedCommand = "AkkaRaft.IRaftCommand";
     public const string TypedQuery = "AkkaRaft.IRaftQuery";
 
-    static readonly HashSet<string> TableWrites = ["Add", "TryAdd", "Update", "Remove", "Clear"];
+    static readonly HashSet<string> TableWrites =
+        ["Add", "AddRange", "TryAdd", "Update", "Remove", "RemoveRange", "Clear"];
 
     public static bool IsMachine(this ITypeSymbol? type) => type.Inherits(Machine);
 
     public static bool IsTableOrCell(this ITypeSymbol? type) =>
-        type.FullName() is "AkkaRaft.Table" or "AkkaRaft.TableRange" or "AkkaRaft.Cell";
+        type.FullName() is "AkkaRaft.Table" or TrackedTable or "AkkaRaft.TableRange" or "AkkaRaft.Cell";
 
     /// <summary>The type of a table's or cell's values; null for any other type.</summary>
     public static ITypeSymbol? RowType(this ITypeSymbol? type) =>
         type.IsTableOrCell() ? ((INamedTypeSymbol)type!).TypeArguments.LastOrDefault() : null;
+
+    /// <summary>Whether two tables or ranges have the same types of keys and values.</summary>
+    public static bool HasRowsOf(this ITypeSymbol? type, IOperation table) => type is INamedTypeSymbol named
+        && named.TypeArguments.SequenceEqual(((INamedTypeSymbol)table.Type!).TypeArguments, (a, b) => a.Is(b));
 
     /// <summary>Whether the method hands its argument to a change feed, an outbox or a timer.</summary>
     public static bool Emits(this IMethodSymbol method) => method.FullName()

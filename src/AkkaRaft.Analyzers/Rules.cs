@@ -70,7 +70,8 @@ internal static class Rules
 
     public static readonly DiagnosticDescriptor ChangeNotCommitted = Variant(ChangeNotStored,
         "'{0}' is changed by {1}, but a value from a table or cell is stored only when it is written back. Assign it "
-        + "to the table or cell afterwards, or use Update.", DiagnosticSeverity.Error);
+        + "to the table or cell afterwards, or declare a tracked table, which stores such changes: "
+        + "Table(name, (Row row) => row.Id).", DiagnosticSeverity.Error);
 
     public static readonly DiagnosticDescriptor WriteOutsideCommand = Error(
         "AKR011", "A query or OnMessage writes to a table or cell",

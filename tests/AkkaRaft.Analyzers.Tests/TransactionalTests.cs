@@ -112,11 +112,11 @@ public sealed class TransactionalTests
         """);
 
     [Fact]
-    public Task A_version_step_stays_deterministic() => Snippet.ShouldReport("AKR001", Transactional("""
+    public Task A_version_step_may_read_the_clock() => Snippet.ShouldReport("AKR001", Transactional("""
         Command<Do>(c => (Shared(), DateTime.UtcNow));
         Outbox<Do>(onFailure: (message, error) => Use(DateTime.UtcNow));
         Version(2, () => Use(Shared()));
-        """, "static DateTime Shared() => [|DateTime.Now|];"));
+        """, "static DateTime Shared() => DateTime.Now;"));
 
     [Theory]
     [InlineData("TransactionalStateMachine", "since: 3")]
@@ -141,6 +141,9 @@ public sealed class TransactionalTests
                     Command<int>(n => [|DateTimeOffset.Now|], since: 2);
                     Command<int>(n => DateTime.UtcNow, since: Switch);
                     Command<int>(n => DateTime.UtcNow, 4);
+                    Version(2, () => _ = [|DateTime.Now|]);
+                    Version(Switch, () => _ = [|DateTime.Now|]);
+                    Version(4, () => _ = DateTime.Now);
                 }
             }
             """);

@@ -22,7 +22,8 @@ internal sealed class LostUpdateChecks(SourceCode code, Mutations mutations, Fin
                 || ReadOf(other) is not { } otherRead || otherRead.Operation == read.Operation
                 || !LeadsTo(operation, write.Operation)) continue;
             // A transaction gives both reads one object, which then has both changes.
-            if (site.Handler.IsTransactional && !StoresCopy(write) && !StoresCopy(other)) continue;
+            if ((site.Handler.HasIdentityMap || _rows.NeedsNoWriteBack(write.Table, site))
+                && !StoresCopy(write) && !StoresCopy(other)) continue;
             if (MayBeEqual(read, otherRead, site)) findings.Add(Rules.LostUpdate, site);
         }
     }

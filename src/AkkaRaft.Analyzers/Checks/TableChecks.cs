@@ -9,6 +9,7 @@ namespace AkkaRaft.Analyzers.Checks;
 internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings findings)
 {
     readonly WriteBackChecks _writeBacks = new(code, mutations, findings);
+    readonly RowAccesses _rows = new(code, mutations);
 
     /// <summary>Reports a method-group handler, such as <c>state.Put</c>, that mutates state outside tables.</summary>
     public void CheckMethodGroup(Handler handler)
@@ -47,7 +48,8 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
                 _writeBacks.CheckChange(site, subject, origins, stored);
             }
             else if ((IsCopy(origins[0]) ? site.Outlives(origins[0]) : origins.Any(site.Outlives))
-                && !SnapshotsFields(site.Handler) && !AsksService(site, origins))
+                && !SnapshotsFields(site.Handler) && !AsksService(site, origins)
+                && !origins.Exists(origin => _rows.GivesTrackedRow(origin, site)))
             {
                 findings.Add(Rules.StateOutsideTables, site, subject);
             }

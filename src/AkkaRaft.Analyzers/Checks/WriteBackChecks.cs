@@ -10,8 +10,8 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
     /// <summary>Checks a change of an object whose <paramref name="origins"/> lead to the table.</summary>
     public void CheckChange(Site site, string subject, List<IOperation> origins, IOperation table)
     {
-        if (IsWrittenBack(site, origins, table)) return;
-        if (!site.Handler.IsTransactional)
+        if (_rows.NeedsNoWriteBack(table, site) || IsWrittenBack(site, origins, table)) return;
+        if (!site.Handler.HasIdentityMap)
             findings.Add(Rules.ChangeNotStored, site, subject);
         else if (!IsReadAgainAndWritten(site, origins))
             findings.Add(Rules.ChangeNotCommitted, site, subject, certain: !IsDoubtful(site, origins, table));
@@ -161,6 +161,5 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
 
     // Tables are told apart by their types, which a range shares with its table.
     static bool Writes(IOperation operation, IOperation table) =>
-        operation.WrittenTable()?.Type is INamedTypeSymbol written
-        && written.TypeArguments.SequenceEqual(((INamedTypeSymbol)table.Type!).TypeArguments, (a, b) => a.Is(b));
+        operation.WrittenTable()?.Type.HasRowsOf(table) == true;
 }

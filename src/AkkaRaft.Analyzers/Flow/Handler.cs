@@ -33,12 +33,15 @@ internal sealed record Handler(
     /// <summary>Whether it changes the state, and runs only on the leader.</summary>
     public bool IsTransactional { get; private init; }
 
+    /// <summary>Whether a key of any table gives one object. In a step, that holds only for tracked tables.</summary>
+    public bool HasIdentityMap => IsTransactional && !IsStep;
+
     /// <summary>Whether it changes the state, and may run on every replica.</summary>
     public bool IsDeterministic => Kind == HandlerKind.Command && !IsTransactional;
 
     /// <summary>The last sentence of a diagnostic about code that only a transactional handler may have.</summary>
     public string Advice =>
-        Registration?.TargetMethod.Name == "Version" ? "A Version step runs on every replica, in any kind of machine."
+        IsStep ? "A Version step runs on every replica, unless the machine was transactional before that version."
         : TransactionalSince is null ? "The handlers of a TransactionalStateMachine do not have this restriction."
         : "This applies to all handlers that can run before the version in base(since: ...).";
 
@@ -46,6 +49,8 @@ internal sealed record Handler(
     /// Whether it uses tables or typed results. Release 0.2 had neither, so an error here breaks no existing build.
     /// </summary>
     public bool UsesNewApi => HasTables || DeclaredResults.Count > 0;
+
+    bool IsStep => Registration?.TargetMethod.Name == "Version";
 
     public static IEnumerable<Handler> AllIn(SourceCode code)
     {
@@ -92,7 +97,9 @@ internal sealed record Handler(
             Argument = argument,
             Message = message,
             TransactionalSince = since,
-            IsTransactional = method.Name is "Command" or "Outbox" && Switching.Since(call, machine, code) >= since,
+            // The step that switches a machine still runs on every replica.
+            IsTransactional = method.Name == "Version" ? Switching.Since(call, machine, code) > since
+                : kind == HandlerKind.Command && Switching.Since(call, machine, code) >= since,
         };
     }
 }

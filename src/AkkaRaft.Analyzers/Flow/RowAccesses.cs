@@ -26,7 +26,9 @@ internal sealed class RowAccesses(SourceCode code, Mutations mutations)
         }
 
         return operation.Member()?.Name is "this[]" or "Value" or "TryGetValue" or "GetValueOrDefault" or "Update"
-            && !operation.IsOnlyWritten() && operation.Receiver() is { } table && table.Type.IsTableOrCell()
+                or "Find"
+            && !ReplacesRow(operation) && !operation.IsOnlyWritten() && operation.Receiver() is { } table
+            && table.Type.IsTableOrCell()
             ? new RowAccess(operation, table, KeyOf(operation))
             : null;
     }
@@ -40,7 +42,10 @@ internal sealed class RowAccesses(SourceCode code, Mutations mutations)
             return new RowAccess(operation, changed, KeyOf(target), operation);
         if (operation is not IInvocationOperation call) return null;
         if (call.WrittenTable() is { } updated)
-            return call.TargetMethod.Name == "Update" ? new RowAccess(call, updated, KeyOf(call), call) : null;
+        {
+            return call.TargetMethod.Name != "Update" ? null
+                : new RowAccess(call, updated, KeyOf(call), ReplacesRow(call) ? KeyOf(call) : call);
+        }
 
         return (from inner in code.BodiesOf(call.TargetMethod).SelectMany(body => body.Descendants())
                 let table = inner.IsOnlyWritten() ? inner.WrittenTable() : null
@@ -50,6 +55,28 @@ internal sealed class RowAccesses(SourceCode code, Mutations mutations)
                 where parameter is not null && parameter.Is(argument.Parameter?.OriginalDefinition)
                 select new RowAccess(call, table, KeyOf(call), argument.Value)).FirstOrDefault();
     }
+
+    /// <summary>
+    /// Whether the changed rows of a table or range need no write-back: it is tracked, or gives copies on request.
+    /// </summary>
+    /// <remarks>A repository may hold a tracked table as its base class. If the declaration cannot be found, any
+    /// tracked table of the machine with these types counts, because a false error would stop the build.</remarks>
+    public bool NeedsNoWriteBack(IOperation table, Site site)
+    {
+        var sources = Graph.Reachable([table], value => value switch
+        {
+            IConversionOperation conversion => [conversion.Operand],
+            IInvocationOperation call => call.Receiver() is { } wider ? [wider] : [],
+            _ => value.Variable() is { } variable ? code.ValuesOf(variable) : value.Alternatives(),
+        }).ToList();
+        if (sources.Exists(source => IsTracked(source) || source.Member()?.Name == "AsNoTracking")) return true;
+        return !sources.Exists(source => source.Member()?.ContainingType.FullName() == Library.TableMachine)
+            && TrackedTypes(site).Any(type => type.HasRowsOf(table));
+    }
+
+    /// <summary>Whether a method of the project, such as a repository's, returns a tracked table's row type.</summary>
+    public bool GivesTrackedRow(IOperation value, Site site) => value is IInvocationOperation call
+        && code.HasBody(call.TargetMethod) && TrackedTypes(site).Any(type => call.Type.Is(type.RowType()));
 
     /// <summary>The reads of the same table from which the write's value is computed.</summary>
     public IEnumerable<RowAccess> ReadsBehind(RowAccess write) => ReadsIn(write.Value).Where(write.HasTableOf);
@@ -62,6 +89,16 @@ internal sealed class RowAccesses(SourceCode code, Mutations mutations)
             ILocalReferenceOperation local => code.ValuesOf(local.Local).Where(value => value is not ILoopOperation),
             _ => operation.ChildOperations,
         }).Select(AsRead).OfType<RowAccess>();
+
+    IEnumerable<ITypeSymbol?> TrackedTypes(Site site) =>
+        site.Handler.Machine.Supertypes().OfType<INamedTypeSymbol>().Where(code.Declares)
+            .SelectMany(code.OperationsOf).Where(IsTracked).Select(table => table.Type);
+
+    static bool IsTracked(IOperation value) => value.Type.FullName() == Library.TrackedTable;
+
+    // Unlike Update(key, change), a tracked table's Update(value) reads nothing.
+    static bool ReplacesRow(IOperation operation) =>
+        operation is IInvocationOperation { TargetMethod.Name: "Update", Arguments.Length: 1 };
 
     static IOperation? KeyOf(IOperation access) =>
         ((access as IPropertyReferenceOperation)?.Arguments ?? access.Arguments())

@@ -16,12 +16,15 @@ internal static class Switching
     }
 
     /// <summary>
-    /// The call's argument <c>since</c>: 1 without one, and <c>int.MaxValue</c> if it is not a constant. In that case a
+    /// The version that the call names: 1 without one, and <c>int.MaxValue</c> if it is not a constant. In that case a
     /// handler with a computed version counts as transactional, and any other as deterministic.
     /// </summary>
     public static int Since(IInvocationOperation call, INamedTypeSymbol machine, SourceCode code)
     {
-        if (call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "since") is not { } since) return 1;
+        var since = call.Arguments.FirstOrDefault(argument => call.TargetMethod.Name == "Version"
+            ? argument.Parameter?.Ordinal == 0
+            : argument.Parameter?.Name == "since");
+        if (since is null) return 1;
 
         // A shared base class gets the version from each subclass, and those of other subclasses do not count.
         bool IsRelated(IOperation value) => value.Owner()?.ContainingType is not { } type || !type.IsMachine()
