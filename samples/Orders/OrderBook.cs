@@ -1,7 +1,11 @@
 namespace AkkaRaft.Samples.Orders;
 
 /// <summary>An order that the shop has accepted.</summary>
-public sealed record Order(Guid Id, string Item, int Quantity, bool IsShipped);
+public sealed record Order(Guid Id, string Item, int Quantity, bool IsShipped)
+{
+    /// <summary>Whether the order has left the shop.</summary>
+    public bool IsShipped { get; set; } = IsShipped;
+}
 
 /// <summary>Adds to the stock, and returns the new quantity.</summary>
 public sealed record Restock(string Item, int Quantity) : IRaftCommand<int>;
@@ -24,17 +28,17 @@ public sealed class OrderBook : TransactionalStateMachine
     const int Page = 100;
 
     readonly Table<string, int> _stock;
-    readonly Table<Guid, Order> _orders;
+    readonly TrackedTable<Guid, Order> _orders;
 
     /// <summary>Declares the tables and the handlers.</summary>
     public OrderBook()
     {
         _stock = Table<string, int>("stock");
-        _orders = Table<Guid, Order>("orders");
+        _orders = Table("orders", (Order order) => order.Id);
         Command((Restock restock) => _stock[restock.Item] = _stock.GetValueOrDefault(restock.Item) + restock.Quantity);
         Command<PlaceOrder, Order?>(Place);
         Command<ShipOrder, Order?>(Ship);
-        Query((FindOrder find) => _orders.GetValueOrDefault(find.Id));
+        Query((FindOrder find) => _orders.Find(find.Id));
         Query((OpenOrders open) =>
             _orders.After(open.After).Values.Where(order => !order.IsShipped).Take(Page).ToArray());
     }
@@ -46,9 +50,15 @@ public sealed class OrderBook : TransactionalStateMachine
         var left = _stock.GetValueOrDefault(order.Item) - order.Quantity;
         if (left < 0) return null;
         _stock[order.Item] = left;
-        return _orders[order.Id] = new Order(order.Id, order.Item, order.Quantity, IsShipped: false);
+        var placed = new Order(order.Id, order.Item, order.Quantity, IsShipped: false);
+        _orders.Add(placed);
+        return placed;
     }
 
-    Order? Ship(ShipOrder ship) =>
-        _orders.TryGetValue(ship.Id, out var order) ? _orders[ship.Id] = order with { IsShipped = true } : null;
+    Order? Ship(ShipOrder ship)
+    {
+        if (_orders.Find(ship.Id) is not { } order) return null;
+        order.IsShipped = true;   // the table is tracked, so this is stored
+        return order;
+    }
 }

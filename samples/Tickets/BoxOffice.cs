@@ -10,7 +10,7 @@ public sealed class BoxOffice : TransactionalStateMachine
     readonly Table<string, int> _shows;
     readonly Table<string, int> _sold;
     readonly Table<(string Show, int Seat), bool> _free;
-    readonly Table<Guid, Booking> _bookings;
+    readonly TrackedTable<Guid, Booking> _bookings;
 
     // A secondary index.
     readonly Table<(string Buyer, DateTimeOffset Time, Guid Booking), bool> _byBuyer;
@@ -21,7 +21,7 @@ public sealed class BoxOffice : TransactionalStateMachine
         _shows = Table<string, int>("shows");
         _sold = Table<string, int>("sold");
         _free = Table<(string, int), bool>("free-seats");
-        _bookings = Table<Guid, Booking>("bookings");
+        _bookings = Table("bookings", (Booking booking) => booking.Id);
         _byBuyer = Table<(string, DateTimeOffset, Guid), bool>("bookings-by-buyer");
         _charges = Outbox<ChargeCard>();
         _sales = ChangeFeed<Sold>("sales");
@@ -52,7 +52,7 @@ public sealed class BoxOffice : TransactionalStateMachine
         if (!book.Seats.All(seat => _free.ContainsKey((book.Show, seat)))) return null;
         var booking = new Booking(Guid.NewGuid(), book.Show, book.Buyer, [.. book.Seats.Distinct()], Clock.GetUtcNow());
         foreach (var seat in booking.Seats) _free.Remove((book.Show, seat));
-        _bookings.Add(booking.Id, booking);
+        _bookings.Add(booking);
         _byBuyer.Add((booking.Buyer, booking.Time, booking.Id), true);
         After(TimeSpan.FromSeconds(book.HoldSeconds), $"expire {booking.Id}", new Cancel(booking.Id));
         return booking;
@@ -60,17 +60,17 @@ public sealed class BoxOffice : TransactionalStateMachine
 
     bool Apply(Cancel cancel)
     {
-        if (_bookings.GetValueOrDefault(cancel.Booking) is not { State: BookingState.Reserved } booking) return false;
+        if (_bookings.Find(cancel.Booking) is not { State: BookingState.Reserved } booking) return false;
         Release(booking);
         return true;
     }
 
     bool Apply(Pay pay)
     {
-        if (_bookings.GetValueOrDefault(pay.Booking) is not { State: BookingState.Reserved } booking) return false;
+        if (_bookings.Find(pay.Booking) is not { State: BookingState.Reserved } booking) return false;
         // The card may be charged from now on, so the seats must not go to another buyer.
         CancelTimer($"expire {booking.Id}");
-        _bookings[booking.Id] = booking with { State = BookingState.Paying };
+        booking.State = BookingState.Paying;
         _charges.Send(new ChargeCard(booking.Id, booking.Buyer, Price * booking.Seats.Length));
         return true;
     }
@@ -84,7 +84,7 @@ public sealed class BoxOffice : TransactionalStateMachine
             return;
         }
 
-        _bookings[booking.Id] = booking with { State = BookingState.Paid };
+        booking.State = BookingState.Paid;
         _sold[booking.Show] = _sold.GetValueOrDefault(booking.Show) + booking.Seats.Length;
         _sales.Publish(new Sold(booking.Show, booking.Seats.Length));
     }
@@ -92,7 +92,7 @@ public sealed class BoxOffice : TransactionalStateMachine
     void Release(Booking booking)
     {
         CancelTimer($"expire {booking.Id}");
-        _bookings.Remove(booking.Id);
+        _bookings.Remove(booking);
         foreach (var seat in booking.Seats) _free.Add((booking.Show, seat), true);
         _byBuyer.Remove((booking.Buyer, booking.Time, booking.Id));
     }

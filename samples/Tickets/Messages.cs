@@ -4,7 +4,7 @@ namespace AkkaRaft.Samples.Tickets;
 public sealed record Booking(Guid Id, string Show, string Buyer, int[] Seats, DateTimeOffset Time)
 {
     /// <summary>A reservation expires unless it is paid.</summary>
-    public BookingState State { get; init; }
+    public BookingState State { get; set; }
 }
 
 /// <summary>The stage of a booking.</summary>
