@@ -57,12 +57,28 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
     /// <summary>
     /// The settings whose limits apply, by default production's: <see cref="RaftSettings.MaxCommandSize"/>,
-    /// <see cref="RaftSettings.MaxPayloadSize"/>, <see cref="RaftSettings.AppendMaxBytes"/> for results,
-    /// <see cref="RaftSettings.IdempotencyRetention"/> and <see cref="RaftSettings.IdempotencyMaxBytes"/>. No other
-    /// setting has an effect.
+    /// <see cref="RaftSettings.MaxPayloadSize"/>, <see cref="RaftSettings.IdempotencyRetention"/> and
+    /// <see cref="RaftSettings.IdempotencyMaxBytes"/>. No other setting has an effect.
     /// </summary>
     public RaftSettings Limits { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
         RaftSettings.Default;
+
+    /// <summary>
+    /// The services that handlers take as parameters. Without a provider, only the other handlers can be tested.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">A handler takes a service that is not registered.</exception>
+    public IServiceProvider? Services
+    {
+        get;
+        init
+        {
+            var services = Machine.Definition.Services;
+            services.Provider = field = value;
+            if (value is null || services.WhyIncomplete() is not { } missing) return;
+            Dispose();
+            throw new InvalidOperationException($"A node would refuse to start with {typeof(T)}: {missing}");
+        }
+    }
 
     /// <summary>The machine. A restore replaces it.</summary>
     public T Machine => (T)_hosted.Machine;
@@ -119,8 +135,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         var copy = _codec.Decode(Encode(isCommand: false, query));
         var answer = _hosted.Serve(replica => replica.Queries.Answer(new RunQuery(0, copy)));
         if (answer.Error is not { } error) return Decode(answer.Value, error: null, answer.Index, isQuery: true);
-        throw answer.IsRefusal ? new RequestRefusedException(RaftOutcome.NotApplied, error, answer.Index)
-            : new QueryFailedException(error);
+        throw !answer.IsRefusal ? new QueryFailedException(error) : RequestRefusedException.Received(
+            RaftOutcome.NotApplied, error, answer.Index, answer.RefusalData, ReadDetail);
     }
 
     /// <summary>Moves both clocks forward, and fires each timer at its time. Zero fires those that are due.</summary>
@@ -324,7 +340,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     static void Wait(Func<Task> work) => Task.Run(work).GetAwaiter().GetResult();
 
     HostedMachine Host() =>
-        new(_system, _make, new StartMachine(_codec) { Time = new TesterClock(() => Time) });
+        new(_system, _make, new StartMachine(_codec)
+            { Services = Services, Time = new TesterClock(() => Time) });
 
     EntryId NextId => new(Machine.Replicated.Applied.Next, Term);
 
@@ -339,7 +356,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
             EvaluationRules.Unfragmented with { Keys = IdempotencyLimits.Of(Limits) })));
         var output = Append(batch.Entries.Single());
         return batch.Failures is [var (failed, _, cause, _)]
-            ? throw CommandFailedException.Of(CommandFailure.Of(FailureEffect.RolledBack, cause), failed.Index, cause)
+            ? throw CommandFailedException.Of(CommandFailure.Of(FailureEffect.RolledBack, cause), failed.Index, cause,
+                ReadDetail)
             : output;
     }
 
@@ -390,6 +408,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         ActionRows.MessageIn(View.Outbox.Rows.Find(ordinal.Key)) is { HasKey: true, Key: var key }
         && View.Outbox.Rows.Scan().TakeWhile(row => ActionOrdinal.Of(row.Key) != ordinal)
             .Any(row => ActionRows.MessageIn(row) is { HasKey: true } earlier && earlier.Key == key);
+
+    object ReadDetail(Payload detail, Type? expected) => _codec.Decode(detail);
 
     // As the client of a node with these limits does.
     Payload Encode(bool isCommand, object body)
