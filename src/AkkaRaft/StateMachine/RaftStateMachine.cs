@@ -352,6 +352,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             Context.GetLogger().Warning(cause, "the result of entry {0} cannot be serialized: {1}", entry,
                 cause.Message);
         if (output.Fault is { } fault) throw fault;
+        Replica.Renames.Prepare();
         Sender.Tell(new EntriesApplied(Replicated.Applied, output.Results)
         {
             Agreed = Replicated.Agreed,
@@ -430,6 +431,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 UserErrors.Restore(UserErrors.Capture(cause)));
         }
 
+        Replica.Renames.Prepare();
         _activity.End();
         Replica.EndReads();
         if (Replica.RestoredGap is { } gap)

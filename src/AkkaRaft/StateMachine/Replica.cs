@@ -26,8 +26,8 @@ internal sealed class Replica
         _commands = new CommandApplier(machine, scope, state, start.Codec, actions)
             { Observer = start.Observer, FailsCommands = start.FailsCommands, Disk = Disk, Activity = start.Activity };
         var steps = new StepRunner(machine, scope, state, actions);
-        Migrations = new MigrationEvaluator(steps, state, start);
-        Renames = new PendingRenames(machine, state, steps, start.Activity);
+        Renames = new PendingRenames(machine, state, new RenameTrial(machine, state, steps, start));
+        Migrations = new MigrationEvaluator(steps, Renames, state, start);
         Entries = new EntryApplier(machine, state, _commands, steps)
             { Observer = start.Observer, Capture = CaptureForCheck, Activity = start.Activity, Time = start.Time };
         _evaluator = new(() => new BatchEvaluator(machine, state, start,

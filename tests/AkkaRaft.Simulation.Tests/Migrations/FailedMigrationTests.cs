@@ -79,6 +79,31 @@ public sealed class FailedMigrationTests
     }
 
     [Fact]
+    public void A_step_that_returns_too_late_is_withheld_after_two_leaders()
+    {
+        using var group = new Deployment(_ => { }, settings: settings => settings.WithMigrationTimeout(10.Seconds()));
+        group.Cluster.World.StepsEvaluated = leader => leader.HangInSteps(14.Seconds());
+
+        group.Cluster.UpgradeAll();
+        group.Cluster.RunFor(70.Seconds());
+
+        group.Runs.ShouldBe(2);
+        group.Status().Machine.Trouble!.ShouldContain("migration-timeout");
+        // A deployment restarts the nodes that have reported those runs.
+        foreach (var node in Enumerable.Range(1, 3).Except([group.Leader.Number]))
+        {
+            group.Cluster.Crash(node);
+            group.Cluster.Restart(node);
+            group.Settle();
+        }
+
+        group.Runs.ShouldBe(2);
+        group.Cluster.World.StepsEvaluated = null;
+        group.Retry();
+        group.Versions.ShouldBe([2, 2, 2]);
+    }
+
+    [Fact]
     public void In_format_6_the_leader_tries_the_steps_twice_before_each_node_runs_them()
     {
         var runs = 0;

@@ -44,11 +44,57 @@ public sealed class RenamedTableTests
     [Fact]
     public void A_table_that_may_be_the_target_does_not_look_empty_if_the_steps_fail_without_rows()
     {
-        using var group = new Deployment(_ => throw new InvalidOperationException(), Rename, table: "amounts");
+        var isServiceDown = true;
+        using var group = new Deployment(_ => ObjectDisposedException.ThrowIf(isServiceDown, this), Rename,
+            table: "amounts");
 
         group.Deploy();
 
         group.Try(new Get("a")).Error!.ShouldContain("unknown whether a pending Version step renames \"values\"");
+        isServiceDown = false;
+        group.Cluster.RunFor(11.Seconds());
+        group.Try(new Get("a")).Output.ShouldBe(1);
+    }
+
+    [Fact]
+    public void An_earlier_step_sees_the_rows_and_the_renaming_step_may_clear_its_target()
+    {
+        using var group = new Deployment(shelf => shelf.Values["b"] = shelf.Values.GetValueOrDefault("a") + 1, shelf =>
+        {
+            shelf.Values.Clear();
+            Rename(shelf);
+        }, table: "amounts");
+
+        group.Deploy();
+
+        (group.Send(new Get("a")), group.Send(new Get("b"))).ShouldBe((1, 2));
+    }
+
+    [Fact]
+    public void A_target_with_other_keys_does_not_look_empty()
+    {
+        using var tester = Restored<Renumbering>();
+
+        Should.Throw<QueryFailedException>(() => tester.Query(new Get("a"))).Message.ShouldContain("keys of String");
+    }
+
+    [Fact]
+    public void A_machine_that_never_renames_gets_no_trial()
+    {
+        using var tester = Restored<Forgetting>();
+
+        tester.Query(new Get("a")).ShouldBe(0);
+    }
+
+    [Fact]
+    public void The_trial_runs_at_the_start_and_not_when_the_group_needs_the_node()
+    {
+        using var group = new Deployment(Rename, table: "amounts");
+
+        group.Cluster.Upgrade(group.Follower);
+        group.Settle();
+
+        group.Runs.ShouldBe(1);
     }
 
     [Fact]
@@ -79,4 +125,33 @@ public sealed class RenamedTableTests
     }
 
     static void Rename(Shelf shelf) => shelf.Rename("values", "amounts");
+
+    static MachineTester<T> Restored<T>() where T : RaftStateMachine
+    {
+        using var old = new MachineTester<Shelf>(() => new Shelf("values"));
+        old.Apply(new Put("a", 1));
+        var next = new MachineTester<T>(version: 1);
+        next.Restore(old.Snapshot());
+        return next;
+    }
+
+    public sealed class Renumbering : TransactionalStateMachine
+    {
+        public Renumbering()
+        {
+            var amounts = Table<long, int>("amounts");
+            Version(2, () => RenameTable("values", "amounts"));
+            Query((Get _) => amounts.Count);
+        }
+    }
+
+    public sealed class Forgetting : TransactionalStateMachine
+    {
+        public Forgetting()
+        {
+            var amounts = Table<string, int>("amounts");
+            Version(2, () => throw new InvalidOperationException());
+            Query((Get _) => amounts.Count);
+        }
+    }
 }

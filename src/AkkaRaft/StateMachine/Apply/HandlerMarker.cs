@@ -42,7 +42,7 @@ internal sealed class HandlerMarker : IDisposable
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public HandlerMarker(string path, long build)
     {
-        _path = path;
+        (_path, Build) = (path, build);
         using var file = Storage.PrivateFiles.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite,
             FileShare.ReadWrite | FileShare.Delete, bufferBytes: 0);
         var page = new byte[Size];
@@ -72,6 +72,8 @@ internal sealed class HandlerMarker : IDisposable
             HandleInheritability.None, leaveOpen: true);
         _view = mapped.CreateViewAccessor(0, Size);
     }
+
+    public long Build { get; }
 
     /// <summary>Describes what the previous process was running when it ended; null if nothing.</summary>
     public string? LastCrash { get; }

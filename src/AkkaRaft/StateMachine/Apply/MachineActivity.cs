@@ -29,7 +29,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 {
     volatile int _steps;
     volatile int _taken;
-    volatile bool _isRenameTrialWithheld;
+    volatile bool _isRenameTrialWithheld = marker?.Deaths.Any(death => death.Run == HandlerRunId.RenameTrial) == true;
     object? _type;
     string? _timer;
 
@@ -93,7 +93,8 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     /// <summary>Begins a run of <c>Version</c> steps. A death in it counts like one in a handler.</summary>
     public void BeginSteps(long run, LogIndex applied)
     {
-        Prepare(commandType: 0, applied);
+        // Steps have no command, so their build takes the place of its type.
+        Prepare(marker?.Build ?? 0, applied);
         Begin(MachineWork.Transaction, run);
     }
 

@@ -1,19 +1,22 @@
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Evaluates all pending steps on a leader, as one transaction: a partial upgrade would end rollback.</summary>
-internal sealed class MigrationEvaluator(StepRunner steps, ReplicatedState state, StartMachine start)
+/// <summary>Evaluates all pending steps on a leader, as one transaction: a part of them would end rollback.</summary>
+internal sealed class MigrationEvaluator(
+    StepRunner steps, PendingRenames renames, ReplicatedState state, StartMachine start)
 {
     public MigrationEvaluated Evaluate(EvaluateMigration request)
     {
         var basis = request.Basis;
         Invariant.Holds(state.IsTransactional && state.Applied.Next == basis.First.Index);
         var entry = new AgreementEntry(basis.First, basis.Time, request.Gained) { Moment = basis.Moment };
+        var mayRename = renames.Prepare();
         start.Observer?.EvaluationBegins();
         start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
 
         var writes = new MigrationWrites(request.EntryBytes);
         var runsOnEachNode = basis.Moment.Format < Formats.Migrations;
-        var failure = steps.Try(entry, writes, observer: start.Observer)
+        var failure = steps.Try(entry, writes, onEmptyTables: false, start.Observer,
+                mayRename && !runsOnEachNode ? renames : null)
             ?? (runsOnEachNode ? Repeat(entry, writes, new MigrationWrites(request.EntryBytes)) : null);
 
         start.Activity.Begin(MachineWork.Batch, 0);

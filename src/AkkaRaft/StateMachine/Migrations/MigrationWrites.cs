@@ -19,7 +19,10 @@ internal sealed class MigrationWrites(int entryBytes)
     public Queue<Payload> Pieces { get; } = [];
 
     /// <summary>All calls of <c>RenameTable</c>, also those that found no rows to move.</summary>
-    public List<(string From, string To)> Renames { get; } = [];
+    public List<TableRename> Renames { get; } = [];
+
+    /// <summary>The version whose step is running.</summary>
+    public int Version { get; set; }
 
     /// <summary>Call it before the table is dropped.</summary>
     public void AddDrop(string name) => Add(Proto.WriteKind.Drop, name, []);

@@ -24,13 +24,14 @@ internal sealed class StepRunner(
     /// <param name="writes">The record. It is incomplete after a failure.</param>
     /// <param name="onEmptyTables">Whether the fork begins without rows.</param>
     /// <param name="observer">Sees the fork if the steps have succeeded.</param>
+    /// <param name="renames">Lets a step use the tables that later steps rename.</param>
     public FailedStep? Try(AgreementEntry entry, MigrationWrites writes, bool onEmptyTables = false,
-        INodeObserver? observer = null)
+        INodeObserver? observer = null, PendingRenames? renames = null)
     {
         var (agreed, from, discardFork) = (state.Agreed, state.Version, machine.Tables!.Schema.Fork(onEmptyTables));
         state.Agree(entry.Gained);
         (scope.Transaction, scope.Migration) = (writes.Transaction, writes);
-        var failure = Run(entry, from);
+        var failure = Run(entry, from, renames);
         if (failure is null) observer?.StepsEvaluated(entry);
         actions.Discard();
         discardFork();
@@ -40,7 +41,7 @@ internal sealed class StepRunner(
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "What a step throws is the outcome of its migration.")]
-    FailedStep? Run(AgreementEntry entry, int from)
+    FailedStep? Run(AgreementEntry entry, int from, PendingRenames? renames = null)
     {
         var version = state.Version;
         if (scope.Transaction is not null) machine.Tables!.FindMutableValues();
@@ -50,11 +51,15 @@ internal sealed class StepRunner(
             foreach (var (number, step) in machine.Versions.StepsBetween(from, state.Version))
             {
                 version = number;
+                scope.Migration?.Version = number;
+                using var aliases = renames?.UseThoseAfter(number);
                 step();
                 if (scope.Transaction is not null) machine.Tables!.StoreChanges();
                 // The step may have caught one of these, and gone on without a row.
                 if ((scope.Fault ?? scope.Transaction?.Unreadable ?? scope.TornWrite ?? machine.Tables?.Disk?.Fault)
                     is { } fault) throw fault;
+                // While the tables have the names under which they were written.
+                scope.Migration?.Add([]);
             }
 
             scope.Migration?.Add(actions.Staged);

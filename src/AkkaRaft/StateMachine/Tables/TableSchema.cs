@@ -3,6 +3,14 @@ namespace AkkaRaft.StateMachine;
 /// <summary>Changes which rows belong to which table's name. It works for undeclared tables too.</summary>
 internal sealed class TableSchema(SortedDictionary<string, StoredTable> tables, KeyCatalog keys, ReplicatedState state)
 {
+    /// <summary>
+    /// The group's tables that this build does not declare, except the library's own. An empty one counts too, because
+    /// a leader of the old build may still write to it.
+    /// </summary>
+    public IEnumerable<string> Undeclared => tables.Values.Where(table => table.Rows.Count > 0)
+        .Select(table => table.Name).Union((state.Agreed ?? Capabilities.None).TableKeys.Keys)
+        .Where(name => Find(name)?.Keys is null && !name.StartsWith('~'));
+
     public StoredTable? Find(string name) => tables.GetValueOrDefault(name);
 
     /// <summary>What the group's record and the rows tell about a table's keys (<see cref="DeclaredKeys"/>).</summary>

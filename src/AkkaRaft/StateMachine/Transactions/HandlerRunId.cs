@@ -14,7 +14,7 @@ internal static class HandlerRunId
     /// <summary>The pending <c>Version</c> steps of this build.</summary>
     public const long Migration = 1;
 
-    /// <summary>Their trial on empty tables (<see cref="PendingRenames"/>).</summary>
+    /// <summary>Their trial on empty tables (<see cref="StateMachine.RenameTrial"/>).</summary>
     public const long RenameTrial = 3;
 
     public static long Of(Proposal proposal) => proposal switch

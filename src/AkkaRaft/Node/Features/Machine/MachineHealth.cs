@@ -127,8 +127,10 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
 
     void CountDeath()
     {
+        // Steps that are too slow would otherwise block each leader in turn, for ever.
+        var isFinal = context.Machine.Activity.IsMigrating && _stalledFor >= context.Settings.MigrationTimeout;
         // After any progress since the last tick, the current run is not the one that has stalled.
-        if (context.Machine.Activity.Steps == _steps && fatal.CountCurrentRun(context.Machine.Activity))
+        if (context.Machine.Activity.Steps == _steps && fatal.CountCurrentRun(context.Machine.Activity, isFinal))
             peers.SendHandshakes(context.Now.Monotonic, context.Self);
     }
 

@@ -51,6 +51,12 @@ internal sealed class FatalHandlers
     /// <summary>Whether a node has died or hangs in <see cref="HandlerRunId.RenameTrial"/>.</summary>
     public bool IsRenameTrialFatal { get; private set; }
 
+    /// <summary>
+    /// Whether the steps of this build have been fatal twice. Only a resume ends that. The reports vanish while a
+    /// corrected build is deployed, and a node that still has this build must not try again then.
+    /// </summary>
+    public bool IsMigrationFatal { get; private set; }
+
     /// <summary>The peers whose last report has a run that may still return.</summary>
     public IReadOnlyList<NodeId> HangingPeers { get; private set; } = [];
 
@@ -59,13 +65,16 @@ internal sealed class FatalHandlers
         ?? (_problem.Text is { } text && _time.GetElapsedTime(_problem.At) < ReportedFor ? text : null);
 
     /// <summary>Counts the run that the state machine is in, if any, as a death of this node.</summary>
+    /// <param name="activity">The machine's activity.</param>
+    /// <param name="isFinal">Whether the death stays even if the run returns.</param>
     /// <returns>Whether that is news for the peers.</returns>
-    public bool CountCurrentRun(MachineActivity activity)
+    public bool CountCurrentRun(MachineActivity activity, bool isFinal = false)
     {
         // Read first: if the run ends from here on, WithdrawReturnedRun sees other steps.
         var current = (activity, activity.Steps);
         if (activity.Work != MachineWork.Transaction) return false;
-        if (_counted == current && Own[^1].MayReturn != activity.IsAborted) return false;
+        isFinal |= activity.IsAborted;
+        if (_counted == current && !(isFinal && Own is [.., { MayReturn: true }])) return false;
         _counted = current;
         Store([.. Own.Where(death => !death.MayReturn).TakeLast(HandlerDeath.MaxPerNode - 1),
             new HandlerDeath(activity.Number, activity.ToString())
@@ -73,7 +82,7 @@ internal sealed class FatalHandlers
                 CommandType = activity.Transaction.CommandType,
                 Applied = activity.Transaction.Applied,
                 HasStalled = !activity.IsAborted,
-                MayReturn = !activity.IsAborted,
+                MayReturn = !isFinal,
             }]);
         return true;
     }
@@ -97,6 +106,7 @@ internal sealed class FatalHandlers
     {
         if (index <= _resumedAt) return false;
         _resumedAt = index;
+        IsMigrationFatal = false;
         var before = Own.Count;
         Store([.. Own.Where(Counts)]);
         return Own.Count < before;
@@ -146,6 +156,9 @@ internal sealed class FatalHandlers
                 + "restarted, commands of that type fail, and their timers wait."
             : null;
         IsRenameTrialFatal = all.Exists(each => each.Death.Run == HandlerRunId.RenameTrial);
+        IsMigrationFatal |= FatalDeaths <= all.Count(each =>
+            each.Death is { Run: HandlerRunId.Migration, MayReturn: false } death
+            && death.CommandType == (_marker?.Build ?? 0));
         HangingPeers = [.. all.Where(each => each.Death.MayReturn && each.Node != _self).Select(each => each.Node)];
         Withheld = runs.Count + held.Count + hanging.Count == 0 ? WithheldRuns.None : new WithheldRuns
         {

@@ -41,7 +41,7 @@ internal sealed class MigrationGate(NodeContext context, ActiveNode node, Agreem
         && node.State is { Leadership: { } leader } state && state.Applied >= leader.FirstIndex
         && agreement.VersionSharedBy(state.Configuration) is var shared && shared > agreement.Version ? shared : null;
 
-    bool IsWithheld => fatal.Withheld.Of(HandlerRunId.Migration, type: 0) != Withholding.None;
+    bool IsWithheld => fatal.IsMigrationFatal;
 
     // In format 6 each node runs the steps, and a node of release 0.4 would not store the changes of tracked rows.
     bool AwaitsFormat => FormatSwitch.IsPending(node.State) || (machine.HasTrackedTables
