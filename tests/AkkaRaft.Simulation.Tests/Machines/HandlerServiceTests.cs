@@ -117,6 +117,18 @@ public sealed class HandlerServiceTests
     }
 
     [Fact]
+    public void A_timer_is_kept_if_a_service_of_its_handler_cannot_be_created()
+    {
+        using var services = new ServiceCollection().AddScoped<Work>().BuildServiceProvider();
+        using var tester = new MachineTester<Worker> { Services = services };
+        tester.Apply(new UseLater());
+
+        Should.Throw<CommandFailedException>(() => tester.AdvanceTime(1.Seconds()));
+
+        tester.Timers().ShouldBe(["later"]);
+    }
+
+    [Fact]
     public void A_handler_must_be_synchronous_and_run_only_on_the_leader()
     {
         ErrorOf(() => new Custom(async (Greet _, Work work) => await work.DisposeAsync())).ShouldContain("synchronous");

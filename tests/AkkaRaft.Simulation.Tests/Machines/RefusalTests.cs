@@ -50,6 +50,7 @@ public sealed class RefusalTests
             Command((Idle _) => { });
             Command((ReturnUnregistered _) => new { Anonymous = true });
             Query((Read q) => Throw(q.IsLazy));
+            Command((string _) => FeedPosition.ToString());
             Query((Writes _) => writes.Value);
 
             IEnumerable<int> Throw(bool isLazy) =>
@@ -130,6 +131,7 @@ public sealed class RefusalTests
         ShouldFail(() => new Thrower(() => new IncompatibleStateException("newer"), refusesAll: true), "newer");
         using var tester = new MachineTester<Thrower>(() => new Thrower(() => new TakenException(), refusesAll: true));
         Record.Exception(() => tester.Apply(new ReturnUnregistered())).ShouldBeOfType<CommandFailedException>();
+        Record.Exception(() => tester.Apply("misuse")).ShouldBeOfType<CommandFailedException>();
     }
 
     [Fact]

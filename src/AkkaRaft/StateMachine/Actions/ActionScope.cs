@@ -132,13 +132,13 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         }
     }
 
-    EntryContext Running(string what) => scope.IsRunning ? scope.Entry!.Value : throw new InvalidOperationException(
+    EntryContext Running(string what) => scope.IsRunning ? scope.Entry!.Value : throw Misuse.Error(
         $"{what} outside a command handler: in a query, a constructor, OnMessage, or after an await. Nothing was "
         + "changed. Do it in a command handler or a Version step.");
 
     // The outbox and feeds need a format version that supports them. Timers just wait until the group has it.
     EntryContext RunningInFormat(string what) =>
-        Running(what) is var entry && state.Format >= Formats.Actions ? entry : throw new InvalidOperationException(
+        Running(what) is var entry && state.Format >= Formats.Actions ? entry : throw Misuse.Error(
             $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
             + "akka.raft.max-format before a handler does it.");
 

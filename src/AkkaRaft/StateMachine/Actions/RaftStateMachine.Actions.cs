@@ -12,7 +12,7 @@ public abstract partial class RaftStateMachine
     /// <exception cref="InvalidOperationException">A command handler is running.</exception>
     protected ChangePosition FeedPosition => Scope.Entry is null
         ? new ChangePosition(Replicated.History, new ActionOrdinal(Replicated.Applied.Value, int.MaxValue))
-        : throw new InvalidOperationException("FeedPosition was read in a command handler. Read it in a query.");
+        : throw Misuse.Error("FeedPosition was read in a command handler. Read it in a query.");
 
     /// <summary>
     /// Revisions (like log indexes, but not reused after a restore), and the last restore or recovery.

@@ -74,7 +74,7 @@ internal sealed class RefusalRules
     // A broad rule, such as one for Exception, must not blame these on the caller and keep them out of the log.
     static bool IsFaultOfService(Exception thrown) => ProcessFaults.Includes(thrown) || UserErrors.ChainOf(thrown)
         .Any(cause => cause is IncompatibleStateException or PayloadUnreadableException or PayloadUnwritableException
-            or ServiceResolutionException or Storage.TablesUnreadableException);
+            or ServiceResolutionException or Storage.TablesUnreadableException || Misuse.Is(cause));
 
     // Reflection and Task.Result wrap the application's exception, and so does the serializer for a lazy sequence.
     static Exception Unwrap(Exception thrown)

@@ -60,7 +60,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     Row Accept(StoredTable table, ReadOnlySpan<byte> key, object value, Encoded encoded)
     {
         if (table.IsTracked && table.KeyType!.Encode(table.KeyOf!(value)) is var own && !own.SequenceEqual(key))
-            throw new InvalidOperationException($"The row with the key {KeyText.Of(key)} in \"{table.Name}\" was not "
+            throw Misuse.Error($"The row with the key {KeyText.Of(key)} in \"{table.Name}\" was not "
                 + $"stored, because its value has the key {KeyText.Of(own)}. To give a row another key, remove it, "
                 + "change it, and add it again.");
         if (store.Values.MustReadBackRow(encoded.Payload, value)) RequireReadable(table, encoded.Payload, value);

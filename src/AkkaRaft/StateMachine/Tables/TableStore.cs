@@ -45,7 +45,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public bool HasTrackedTables => _tables.Values.Any(table => table.IsTracked);
 
-    IPayloadCodec Codec => _codec ?? throw new InvalidOperationException(
+    IPayloadCodec Codec => _codec ?? throw Misuse.Error(
         "A table or cell was used before its state machine started. Use it in a handler.");
 
     /// <summary>Keeps the tables on disk. Call it before the first command or restore.</summary>
@@ -110,7 +110,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         if (!tracks || scope.Transaction?.Objects is not { } objects) return (TValue)Read(table, row).Value!;
         // Two threads could corrupt the identity map, and a change would be lost silently.
         if (table.IsTracked && !scope.IsRunning && scope.Entry is not null)
-            throw new InvalidOperationException($"\"{table.Name}\" was read on another thread than its handler's, as "
+            throw Misuse.Error($"\"{table.Name}\" was read on another thread than its handler's, as "
                 + "in Parallel.ForEach, where changes cannot be tracked. Read the rows first, with ToList().");
         var kept = objects.Find(table, row);
         if (kept.Value is null) objects.Set(kept = Read(table, row));
@@ -144,7 +144,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// </remarks>
     public TValue DecodeScanned<TValue>(StoredTable table, Row row, bool tracks) =>
         !tracks || scope.Transaction?.HasChanged(table, row) != true ? Decode<TValue>(table, row, tracks)
-        : throw new InvalidOperationException($"A scan of \"{table.Name}\" has reached a row that the command has "
+        : throw Misuse.Error($"A scan of \"{table.Name}\" has reached a row that the command has "
             + "changed since the scan began, so it is unclear which value is meant. For the old values, call ToList() "
             + "before the loop. For the new values, scan Keys, and read each row by its key. The row has the key "
             + $"{KeyText.Of(row.Key)}.");
@@ -208,11 +208,11 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public void RequireWriter(StoredTable table)
     {
         if (!scope.IsRunning)
-            throw new InvalidOperationException($"\"{table.Name}\" was written outside a command handler: in a query, "
+            throw Misuse.Error($"\"{table.Name}\" was written outside a command handler: in a query, "
                 + "a constructor, OnMessage, after an await, or on another thread, as in Parallel.ForEach. "
                 + "Nothing was changed. Propose a command that writes it, on its handler's own thread.");
         if (scope.Entry!.Value.Version < since)
-            throw new InvalidOperationException($"\"{table.Name}\" was written in version {scope.Entry.Value.Version}, "
+            throw Misuse.Error($"\"{table.Name}\" was written in version {scope.Entry.Value.Version}, "
                 + $"and the state is in tables since version {since}. Register this handler with since: {since}.");
         scope.Transaction?.Count(0);
     }
@@ -404,7 +404,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     void RequireStep(string name)
     {
         if (scope is not { IsRunning: true, IsUpgrade: true })
-            throw new InvalidOperationException($"\"{name}\" can be dropped or renamed only in a Version step, which "
+            throw Misuse.Error($"\"{name}\" can be dropped or renamed only in a Version step, which "
                 + "runs when all nodes have the build that expects it. Nothing was changed.");
     }
 }

@@ -89,6 +89,8 @@ internal sealed class CommandEvaluator(
             outcome = outcome
                 with { Error = UserErrors.Capture(error), MaySucceedLater = ProcessFaults.IsOutOfMemory(error) };
         RequireSoundNode(entry, outcome);
+        // The handler has not run, so its timer or message must not be consumed.
+        if (error is ServiceResolutionException) outcome = outcome with { MaySucceedLater = true };
         // The handler is not to blame for what happens from here on.
         start.Activity.Begin(MachineWork.Batch, 0);
         Writes.AddRange(actions.Staged);

@@ -98,7 +98,7 @@ internal sealed class TableRows
             hasFound = true;
             yield return row;
             if (_flushes != flushes)
-                throw new InvalidOperationException("An enumeration of a table on disk was continued after its handler "
+                throw Misuse.Error("An enumeration of a table on disk was continued after its handler "
                     + "had ended, and its rows are no longer kept. Finish it in the handler, or use Page.");
         }
 
