@@ -101,7 +101,8 @@ internal sealed class MachineDriver(NodeContext context)
         ? new RaftNodeException(RaftNodeFailure.MachineEnded, $"Node \"{context.Id}\" stops: its state machine "
             + (cause is null ? "ended by itself"
                 : $"cannot be created: {cause.GetBaseException().Message.TrimEnd('.')}")
-            + ". Its journals are kept." + (IsAboutScope(cause) ? $" {HandlerServices.ScopedInConstructor}" : ""), cause)
+            + ". Its journals are kept."
+            + (IsAboutScope(cause) ? $" {HandlerServices.ScopedInConstructor}" : ""), cause)
         : cause;
 
     // The container has no exception type for this. A host finds the simple cases earlier, but not indirect ones.
