@@ -109,7 +109,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
         if (!tracks || scope.Transaction?.Objects is not { } objects) return (TValue)Read(table, row).Value!;
         // Two threads could corrupt the identity map, and a change would be lost silently.
-        if (table.IsTracked && !scope.IsRunning && scope.Entry is not null)
+        if (table.IsTracked && !scope.IsRunning && !scope.Transaction.IsOnOwnThread)
             throw Misuse.Error($"\"{table.Name}\" was read on another thread than its handler's, as "
                 + "in Parallel.ForEach, where changes cannot be tracked. Read the rows first, with ToList().");
         var kept = objects.Find(table, row);
@@ -187,6 +187,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             objects.SetAt(i, tracked with { Row = row, IsVerbatim = true });
             Write(new StateWrite(Proto.WriteKind.Put, row) { Table = tracked.Table });
         }
+
+        transaction.Kept.FindCopies(transaction.Writes);
     }
 
     /// <returns>The removed row, or the default.</returns>

@@ -2,6 +2,7 @@ using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using AkkaRaft.Serialization;
 using AkkaRaft.Storage;
+using WriteKind = AkkaRaft.Serialization.Proto.WriteKind;
 
 namespace AkkaRaft.StateMachine;
 
@@ -25,7 +26,14 @@ internal sealed class KeptMembers
     ConditionalWeakTable<object, ExtraMembers?>? _decoded;
 
     // The rows with unknown members that the command has read or written. A hash does not keep the row in memory.
-    Dictionary<(StoredTable Table, UInt128 Key), RowHistory?>? _rows;
+    HashSet<(StoredTable Table, UInt128 Key)>? _rows;
+
+    // The kinds of unknown members that were read from each table, and those that rewritten rows have lost.
+    readonly HashSet<(StoredTable Table, ExtraMembers Kind)> _seen = [];
+    readonly HashSet<ExtraMembers> _lost = [];
+
+    // The types of the stored objects that the handler has created.
+    readonly HashSet<Type> _gained = [];
 
     /// <summary>False if unknown members are dropped.</summary>
     public bool IsEnabled { get; set; }
@@ -39,6 +47,9 @@ internal sealed class KeptMembers
     {
         _earlyValues.Clear();
         AtRisk.Clear();
+        _seen.Clear();
+        _lost.Clear();
+        _gained.Clear();
         (_earlyBytes, _decoded, _rows) = (0, null, null);
     }
 
@@ -47,7 +58,7 @@ internal sealed class KeptMembers
     {
         var read = codec.InspectRow(stored, table.ValueType!);
         if (!IsEnabled) return read;
-        if (read.Unknown is null && _rows?.ContainsKey(IdOf(table, row.Key)) != true)
+        if (read.Unknown is null && _rows?.Contains(IdOf(table, row.Key)) != true)
         {
             if (_decoded is not null) _decoded.TryAdd(read.Value, null);
             else if ((_earlyBytes += stored.Size) <= MaxEarlyBytes) _earlyValues.Add(read.Value);
@@ -57,13 +68,14 @@ internal sealed class KeptMembers
         _decoded ??= [];
         foreach (var value in _earlyValues) _decoded.TryAdd(value, null);
         _earlyValues.Clear();
-        (_rows ??= []).TryAdd(IdOf(table, row.Key), null);
+        (_rows ??= []).Add(IdOf(table, row.Key));
         List<DecodedObject> objects = [];
         read = codec.InspectObjects(stored, objects);
         foreach (var (value, extra) in objects)
         {
             if (value is ValueType) AtRisk.UnionWith(extra?.Members ?? []);
             else _decoded.Add(value, extra);
+            if (extra is not null) _seen.Add((table, KindOf(extra)));
         }
 
         return read;
@@ -77,13 +89,33 @@ internal sealed class KeptMembers
         object? old = null;
         // After a removal, the key begins a new row.
         if (table.Rows.Find(key) is not { Exists: true } row) _rows.Remove(id);
-        else if (_rows.ContainsKey(id) && table.ValueOf(row) is { } stored)
+        else if (_rows.Contains(id) && table.ValueOf(row) is { } stored)
             old = codec.InspectObjects(stored, replaced).Value;
         var inherited = old?.GetType() == value.GetType()
             ? replaced.Find(one => ReferenceEquals(one.Value, old)).Extra
             : null;
         return new Rewrite(this, id, value, inherited, replaced);
     }
+
+    /// <summary>
+    /// Call this after the last write. A command that has lost an object with unknown members, and has stored a new one
+    /// of that type in any row, may have stored a copy without them.
+    /// </summary>
+    public void FindCopies(List<StateWrite> writes)
+    {
+        if (_gained.Count == 0) return;
+        var shrunk = writes.Where(RemovesReadRow).Select(write => write.Table).ToHashSet();
+        foreach (var (table, kind) in _seen)
+        {
+            if (_gained.Contains(kind.Owner) && (_lost.Contains(kind) || shrunk.Contains(table)))
+                AtRisk.UnionWith(kind.Members);
+        }
+    }
+
+    bool RemovesReadRow(StateWrite write) => write.Kind == WriteKind.Clear
+        || (write.Kind == WriteKind.Remove && _rows!.Contains(IdOf(write.Table!, write.Key)));
+
+    static ExtraMembers KindOf(ExtraMembers extra) => extra with { Values = "", IsExtended = false };
 
     static (StoredTable, UInt128) IdOf(StoredTable table, ReadOnlySpan<byte> key) =>
         (table, XxHash128.HashToUInt128(key));
@@ -103,28 +135,23 @@ internal sealed class KeptMembers
                 // "with" makes another object, so the row's own members stay as they do in an UPDATE.
                 if (ReferenceEquals(value, root) && inherited is not null) extra = inherited;
                 else _gained.Add(value.GetType());
+                // It may also be a moved row that was not remembered, and then it must not inherit.
+                if (extra is not null && kept._earlyBytes > MaxEarlyBytes) kept.AtRisk.UnionWith(extra.Members);
             }
 
             if (extra is not null) Count(extra, 1);
             return extra;
         }
 
-        /// <summary>
-        /// Call this if the value is stored. A row that has lost an object with unknown members, and has gained one of
-        /// that type, may hold a copy without them. A command can do that in several writes of the row.
-        /// </summary>
+        /// <summary>Call this if the value is stored.</summary>
         public void Complete()
         {
-            if (!kept._rows!.TryGetValue(id, out var history) && _written.Count == 0) return;
-            kept._rows[id] = history ??= new RowHistory([], []);
-            history.Gained.UnionWith(_gained);
+            if (_written.Count > 0) kept._rows!.Add(id);
+            kept._gained.UnionWith(_gained);
             foreach (var (_, extra) in replaced)
             {
-                if (extra is not null && Count(extra, -1) < 0) history.Lost.Add(extra);
+                if (extra is not null && Count(extra, -1) < 0) kept._lost.Add(KindOf(extra));
             }
-
-            kept.AtRisk.UnionWith(
-                history.Lost.Where(lost => history.Gained.Contains(lost.Owner)).SelectMany(lost => lost.Members));
         }
 
         int Count(ExtraMembers extra, int change)
@@ -134,6 +161,4 @@ internal sealed class KeptMembers
             return _written[extra] = _written.GetValueOrDefault(extra) + change;
         }
     }
-
-    sealed record RowHistory(List<ExtraMembers> Lost, HashSet<Type> Gained);
 }

@@ -15,6 +15,8 @@ internal sealed class TransactionScope
 
     // The position of each written key in Writes.
     readonly Dictionary<RowKey, int> _written = [];
+    readonly Lock _reading = new();
+    int _thread = Environment.CurrentManagedThreadId;
     long _bytes;
     bool _hasRemoved;
 
@@ -49,8 +51,11 @@ internal sealed class TransactionScope
         Writes.Clear();
     }
 
+    public bool IsOnOwnThread => _thread == Environment.CurrentManagedThreadId;
+
     public void Reset()
     {
+        _thread = Environment.CurrentManagedThreadId;
         ForgetWrites();
         Objects.Clear();
         Unknown.Clear();
@@ -66,8 +71,11 @@ internal sealed class TransactionScope
     }
 
     /// <summary>Decodes a row, and notes its unknown members.</summary>
-    public DecodedPayload Read(IPayloadCodec codec, StoredTable table, Row row, Payload stored) =>
-        Noted(Kept.Read(codec, table, row, stored));
+    public DecodedPayload Read(IPayloadCodec codec, StoredTable table, Row row, Payload stored)
+    {
+        // A handler may read immutable rows in parallel.
+        lock (_reading) return Noted(Kept.Read(codec, table, row, stored));
+    }
 
     /// <summary>Whether a scan cannot give this row, because the transaction has put another value there.</summary>
     /// <remarks>Writing a tracked object back changes nothing for a handler, so it must not fail a scan.</remarks>

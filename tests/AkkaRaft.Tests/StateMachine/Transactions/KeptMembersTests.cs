@@ -126,6 +126,29 @@ public sealed class KeptMembersTests : CodecTest
     }
 
     [Fact]
+    public void A_copy_that_moves_to_another_row_fails_the_command_and_the_object_itself_does_not()
+    {
+        _old.Fail(() => _ = Rows.Remove(1, out var row) && _old.Tracked.TryAdd(row with { Id = 2 }))
+            .ShouldContain("\"Nick\"");
+        _old.Fail(() =>
+        {
+            Rows[2] = new Person(2, 0, [_old.Tracked[1].Places[0] with { Street = "b" }], null);
+            _old.Tracked[1].Places.RemoveAt(0);
+        }).ShouldContain("\"Zip\"");
+
+        _old.Run(() => _ = Rows.Remove(1, out var row) && Rows.TryAdd(2, row));
+        Redeployed.Untracked[2].Nick.ShouldNotBeNull();
+    }
+
+    [Fact]
+    public void A_moved_row_does_not_inherit_after_many_bytes_were_read()
+    {
+        _old.Run(() => Rows[2] = new Person(2, 0, [new Place(new string('x', 2 << 20))], null));
+
+        _old.Fail(() => (Rows[1], _) = (Rows[2], Rows[1])).ShouldContain("\"Nick\"");
+    }
+
+    [Fact]
     public void A_struct_with_a_new_member_fails_a_command_that_writes()
     {
         _new.Run(() => _new.Tracked.Add(new NewPerson(2, 0, [], new NewSize(1, 2))));
