@@ -20,8 +20,9 @@ public sealed class UnreadableRowHealthTests
 
         await bans.Propose(new Toggle("192.0.2.1"), TimeSpan.FromMinutes(1));
 
+        await Should.ThrowAsync<CommandFailedException>(bans.Propose(new Toggle("192.0.2.2"), TimeSpan.FromMinutes(1)));
         (await Becomes("state", HealthStatus.Degraded)).Entries.Values.Single().Description.ShouldNotBeNull()
-            .ShouldContain("In \"bans\", at key \"192.0.2.1\": Not an address.");
+            .ShouldContain("In \"bans\", at key \"192.0.2.1\": No address.");
         await Becomes("ready", HealthStatus.Healthy);
         await bans.Propose(new Toggle("192.0.2.1"), TimeSpan.FromMinutes(1));
         await Becomes("state", HealthStatus.Healthy);
@@ -45,10 +46,14 @@ public sealed class UnreadableRowHealthTests
         }
     }
 
+    /// <summary>Reads only once, for the check when the first key is written.</summary>
     sealed class OneWayConverter : IPayloadConverter<IPAddress, string>
     {
+        int _reads;
+
         public string ToStored(IPAddress value) => value.ToString();
 
-        public IPAddress FromStored(string stored) => throw new FormatException("Not an address.");
+        public IPAddress FromStored(string stored) =>
+            Interlocked.Increment(ref _reads) == 1 ? IPAddress.Parse(stored) : throw new FormatException("No address.");
     }
 }

@@ -42,6 +42,25 @@ public sealed class HandlerMarkerTests
         marker.LastCrash.ShouldBeNull();
     }
 
+    [Fact]
+    public void Two_crashes_in_a_row_while_rows_are_decoded_end_the_audit_for_that_build()
+    {
+        var path = Path.GetTempFileName();
+
+        bool[] fatal = [Run(1, true), Run(1, false), Run(1, true), Run(1, true), Run(1, false), Run(1, false)];
+
+        fatal.ShouldBe([false, false, false, false, true, true]);
+        Run(2, false).ShouldBeFalse();
+        File.Delete(path);
+
+        bool Run(long build, bool endsInAudit)
+        {
+            using var marker = new AkkaRaft.StateMachine.HandlerMarker(path, build) { IsKept = true };
+            if (endsInAudit) marker.WriteAudit(isDecoding: true);
+            return marker.IsAuditFatal;
+        }
+    }
+
     public sealed record Overflow(string Marker, string Copy) : IRaftCommand<bool>;
 
     public sealed class Crashing : RaftStateMachine

@@ -14,7 +14,8 @@ namespace AkkaRaft.StateMachine;
 /// process ended (8); the last handler's type name (1008); its timer's name (256); the build (8); the running work, if
 /// it is among the deaths already (8); the deaths, each a run (8) and its description (376); the details of each death
 /// and then of the running work: its command type (8), the applied index (8), and whether it has stalled (8). A file of
-/// release 0.4 ends before the details. Texts are UTF-8, and zero-terminated.
+/// release 0.4 ends before the details. Texts are UTF-8, and zero-terminated. Last comes the number of processes in a
+/// row that will have ended in a <see cref="RowAudit"/> if this one ends now (8).
 /// </remarks>
 internal sealed class HandlerMarker : IDisposable
 {
@@ -28,11 +29,14 @@ internal sealed class HandlerMarker : IDisposable
     const int DetailsAt = DeathsAt + (HandlerDeath.MaxPerNode * DeathSize);
     const int DetailSize = 24;
     const int RunningDetailsAt = DetailsAt + (HandlerDeath.MaxPerNode * DetailSize);
-    const int Size = RunningDetailsAt + DetailSize;
+    const int AuditAt = RunningDetailsAt + DetailSize;
+    const int Size = AuditAt + sizeof(long);
+    const int MaxAuditCrashes = 2;
 
     readonly ConcurrentDictionary<object, byte[]> _names = [];
     readonly string _path;
     readonly MemoryMappedViewAccessor _view;
+    readonly long _auditCrashes;
     object? _named;
     string? _timer;
 
@@ -60,12 +64,14 @@ internal sealed class HandlerMarker : IDisposable
             && running != BitConverter.ToInt64(page, CountedAt))
             deaths.Add(DeathOf(number, handler, page.AsSpan(RunningDetailsAt)));
         Deaths = build == BitConverter.ToInt64(page, BuildAt) ? [.. deaths.TakeLast(HandlerDeath.MaxPerNode)] : [];
+        _auditCrashes = build == BitConverter.ToInt64(page, BuildAt) ? BitConverter.ToInt64(page, AuditAt) : 0;
 
         // Writing the pages allocates their blocks. A store into a sparse page on a full disk would kill the process.
         Array.Clear(page);
         BitConverter.TryWriteBytes(page.AsSpan(PreviousAt), running);
         BitConverter.TryWriteBytes(page.AsSpan(BuildAt), build);
         BytesOf(Deaths).CopyTo(page, DeathsAt);
+        if (IsAuditFatal) BitConverter.TryWriteBytes(page.AsSpan(AuditAt), _auditCrashes);
         file.Position = 0;
         file.Write(page);
         using var mapped = MemoryMappedFile.CreateFromFile(file, null, 0, MemoryMappedFileAccess.ReadWrite,
@@ -89,6 +95,22 @@ internal sealed class HandlerMarker : IDisposable
 
     /// <summary>Whether the node stops because of the running work, which the next start must then find.</summary>
     public bool IsKept { get; set; }
+
+    /// <summary>Whether decoding rows ends this build's processes. Once may have been a kill from outside.</summary>
+    public bool IsAuditFatal => _auditCrashes >= MaxAuditCrashes;
+
+    /// <summary>Records whether the audit's thread is decoding rows.</summary>
+    public void WriteAudit(bool isDecoding)
+    {
+        try
+        {
+            _view.Write(AuditAt, isDecoding ? _auditCrashes + 1 : 0);
+        }
+        catch (ObjectDisposedException)
+        {
+            // A node that stops does not wait for its audit.
+        }
+    }
 
     public void Write(MachineWork work, long number, object? type, string? timer = null)
     {

@@ -11,9 +11,12 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     /// <param name="value">What the handler stores.</param>
     public Row RowOf(StoredTable table, ReadOnlySpan<byte> key, object? value)
     {
+        // A faulty converter must fail this command, and not every node that later reads the key.
+        if (table.KeyType is { UsesConverter: true } keys) keys.Decode(key);
         if (value is not null) return Accept(table, key, value, Encode(table, key, value, allowance: 0));
         return !table.IsTracked ? table.RowOf(key, null) : throw new ArgumentNullException(nameof(value),
-            $"Null cannot be stored in \"{table.Name}\", which takes its keys from its values. Remove the row instead.");
+            $"Null cannot be stored in \"{table.Name}\", which takes its keys from its values. Remove the row "
+            + "instead.");
     }
 
     /// <summary>The new row of a tracked object, or the default if it is unchanged.</summary>

@@ -23,6 +23,14 @@ internal sealed class UnreadableRows(NodeContext context, ActiveNode node, Machi
     public void OnTick()
     {
         if (!_isOn) return;
+        if (context.Options.Marker is { IsAuditFatal: true })
+        {
+            Problem = "two of its processes in a row ended while they decoded stored rows, so it no longer checks its "
+                + "rows. A constructor or converter probably overflows the stack, which the output of those processes "
+                + "shows. No data is lost. Deploy a build that fixes it.";
+            return;
+        }
+
         // A machine that was replaced may never end its round.
         if (!context.Children.Machine.Equals(_audited)) (_audit, _audited) = (null, context.Children.Machine);
         if (_audit is { IsRunning: true }) return;
@@ -31,7 +39,7 @@ internal sealed class UnreadableRows(NodeContext context, ActiveNode node, Machi
         if (context.Now.Monotonic - _lastRound.Time < pause
             || (_audit is { IsComplete: true } && _lastRound.Applied == node.State.Applied)) return;
         _lastRound = (context.Now.Monotonic, node.State.Applied);
-        (_audit ??= new RowAudit(context.Options.Codec)).IsRunning = true;
+        (_audit ??= new RowAudit(context.Options.Codec, context.Options.Marker)).IsRunning = true;
         context.Children.Machine.Tell(new AuditRows(_audit), context.Self);
     }
 }

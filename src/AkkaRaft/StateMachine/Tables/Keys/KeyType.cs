@@ -68,6 +68,8 @@ internal sealed class KeyType
     /// <summary>Whether the whole key is stored as one string or <c>byte[]</c>.</summary>
     public bool IsSequence => _converted?.To.IsSequence ?? (_type == typeof(string) || _type == typeof(byte[]));
 
+    public bool UsesConverter { get; private set; }
+
     bool IsUsable { get; set; }
 
     bool IsRecord => _type.GetMethod("PrintMembers", BindingFlags.Instance | BindingFlags.NonPublic) is not null
@@ -81,6 +83,7 @@ internal sealed class KeyType
     {
         (_converters, _shape) = (converters, null);
         if (IsUsable) return this;
+        UsesConverter = true;
         if (converters.IsRegistered(_type) && converters.Find(_type) is { } converter)
         {
             var stored = new KeyType(converter.Stored, _depth + 1).Bind(converters);

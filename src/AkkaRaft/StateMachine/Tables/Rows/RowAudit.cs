@@ -17,7 +17,7 @@ internal sealed record AuditRows(RowAudit Audit) : INoSerializationVerificationN
 /// collects the bytes of a round, and a pool thread decodes them. The node begins a round only when the last one has
 /// ended, so one thread at a time uses this object.
 /// </remarks>
-internal sealed class RowAudit(IPayloadCodec codec) : IThreadPoolWorkItem
+internal sealed class RowAudit(IPayloadCodec codec, HandlerMarker? marker) : IThreadPoolWorkItem
 {
     /// <summary>The size of a round. It is exceeded if single rows are larger.</summary>
     public const int RoundBytes = 256 * 1024;
@@ -52,6 +52,7 @@ internal sealed class RowAudit(IPayloadCodec codec) : IThreadPoolWorkItem
     [SuppressMessage("Design", "CA1031", Justification = "On a pool thread, an exception would end the process.")]
     public void Execute()
     {
+        marker?.WriteAudit(isDecoding: true);
         try
         {
             Decode();
@@ -62,6 +63,7 @@ internal sealed class RowAudit(IPayloadCodec codec) : IThreadPoolWorkItem
             _tables.Clear();
         }
 
+        marker?.WriteAudit(isDecoding: false);
         IsRunning = false;
     }
 
