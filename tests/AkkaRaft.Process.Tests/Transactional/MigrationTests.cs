@@ -110,7 +110,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : ClusterTest(outpu
     {
         MemberView[] before = [.. _acknowledged];
         await Eventually.Holds("new visits",
-            () => load.IsCompleted || before.Zip(_acknowledged).All(one => one.Second.Visits >= one.First.Visits + 5));
+            () => load.IsCompleted || before.Zip(_acknowledged, (then, now) => now.Visits - then.Visits).Min() >= 5);
         if (load.IsCompleted) await load;
     }
 }
