@@ -89,7 +89,7 @@ internal sealed class RowTree
     /// <summary>A copy in constant time. Neither tree sees the other's later writes.</summary>
     public RowTree Fork()
     {
-        _owner = new object();
+        Freeze();
         return new RowTree { _root = _root, Count = Count, Bytes = Bytes };
     }
 
