@@ -92,6 +92,7 @@ internal sealed class UnreadableDataSearch(MachineDefinition machine, Replicated
     // A member that was renamed by mistake causes no error: it just seems to have its default value.
     static string? WhyIncomplete(IReadOnlyList<UnknownMember>? unknown) => unknown is [var (type, name), ..]
         ? $"The stored {type} has the member \"{name}\", which this build lacks. If it was renamed, mark the new "
-            + $"member with [Formerly(\"{name}\")]. If it was removed, mark the type with [Removed(\"{name}\")]."
+            + $"member with [Formerly(\"{name}\")]. If it was removed, mark the type with [Removed(\"{name}\")]. If "
+            + "a newer build has written it, ignore this item: commands keep such members of rows."
         : null;
 }

@@ -36,7 +36,7 @@ internal sealed class NodeFeatures
         Quiescence = new QuiescenceDriver(context, node, peers);
         Transfers = new TransferRequests(context, node, hints);
         var handover = new BuildHandover(context, node, agreement, Transfers, types);
-        var migration = new LeaderMigration(context, node, agreement, proposals, Transfers,
+        var migration = new LeaderMigration(context, node, agreement, waiting, Transfers,
             new MigrationGate(context, node, agreement, fatal, types.Machine));
         var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration);
         Resync = new Resync(context, node, peers, hints, retained);

@@ -25,6 +25,8 @@ internal sealed class WaitingProposals(long maxBytes)
 
     public int Count => _openings.Count + _own.Count + _ofClients.Count;
 
+    public bool HasAgreement => _agreements > 0;
+
     public void Add(Proposal proposal, IProposer? proposer)
     {
         var (id, size) = (proposal.ProposalId, proposal.Command?.Size ?? 0);

@@ -61,6 +61,22 @@ public sealed class FailedMigrationTests
         group.Status().Machine.Trouble.ShouldBeNull();
     }
 
+    [Fact]
+    public void A_leader_that_stops_for_a_rollback_does_not_start_the_migration_on_its_successor()
+    {
+        using var group = new Deployment(shelf => shelf.Values.Add("a", 2));
+        group.Deploy();
+        group.Send(new Delete("a"));
+        var stopping = group.Leader;
+
+        // As a host does, some time before it stops the node.
+        group.Cluster.World.Kernel.RunAs(stopping.Host!, () => stopping.Group!.TransferBeforeStop());
+        group.Cluster.RunFor(3.Seconds());
+
+        group.Leader.ShouldNotBe(stopping);
+        group.Versions.ShouldBe([1, 1, 1]);
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public void A_step_that_hangs_blocks_only_one_member(bool isDeposed)
     {

@@ -365,8 +365,6 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             var stored = table.ValueOf(row);
             var value = Decode(stored, Codec, type);
             TryConvert(ref value, stored, type, Codec);
-            if (state.IsTransactional && IsSerialized(stored) && Codec.InspectRow(stored, type).Unknown is { } members)
-                RestoredGap ??= BuildGap.Of(members);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or InvalidCastException)
         {

@@ -12,10 +12,10 @@ namespace AkkaRaft.StateMachine;
 internal static class HandlerRunId
 {
     /// <summary>The pending <c>Version</c> steps of this build.</summary>
-    public const long Migration = 1;
+    public const long Migration = (1L << 55) - 1;
 
     /// <summary>Their trial on empty tables (<see cref="StateMachine.RenameTrial"/>).</summary>
-    public const long RenameTrial = 3;
+    public const long RenameTrial = Migration - 2;
 
     public static long Of(Proposal proposal) => proposal switch
     {

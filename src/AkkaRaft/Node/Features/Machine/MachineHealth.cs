@@ -83,9 +83,9 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
         // A replay that has failed before will probably fail again. If its node passed for healthy meanwhile, it would
         // take the leadership after every replay, and hold all output as soon as it got to that command.
         var condition = Condition;
-        // A machine in the steps of a migration may never return, so a successor must not begin them too.
+        // A migration begins only while all members announce that they are healthy.
         var announced = condition == RaftMachineCondition.Healthy
-            && (deterministic.RepeatsReplay || migration.IsEvaluating)
+            && (deterministic.RepeatsReplay || migration.BlocksOtherLeaders)
             ? RaftMachineCondition.Stalled
             : condition;
         if (announced != node.State.Machine)

@@ -36,7 +36,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
 
     public void AfterMessage()
     {
-        if (waiting.Count == 0 || _isEvaluating || migration.IsUnderWay || !MayEvaluate()) return;
+        if (waiting.Count == 0 || _isEvaluating || migration.BlocksBatches || !MayEvaluate()) return;
         node.Step(PrepareBatch.Instance);
         var state = node.State;
         // The step may have ended the leadership, or appended an entry.

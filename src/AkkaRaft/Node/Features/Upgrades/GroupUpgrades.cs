@@ -65,6 +65,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         foreach (var member in agreement.Unannounced(state.Configuration))
             peers.RequestHandshake(member, context.Now.Monotonic, context.Self);
         if (!Agrees || transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
+        if (migration.IsUnderWay) return;
         var gained = agreement.ToPropose(state.Configuration, state.Term, MaxVersion);
         // The first agreement must list the commands, because from then on the group accepts no others.
         if ((gained ?? agreement.Agreed) is not null) gained = _keys.AddTo(gained, state);

@@ -10,14 +10,14 @@ namespace AkkaRaft.Node;
 /// </summary>
 /// <remarks>
 /// The writes are valid only for the state that the steps saw. That state has the leader's whole log, no batch is
-/// evaluated while <see cref="IsUnderWay"/>, and an attempt ends with its leadership. So no other transaction comes
+/// evaluated during an attempt, and an attempt ends with its leadership. So no other transaction can come
 /// between the steps and their agreement, and by log matching (Raft 5.3) that holds in every log with this agreement.
 /// The agreement finds only the pieces of its own attempt, because each leader's first entry discards earlier ones, and
 /// so does a leader that abandons an attempt. Without the agreement, the pieces change nothing that a handler can see,
 /// and the old build can still start.
 /// </remarks>
 internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agreement agreement,
-    ProposalQueue proposals, TransferRequests transfers, MigrationGate gate) : INodeFeature
+    WaitingProposals waiting, TransferRequests transfers, MigrationGate gate) : INodeFeature
 {
     /// <summary>The most bytes of pieces that are appended and not yet applied, so that followers keep up.</summary>
     const int WindowBytes = 4 * 1024 * 1024;
@@ -26,11 +26,24 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     IActorRef? _evaluator;
     bool _isAboutToBegin;
 
-    /// <summary>Whether requests and other proposals must wait.</summary>
+    /// <summary>Whether requests and further agreements must wait.</summary>
     public bool IsUnderWay => _isAboutToBegin || _attempt is not null;
 
+    /// <summary>
+    /// Whether no batch may be evaluated. An agreement that is proposed already goes first, because its record of keys
+    /// describes the tables as they are before the steps.
+    /// </summary>
+    public bool BlocksBatches => _attempt is not null || (_isAboutToBegin && !waiting.HasAgreement);
+
     /// <summary>Whether this node's machine is running the steps, perhaps for a leadership that has ended.</summary>
-    public bool IsEvaluating => _evaluator?.Equals(context.Children.Machine) == true;
+    bool IsEvaluating => _evaluator?.Equals(context.Children.Machine) == true;
+
+    /// <summary>
+    /// Whether no other leader may begin an attempt because of this node: its machine may never return from the steps,
+    /// or it has handed over in order to stop, and may come back with the old build.
+    /// </summary>
+    public bool BlocksOtherLeaders => IsEvaluating || (transfers.HasTransferredToStop && agreement.IsTransactional
+        && agreement.Mine.Version > agreement.Version);
 
     /// <inheritdoc cref="MigrationGate.Problem" />
     public string? Problem => _attempt is null ? gate.Problem : null;
@@ -76,7 +89,7 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     {
         var verdict = gate.Judge();
         _isAboutToBegin = verdict != MigrationVerdict.NotNow;
-        if (verdict != MigrationVerdict.Due || IsEvaluating || !proposals.MayPropose || transfers.HoldsRequests
+        if (verdict != MigrationVerdict.Due || IsEvaluating || waiting.HasAgreement || transfers.HoldsRequests
             || node.State.Leadership is not { Evaluating: null } || node.State.Applied < node.State.Log.Last.Index)
             return;
 
