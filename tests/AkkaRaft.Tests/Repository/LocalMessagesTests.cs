@@ -58,6 +58,7 @@ public sealed class LocalMessagesTests
         "SessionResult", "SnapshotDirectory", "SnapshotOptions", "SnapshotSlot", "StoredRow", "TableFlush",
         "TableImage", "TableVersion", "TermChanged", "TimerView", "VoteCopy",
         "BuildGap", "EvaluationRules", "FailedEvaluation", "IdempotencyLimits", "RepeatedCommand",
-        "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint",
+        "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint", "FailedStep", "TableRename",
+        "ServiceParameter",
     ];
 }
