@@ -43,7 +43,8 @@ internal sealed class UnreadableDataSearch(MachineDefinition machine, Replicated
     }
 
     // The names of the library's own tables begin with a tilde.
-    string? WhyUnusable(StoredTable table) => table is { ValueType: null, Rows.Count: > 0, Name: not ['~', ..] }
+    string? WhyUnusable(StoredTable table) =>
+        table is { ValueType: null, Rows.Count: > 0 } && !StoredTable.IsHidden(table.Name)
         ? "It has rows, but this build does not declare it. Declare it, or call RenameTable or DropTable in a Version "
             + "step."
         : machine.Tables!.Keys.ConflictOf(table);

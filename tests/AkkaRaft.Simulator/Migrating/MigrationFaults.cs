@@ -61,16 +61,16 @@ internal sealed class MigrationFaults : ISimulatedApplication
         if (_random.Chance(0.4)) leader.HangInSteps(_random.Between(TimeSpan.Zero, 3 * Timeout));
 
         var (other, delay) = (_random.Between(1, _cluster.Nodes), _random.Between(TimeSpan.Zero, 20.Milliseconds()));
-        var mended = delay + _random.Between(50.Milliseconds(), 1500.Milliseconds());
+        var recoveredAt = delay + _random.Between(50.Milliseconds(), 1500.Milliseconds());
         switch (_random.Between(0, 5))
         {
             case 0 or 1:
                 Later(TimeSpan.Zero, () => _cluster.CrashAfter(leader.Number, _random.Between(1, 25)));
-                Later(mended, () => _cluster.Restart(leader.Number));
+                Later(recoveredAt, () => _cluster.Restart(leader.Number));
                 break;
             case 2:
                 Later(delay, () => _cluster.RollBack(other));
-                Later(mended, () => _cluster.Upgrade(other));
+                Later(recoveredAt, () => _cluster.Upgrade(other));
                 break;
             case 3:
                 Later(TimeSpan.Zero, () => _cluster.TransferLeadership());

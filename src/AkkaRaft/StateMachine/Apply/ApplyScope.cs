@@ -17,6 +17,9 @@ internal sealed class ApplyScope
 
     public bool IsUpgrade { get; private set; }
 
+    /// <summary>During an upgrade, the version whose step is running.</summary>
+    public int Step { get; set; }
+
     /// <summary>Whether the caller is the handler, and not a task that an earlier one has left behind.</summary>
     public bool IsRunning => _running == this;
 

@@ -21,9 +21,6 @@ internal sealed class MigrationWrites(int entryBytes)
     /// <summary>All calls of <c>RenameTable</c>, also those that found no rows to move.</summary>
     public List<TableRename> Renames { get; } = [];
 
-    /// <summary>The version whose step is running.</summary>
-    public int Version { get; set; }
-
     /// <summary>Call it before the table is dropped.</summary>
     public void AddDrop(string name) => Add(Proto.WriteKind.Drop, name, []);
 
@@ -32,7 +29,7 @@ internal sealed class MigrationWrites(int entryBytes)
         new Proto.WriteTarget { Name = to.Name, KeyShape = to.KeyShape }.ToByteArray());
 
     /// <summary>Serializes the writes to tables since the last call, and then these.</summary>
-    public void Add(IEnumerable<StateWrite> others)
+    public void Flush(params IEnumerable<StateWrite> others)
     {
         var bytes = 0L;
         foreach (var write in Transaction.Writes.Concat(others))
@@ -54,7 +51,7 @@ internal sealed class MigrationWrites(int entryBytes)
     // A row refers to its serializer by a number, and dropping or renaming a table renumbers those. So earlier writes
     // are serialized now, and later ones begin a new chunk, which a replica reads only after it has applied this one.
     void Add(Proto.WriteKind kind, string table, byte[] value) =>
-        Add([new StateWrite(kind, Row.Of(Encoding.UTF8.GetBytes(table), Row.NoValue, value))]);
+        Flush(new StateWrite(kind, Row.Of(Encoding.UTF8.GetBytes(table), Row.NoValue, value)));
 
     void EndChunk()
     {

@@ -70,7 +70,8 @@ internal sealed class PendingRenames(MachineDefinition machine, ReplicatedState 
         }
     }
 
-    static bool IsEmpty(StoredTable table) => table is { Keys: not null, Rows.Count: 0, Name: not ['~', ..] };
+    static bool IsEmpty(StoredTable table) =>
+        table is { Keys: not null, Rows.Count: 0 } && !StoredTable.IsHidden(table.Name);
 
     string? WhyNoTarget(string source, StoredTable target) => target.Keys!.WhyNot(Tables.Schema.StoredKeysOf(source));
 

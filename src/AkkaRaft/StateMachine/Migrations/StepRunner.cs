@@ -43,15 +43,13 @@ internal sealed class StepRunner(
     [SuppressMessage("Design", "CA1031", Justification = "What a step throws is the outcome of its migration.")]
     FailedStep? Run(AgreementEntry entry, int from, PendingRenames? renames = null)
     {
-        var version = state.Version;
         if (scope.Transaction is not null) machine.Tables!.FindMutableValues();
         scope.Begin(entry, state);
         try
         {
             foreach (var (number, step) in machine.Versions.StepsBetween(from, state.Version))
             {
-                version = number;
-                scope.Migration?.Version = number;
+                scope.Step = number;
                 using var aliases = renames?.UseThoseAfter(number);
                 step();
                 if (scope.Transaction is not null) machine.Tables!.StoreChanges();
@@ -59,15 +57,15 @@ internal sealed class StepRunner(
                 if ((scope.Fault ?? scope.Transaction?.Unreadable ?? scope.TornWrite ?? machine.Tables?.Disk?.Fault)
                     is { } fault) throw fault;
                 // While the tables have the names under which they were written.
-                scope.Migration?.Add([]);
+                scope.Migration?.Flush();
             }
 
-            scope.Migration?.Add(actions.Staged);
+            scope.Migration?.Flush(actions.Staged);
             return null;
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
-            return new FailedStep(version, UserErrors.Capture(cause));
+            return new FailedStep(scope.Step, UserErrors.Capture(cause));
         }
         finally
         {

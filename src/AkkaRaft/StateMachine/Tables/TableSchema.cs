@@ -9,7 +9,7 @@ internal sealed class TableSchema(SortedDictionary<string, StoredTable> tables, 
     /// </summary>
     public IEnumerable<string> Undeclared => tables.Values.Where(table => table.Rows.Count > 0)
         .Select(table => table.Name).Union((state.Agreed ?? Capabilities.None).TableKeys.Keys)
-        .Where(name => Find(name)?.Keys is null && !name.StartsWith('~'));
+        .Where(name => Find(name)?.Keys is null && !StoredTable.IsHidden(name));
 
     public StoredTable? Find(string name) => tables.GetValueOrDefault(name);
 

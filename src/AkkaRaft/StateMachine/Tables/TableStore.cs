@@ -229,7 +229,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public void Rename(string from, string to)
     {
         RequireStep(from);
-        scope.Migration?.Renames.Add(new TableRename(scope.Migration.Version, from, to));
+        scope.Migration?.Renames.Add(new TableRename(scope.Step, from, to));
         if (Schema.TargetOfRename(from, to) is not { } target)
         {
             Drop(from);

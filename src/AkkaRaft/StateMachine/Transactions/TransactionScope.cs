@@ -19,6 +19,7 @@ internal sealed class TransactionScope
     int _thread = Environment.CurrentManagedThreadId;
     long _bytes;
     bool _hasRemoved;
+    bool _hasForgottenWrites;
 
     /// <summary>
     /// Whether it runs <c>Version</c> steps. They have no size limits, get a new object from each read of an untracked
@@ -47,6 +48,7 @@ internal sealed class TransactionScope
     /// <summary>Empties <see cref="Writes"/>. The objects stay tracked.</summary>
     public void ForgetWrites()
     {
+        _hasForgottenWrites |= IsMigration && Writes.Count > 0;
         RowKey.Clear(_written);
         Writes.Clear();
     }
@@ -80,9 +82,8 @@ internal sealed class TransactionScope
     /// <summary>Whether a scan cannot give this row, because the transaction has put another value there.</summary>
     /// <remarks>Writing a tracked object back changes nothing for a handler, so it must not fail a scan.</remarks>
     public bool HasChanged(StoredTable table, Row row) =>
-        _written.Count > 0 && (!IsMigration || table.IsTracked)
-        && _written.TryGetValue(new RowKey(table.Rows, row), out var at)
-        && !Writes[at].Row.Bytes.AsSpan().SequenceEqual(row.Bytes)
+        (!IsMigration || table.IsTracked) && LastWritten(table, row) is { Exists: true } written
+        && !written.Bytes.AsSpan().SequenceEqual(row.Bytes)
         && !(table.IsTracked && Objects.Find(table, row).IsOriginal);
 
     /// <summary>Whether the object's row is gone. A cell's initial value has no row, and is never gone.</summary>
@@ -120,6 +121,10 @@ internal sealed class TransactionScope
             + ", the limit of a transaction. Split it into several commands, or let it do a part and set a timer for "
             + "the rest. Clear() counts as one small write, and a Version step has no limit.");
     }
+
+    Row LastWritten(StoredTable table, Row row) =>
+        _written.Count > 0 && _written.TryGetValue(new RowKey(table.Rows, row), out var at) ? Writes[at].Row
+        : _hasForgottenWrites ? table.Rows.Find(row.Key) : default;
 
     DecodedPayload Noted(DecodedPayload decoded)
     {

@@ -29,7 +29,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     /// The steps of the versions that are agreed here run on each node. That ends with the switch to transactions:
     /// later versions belong to <see cref="LeaderMigration"/>.
     /// </summary>
-    int MaxVersion => agreement.IsTransactional || proposals.Evaluates ? agreement.Version
+    int MaxVersion => agreement.IsTransactional ? agreement.Version
         : Math.Max(agreement.Version, agreement.TransactionsSince ?? int.MaxValue);
 
     public void Start()
@@ -66,7 +66,8 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
             peers.RequestHandshake(member, context.Now.Monotonic, context.Self);
         if (!Agrees || transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
         if (migration.IsUnderWay) return;
-        var gained = agreement.ToPropose(state.Configuration, state.Term, MaxVersion);
+        var gained = agreement.ToPropose(state.Configuration, state.Term,
+            proposals.Evaluates ? agreement.Version : MaxVersion);
         // The first agreement must list the commands, because from then on the group accepts no others.
         if ((gained ?? agreement.Agreed) is not null) gained = _keys.AddTo(gained, state);
         if (gained is null) return;
@@ -91,7 +92,8 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
             if (whyNot is null && Agrees && AwaitsFormat)
                 whyNot = $"The group does not take commands of type {type} yet: {FormatSwitch.HeldUp(node.State)
                     ?? "it is switching to a newer format"}. This one was definitely not applied. Try again.";
-            if (whyNot is null && agreement.VersionOf(type) > Math.Max(agreement.Version, SwitchVersion))
+            // Up to that version, a command may follow its agreement into the queue, because that one cannot fail.
+            if (whyNot is null && agreement.VersionOf(type) > MaxVersion)
                 whyNot = $"The group does not take commands of type {type} yet: {migration.HeldUp
                     ?? "it is about to migrate"}. This one was definitely not applied.";
             if (whyNot is not null) return (null, whyNot);
@@ -128,9 +130,6 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
                 : agreement.WhyNotThisOne(type, members, unreadable));
         }
     }
-
-    // A command of this version may follow its agreement into the queue, because that agreement cannot fail.
-    int SwitchVersion => agreement.IsTransactional ? 0 : agreement.TransactionsSince ?? int.MaxValue;
 
     int Largest =>
         node.State.LastMoment.Format < Formats.Tables ? context.Settings.MaxCommandSize

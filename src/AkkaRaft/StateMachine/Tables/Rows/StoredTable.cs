@@ -47,6 +47,9 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <summary>Set while its rows may be under another name (<see cref="PendingRenames"/>).</summary>
     public string? WhyUnusable { get; set; }
 
+    /// <summary>Whether the name is that of a table which the library keeps for itself.</summary>
+    public static bool IsHidden(string name) => name.StartsWith('~');
+
     public Row RowOf(ReadOnlySpan<byte> key, Payload? value) => value is null ? Row.Of(key, Row.NoValue, [])
         : RowOf(key, ValueForm.Of(value), value.Bytes.Span);
 
