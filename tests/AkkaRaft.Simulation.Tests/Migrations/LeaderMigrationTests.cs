@@ -60,7 +60,8 @@ public sealed class LeaderMigrationTests
     [Fact]
     public void The_leaders_own_entries_wait_for_the_agreement_too()
     {
-        using var group = new Deployment(Doubling, settings: SmallWindow);
+        // With a small window, backpressure alone would hold the entry back.
+        using var group = new Deployment(shelf => shelf.Fill(100));
         group.DeployUntilPieces();
         Task? order = null;
 
