@@ -27,6 +27,9 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     DateTimeOffset _start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
     ulong _origin = 1;
 
+    // Each new machine verifies its indexes, as a new leader does. Negative, to differ from the terms in a backup.
+    long _leadership = -1;
+
     /// <summary>Starts a machine with an empty state.</summary>
     /// <param name="make">Makes the machine; null for its constructor without parameters.</param>
     /// <param name="version">The <c>Version</c> that the group runs; null for the machine's newest.</param>
@@ -133,13 +136,17 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     {
         ArgumentNullException.ThrowIfNull(query);
         var copy = _codec.Decode(Encode(isCommand: false, query));
-        var answer = _hosted.Serve(replica => replica.Queries.Answer(new RunQuery(0, copy)));
+        var answer = _hosted.Serve(replica => _hosted.Started.LongQueries.Contains(copy.GetType())
+            ? replica.Queries.Answer(new RunQuery(0, copy), replica.Queries.Freeze())
+            : replica.Queries.Answer(new RunQuery(0, copy)));
         if (answer.Error is not { } error) return Decode(answer.Value, error: null, answer.Index, isQuery: true);
         throw !answer.IsRefusal ? new QueryFailedException(error) : RequestRefusedException.Received(
             RaftOutcome.NotApplied, error, answer.Index, answer.RefusalData, ReadDetail);
     }
 
-    /// <summary>Moves both clocks forward, and fires each timer at its time. Zero fires those that are due.</summary>
+    /// <summary>
+    /// Moves both clocks forward, fires each timer at its time, and removes expired rows. Zero does what is due.
+    /// </summary>
     /// <param name="time">Not negative.</param>
     /// <exception cref="CommandFailedException">A timer's handler has thrown; the time stops there.</exception>
     public void AdvanceTime(TimeSpan time)
@@ -149,11 +156,21 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         while (NextTimer() is var (firing, due) && due <= until)
         {
             if (due > GroupClock) GroupClock = due;
+            ExpireRows();
             Propose(new Proposal { Note = firing });
         }
 
         GroupClock = until;
+        ExpireRows();
     }
+
+    /// <summary>
+    /// The declared indexes. The tester builds them at each restore, so this shows the duplicates in a backup.
+    /// </summary>
+    public IReadOnlyList<RaftIndexStatus> Indexes() => ReportIndexes()?.Indexes ?? [];
+
+    /// <summary>Resumes the timers and the expiry that <see cref="RestoreBackup"/> has paused.</summary>
+    public void ResumeTimers() => Propose(new Proposal { Note = ActionOrder.ResumeHeldTimers });
 
     /// <summary>The names of the timers that are set, in order.</summary>
     public IReadOnlyList<string> Timers() =>
@@ -222,7 +239,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         if (!state.IsTransactional && since < to) Upgrade(since);
         var gained = build with { Version = to, IsTransactional = since <= to };
         if (state.IsTransactional && to > state.Version) AppendPieces(gained);
-        Append(new Proposal { Agreement = gained });
+        Append(new Proposal { Agreement = gained with { Indexes = Capabilities.None.Indexes } });
+        BuildIndexes();
     }
 
     /// <summary>Takes a snapshot, for this tester or for one of another build.</summary>
@@ -252,6 +270,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         Load(next, reader, last);
         _hosted.Dispose();
         (_hosted, GroupClock) = (next, snapshot.GroupClock);
+        _leadership = -Machine.Replicated.Applied.Value;
+        BuildIndexes();
     }
 
     /// <summary>
@@ -303,7 +323,23 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     void Deploy(int? version, bool isTransactional)
     {
         Append(id => new NoOpEntry(id, Time) { Seed = _origin, Origin = _origin, IsTransactional = isTransactional });
+        BuildIndexes();
         Upgrade(version);
+    }
+
+    IndexReport? ReportIndexes() =>
+        _hosted.Started.Indexes.Count == 0 ? null : _hosted.Serve(replica => replica.ReportIndexes(_leadership));
+
+    void BuildIndexes()
+    {
+        while (ReportIndexes()?.Need > PassNeed.None) Propose(new Proposal { Note = new IndexSlice(_leadership) });
+    }
+
+    void ExpireRows()
+    {
+        BuildIndexes();
+        while (ReportIndexes()?.NextExpiry <= Time.UtcTicks)
+            Propose(new Proposal { Note = new IndexSlice(_leadership, Time.UtcTicks) });
     }
 
     HostedMachine Host(BackupFile backup, string path)
@@ -354,7 +390,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         var batch = _hosted.Serve(replica => replica.Evaluator.Evaluate(new EvaluateBatch(
             new BatchBasis(NextId, Time, Moment), [], [new Candidate(proposal)],
             EvaluationRules.Unfragmented with { Keys = IdempotencyLimits.Of(Limits) })));
-        var output = Append(batch.Entries.Single());
+        var output = batch.Entries.ConvertAll(Append)[^1];
         return batch.Failures is [var (failed, _, cause, _)]
             ? throw CommandFailedException.Of(CommandFailure.Of(FailureEffect.RolledBack, cause), failed.Index, cause,
                 ReadDetail)

@@ -73,5 +73,8 @@ internal sealed record ActionOrder(bool OfOutbox, bool Drops, RaftSelection Sele
     /// </summary>
     public static readonly ActionOrder RetryMigration = new(false, false, RaftSelection.Named("~migration"));
 
+    /// <summary>The order that also resumes the expiry of rows.</summary>
+    public static readonly ActionOrder ResumeHeldTimers = new(false, false, RaftSelection.Held);
+
     public override int Size => Encoding.UTF8.GetByteCount(Selection.Name ?? "") + 24;
 }

@@ -30,7 +30,11 @@ internal sealed record Capabilities
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> TableKeys { get; init; } =
         ImmutableSortedDictionary.Create<string, ImmutableSortedSet<string>>(StringComparer.Ordinal);
 
-    public int Size => Commands.Sum(SizeOf)
+    /// <summary>Only in handshakes: the indexes that the node would maintain as leader.</summary>
+    public ImmutableSortedSet<string> Indexes { get; init; } =
+        ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
+    public int Size => Commands.Sum(SizeOf) + Indexes.Sum(SizeOf)
         + Members.Concat(TableKeys).Sum(type => SizeOf(type.Key) + type.Value.Sum(SizeOf))
         + sizeof(int) + (IsTransactional ? 2 : 0);
 
@@ -67,7 +71,7 @@ internal sealed record Capabilities
     public bool Equals(Capabilities? other) =>
         other is not null && Version == other.Version && Commands.SetEquals(other.Commands)
         && IsWithin(other) && other.IsWithin(this) && TableKeys.Count == other.TableKeys.Count
-        && TableKeys.All(table => other.KeysOf(table.Key).SetEquals(table.Value));
+        && TableKeys.All(table => other.KeysOf(table.Key).SetEquals(table.Value)) && Indexes.SetEquals(other.Indexes);
 
     // The members that both have, and the constraints of either.
     static ImmutableSortedSet<string> Common(ImmutableSortedSet<string> one, ImmutableSortedSet<string> other) =>

@@ -49,6 +49,9 @@ internal static class Formats
     /// <summary>The same format, for <c>Version</c> steps that run on the leader.</summary>
     public const int Migrations = Integrity;
 
+    /// <summary>The same format, from which every leader maintains or drops the group's indexes.</summary>
+    public const int Indexes = Integrity;
+
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = Integrity;
 }

@@ -32,7 +32,7 @@ internal static class FeatureOrder
         .. new[]
         {
             typeof(ArchiveFeed), typeof(FragmentFeed), typeof(StateChecks), typeof(NodeActions), typeof(BuildHandover),
-            typeof(LeaderMigration),
+            typeof(LeaderMigration), typeof(IndexUpkeep),
         }.Select(later => new OrderConstraint(nameof(INodeFeature.AfterMessage), typeof(MachineOutput), later,
             "It acts on the output that has just been released. In an idle group, the next message may come late.")),
         OrderConstraint.Last<LeaderEvaluation>(nameof(INodeFeature.AfterMessage),

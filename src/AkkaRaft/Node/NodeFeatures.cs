@@ -36,8 +36,10 @@ internal sealed class NodeFeatures
         Quiescence = new QuiescenceDriver(context, node, peers);
         Transfers = new TransferRequests(context, node, hints);
         var handover = new BuildHandover(context, node, agreement, Transfers, types);
+        var clock = new MajorityClock(context, node, peers);
+        var indexes = new IndexUpkeep(context, node, proposals, clock, types.Machine);
         var migration = new LeaderMigration(context, node, agreement, waiting, Transfers,
-            new MigrationGate(context, node, agreement, fatal, types.Machine));
+            new MigrationGate(context, node, agreement, fatal, indexes, types.Machine));
         var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration);
         Resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
@@ -49,13 +51,14 @@ internal sealed class NodeFeatures
         var replies = new ClientReplies(context, retained.Connections, node.State.Seed);
         var writes = new PendingWrites(context, replies, retained.Connections, deterministic);
         var reads = new PendingReads(context, node, replies, retained.Connections, handover,
-            new QueryScheduler(context, node, () => waiting.Count + writes.Buffered));
+            new QueryScheduler(context, node, () => waiting.Count + writes.Buffered),
+            new LongQueryScheduler(context, node, types.Machine));
         var large = new LargeRequests(context, replies);
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
         var fragments = new FragmentFeed(context, node, proposals, writes);
         var unreadable = new UnreadableRows(context, node, types.Machine);
         var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
-            unreadable, fatal, peers, migration);
+            unreadable, fatal, peers, migration, indexes);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
         // Every hook runs in this order. FeatureOrder says where it matters, and why.
@@ -92,12 +95,14 @@ internal sealed class NodeFeatures
             deterministic.Replay,
             deterministic.Doubt,
             Resync,
-            new NodeActions(context, node, proposals, peers, hints, upgrades, types, fatal, retained.SurvivedAttempts),
+            new NodeActions(context, node, proposals, peers, hints, upgrades, types, fatal, clock,
+                retained.SurvivedAttempts),
+            indexes,
             new ExtraSnapshots(context, node, requests, deterministic),
             Snapshots,
             handover,
             migration,
-            new LeaderEvaluation(context, node, waiting, handover, fatal, migration),
+            new LeaderEvaluation(context, node, waiting, handover, fatal, migration, indexes),
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
                 deterministic, replies, retained.Connections, Quiescence));
     }

@@ -47,6 +47,12 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 
     public bool HasTrackedTables { get; init; }
 
+    /// <inheritdoc cref="Capabilities.Indexes" />
+    public IReadOnlyList<string> Indexes { get; init; } = [];
+
+    /// <summary>The types of the queries that run on a frozen view.</summary>
+    public IReadOnlySet<Type> LongQueries { get; init; } = ReadOnlySet<Type>.Empty;
+
     public bool HasChecksum { get; init; }
 
     public ActionDeclarations Actions { get; init; } = new();
@@ -178,6 +184,12 @@ internal sealed record QueriesAnswered(IReadOnlyList<QueryAnswered> Answers) : I
     public int Left { get; init; }
 
     public TimeSpan Took { get; init; }
+
+    /// <summary>Whether it has the answer of one <see cref="LongRun"/>, and not those of a batch.</summary>
+    public bool IsLong { get; init; }
+
+    /// <summary>For the log: advice on a query that is slow.</summary>
+    public string? Warning { get; init; }
 }
 
 /// <summary>

@@ -9,7 +9,7 @@ public abstract partial class RaftStateMachine
     /// The version that the group runs, in any handler. It is below this build's newest <see cref="Version"/> until the
     /// migration has succeeded. A step sees the version to which the group is migrating.
     /// </summary>
-    protected int MachineVersion => Replicated.Version;
+    protected int MachineVersion => Visible.Version;
 
     /// <summary>
     /// Declares a version, to migrate the state, or to change what a deterministic machine's commands do. The group

@@ -57,6 +57,9 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <summary>The library's part of the replicated state. A snapshot holds it with the user's.</summary>
     internal ReplicatedState Replicated { get; } = new();
 
+    /// <summary>The state that the calling handler sees. That of a long query is frozen.</summary>
+    ReplicatedState Visible => Scope.View?.State ?? Replicated;
+
     internal Replica Replica
     {
         get
@@ -249,6 +252,8 @@ public abstract partial class RaftStateMachine : UntypedActor
     {
         // The application's handlers may block, and this thread could be the one that reads the sockets.
         _wait.Begin();
+        // A long query that sends a message may have started this thread, and passed its view on.
+        Scope.View = null;
         try
         {
             Handle(message);
@@ -278,6 +283,17 @@ public abstract partial class RaftStateMachine : UntypedActor
                 break;
             case RunQueries queries:
                 using (Replica.Renames.Use()) Reply(Replica.QueryTurn.Run(queries));
+                break;
+            case LongRun run:
+                using (Replica.Renames.Use()) run.Start(Replica.Queries, Context);
+                Replica.EndReads();
+                break;
+            case LongRunEnded ended:
+                Replica.EndReads();
+                ended.Node.Tell(new QueriesAnswered([ended.Answer]) { IsLong = true });
+                break;
+            case ReportIndexes request:
+                using (Replica.Renames.Use()) Sender.Tell(Replica.ReportIndexes(request.Leadership));
                 break;
             case StartMachine start:
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
@@ -314,7 +330,13 @@ public abstract partial class RaftStateMachine : UntypedActor
         _activity.Begin(MachineWork.Message, 0, message.GetType());
         try
         {
+            Scope.TakeQueryFault();
             OnMessage(message);
+        }
+        catch (IncompatibleStateException unfinished) when (Scope.TakeQueryFault() is not null)
+        {
+            // Every node would stop here whenever an index is built.
+            Context.GetLogger().Warning("OnMessage has dropped a {0}: {1}", message.GetType(), unfinished.Message);
         }
         finally
         {

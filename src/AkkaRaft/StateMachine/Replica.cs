@@ -30,10 +30,10 @@ internal sealed class Replica
         Migrations = new MigrationEvaluator(steps, Renames, state, start);
         Entries = new EntryApplier(machine, state, _commands, steps)
             { Observer = start.Observer, Capture = CaptureForCheck, Activity = start.Activity, Time = start.Time };
-        _evaluator = new(() => new BatchEvaluator(machine, state, start,
+        _evaluator = new(() => new BatchEvaluator(machine, scope, state, start,
             new CommandEvaluator(machine, scope, state, start, actions)));
-        Queries = new QueryRunner(machine, state, start.Codec, start.MaxAnswerBytes);
-        QueryTurn = new QueryTurn(Queries, start);
+        Queries = new QueryRunner(machine, scope, state, start.Codec, start.MaxAnswerBytes);
+        QueryTurn = new QueryTurn(Queries, start) { AdvisesLongQuery = machine.TransactionsSince is not null };
     }
 
     public EntryApplier Entries { get; }
@@ -78,6 +78,18 @@ internal sealed class Replica
         if (Disk?.Fault is { } fault) throw new TablesUnreadableException(fault);
     }
 
+    public IndexReport ReportIndexes(long leadership)
+    {
+        try
+        {
+            return new IndexReporter(_machine.Tables!.Indexes, _start.Time).Report(leadership);
+        }
+        finally
+        {
+            EndReads();
+        }
+    }
+
     /// <summary>Collects the audit's next rows, and leaves their decoding to the thread pool.</summary>
     public void BeginRound(RowAudit audit)
     {
@@ -114,7 +126,7 @@ internal sealed class Replica
         // would stop at it. It fails only now, so that a test can list all that is wrong with the state.
         if (RestoredGap is not null && !_state.IsTransactional)
             throw _machine.Tables?.RestoredGap?.Cause ?? new IncompatibleStateException(RestoredGap);
-        _state.Applied = last.Index;
+        (_state.Applied, _state.Term) = (last.Index, last.Term);
         _commands.OnRestored(last.Index);
         _start.Observer?.Restored(last);
     }

@@ -46,6 +46,9 @@ internal sealed class ReplicatedState
 
     public LogIndex Applied { get; set; }
 
+    /// <summary>The term of the last applied entry.</summary>
+    public Term Term { get; set; }
+
     /// <summary>Sessions expire by this: in format 1 the wall clock, then the group clock, counted from 1970.</summary>
     public DateTimeOffset Clock { get; set; } = DateTimeOffset.MinValue;
 
@@ -68,6 +71,17 @@ internal sealed class ReplicatedState
 
     /// <summary>The version of the state machine: 1 until all members have a newer one.</summary>
     public int Version => Agreed?.Version ?? 1;
+
+    /// <summary>A copy of what a query can see: the index, format, version and history. It has no sections.</summary>
+    public ReplicatedState CopyOfPosition() => new()
+    {
+        Applied = Applied,
+        Format = Format,
+        Agreed = Agreed,
+        IsTransactional = IsTransactional,
+        History = History,
+        HistoryStart = HistoryStart,
+    };
 
     public void Agree(Capabilities gained)
     {
@@ -102,7 +116,7 @@ internal sealed class ReplicatedState
             Sessions.RestartClock(Clock);
         }
 
-        Format = moment.Format;
+        (Format, Term) = (moment.Format, entry.Term);
         if (entry is NoOpEntry { Seed: var seed } && seed != 0) Seed = seed;
         if (entry is NoOpEntry { Origin: var origin } && origin != 0 && origin != Origin) BeginHistory(origin, entry);
         IsTransactional |= entry is NoOpEntry { IsTransactional: true };

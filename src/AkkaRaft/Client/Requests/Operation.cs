@@ -110,9 +110,9 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public bool HasKey => (Body.Large ?? Body.Newest).SerializerId == KeyedPayload.Id;
 
-    public QueryOptions Options { get; init; } = QueryOptions.AtLeader;
+    public QueryOptions Options { get; set; } = QueryOptions.AtLeader;
 
-    public ReadFrom From { get; init; } = ReadFrom.Leader;
+    public ReadFrom From { get; set; } = ReadFrom.Leader;
 
     public override int Size => Body.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField);
 
@@ -185,6 +185,10 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
         var left = now < AnswerBy ? (AnswerBy - now).Ticks : Math.Min((Deadline - now).Ticks, LongestMargin.Ticks) / 2;
         return TimeSpan.FromMilliseconds(Math.Max(1, left / TimeSpan.TicksPerMillisecond));
     }
+
+    /// <summary>Makes it a new request to the leader. All earlier copies must have been refused.</summary>
+    public void Renew() => (From, Options, Session, SessionSequence, MayBeApplied, Retries) =
+        (ReadFrom.Leader, QueryOptions.AtLeader, LogIndex.Zero, 0, false, 0);
 
     public override void Fail(Exception error) => base.Fail(
         IsCommand && error is OutcomeUnknownException unknown ? ClientErrors.WithKeyAdvice(unknown, HasKey) : error);

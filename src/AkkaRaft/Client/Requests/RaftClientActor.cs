@@ -29,6 +29,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     readonly ForeignNodes _foreign = new(AccessControl.Of(Context.System));
     readonly OperationTable _table = new();
     readonly List<RequestOperation> _requests = [];
+    readonly PostponedOperations _postponed = new();
     readonly DeadlineQueue _deadlines = new();
     readonly AnswerDelivery _delivery = new();
     TimeSpan? _wakeAt;
@@ -210,10 +211,8 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         }
     }
 
-    // False if the operation had ended before. The error is null for an answer.
-    bool End(Operation operation, Exception? error)
+    void Detach(Operation operation)
     {
-        if (operation.IsOver) return false;
         switch (operation)
         {
             case CommandOrQuery state when state.From != ReadFrom.Leader:
@@ -228,7 +227,13 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
                 _requests.Remove(request);
                 break;
         }
+    }
 
+    // False if the operation had ended before. The error is null for an answer.
+    bool End(Operation operation, Exception? error)
+    {
+        if (operation.IsOver) return false;
+        Detach(operation);
         if (operation is CommandOrQuery call)
         {
             if (error is null) _overload.OnAnswered(call);
@@ -349,7 +354,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     void OnNodeReply(CommandOrQuery operation, ClientReply reply, NodeId from)
     {
-        if (_nodeReads.AwaitsOtherNode(reply, _open.Now)) return;
+        if (!reply.AwaitsIndex && _nodeReads.AwaitsOtherNode(reply, _open.Now)) return;
         if (reply.Outcome is ClientOutcome.NotLeader or ClientOutcome.Unknown
             || (reply.Outcome == ClientOutcome.TooStale && _nodeReads.HasUntriedNodes(reply.RequestId)))
             _nodeReads.OnRefused(reply.RequestId, ClientErrors.FromNode(from, reply.Error ?? "It cannot answer now."),
@@ -359,9 +364,17 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     void Complete(CommandOrQuery operation, ClientReply reply, NodeId from)
     {
+        if (reply.AwaitsIndex && _postponed.TryAdd(operation, _open.Now))
+        {
+            Detach(operation);
+            operation.Renew();
+            return;
+        }
+
         if (reply.Outcome != ClientOutcome.Ok)
         {
-            if (reply.Outcome == ClientOutcome.Overloaded) _overload.OnRefused(operation, _open.Now);
+            if (reply is { Outcome: ClientOutcome.Overloaded, AwaitsIndex: false })
+                _overload.OnRefused(operation, _open.Now);
             Fail(operation, ReplyErrors.Of(operation, reply, from, _details.Read));
             return;
         }
@@ -464,6 +477,11 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         var now = _open.Now;
         while (_deadlines.Due(now) is { } late) Fail(late, Explained(TimeoutError(late), now - late.Timeout));
+        while (_postponed.TakeDue(now) is { } retry)
+        {
+            _table.Wait(retry);
+            ScheduleFlush();
+        }
 
         if (_discovery is not null && (MustSearch(now) || _nodeReads.IsBusy)) _discovery.LookUp(Self, now);
         if (MustSearch(now) && now >= Search.NextAskAt)
@@ -527,6 +545,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     void SetTimer(TimeSpan now)
     {
         var next = _deadlines.Next().OrEarlier(_session.NextDue(now)).OrEarlier(_nodeReads.NextAt)
+            .OrEarlier(_postponed.NextAt)
             .OrEarlier(MustSearch(now) ? Search.NextAskAt : IsBusy ? Search.SilentAt : null);
         foreach (var request in _requests)
         {

@@ -64,6 +64,9 @@ public sealed record RaftStatus(
     /// <summary>Timers, outbox and change feeds, as far as the node has applied the log.</summary>
     public RaftActionStatus Actions { get; init; } = RaftActionStatus.None;
 
+    /// <summary>The indexes and expiries that its build declares.</summary>
+    public IReadOnlyList<RaftIndexStatus> Indexes { get; init; } = [];
+
     /// <summary>Its initial members, and other clusters of the same name.</summary>
     public RaftBootstrapStatus Bootstrap { get; init; } = RaftBootstrapStatus.None;
 

@@ -22,6 +22,7 @@ internal static class ClientFormat
     const uint ReplyRefusal = (Proto.ClientReply.RefusalFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyKeyUnsupported =
         (Proto.ClientReply.KeyUnsupportedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint ReplyAwaitsIndex = (Proto.ClientReply.AwaitsIndexFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyDenied = (Proto.ClientReply.DeniedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyOutcome = (Proto.ClientReply.OutcomeFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyIndex = (Proto.ClientReply.IndexFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
@@ -174,6 +175,7 @@ internal static class ClientFormat
 
     public static void Write(ref BackwardWriter writer, ClientReply reply)
     {
+        if (reply.AwaitsIndex) writer.Int64(ReplyAwaitsIndex, 1);
         if (reply.RefusalData is { } refusal)
         {
             var end = writer.Start;
@@ -279,6 +281,7 @@ internal static class ClientFormat
         RefusalData = NoteFormat.Read(reply.RefusalData),
         IsKeyUnsupported = reply.KeyUnsupported,
         IsDenied = reply.Denied,
+        AwaitsIndex = reply.AwaitsIndex,
         Refused = new RequestCopies(reply.RefusedCopies),
         RetryAfter = reply.RetryAfterMs > 0 ? TimeSpan.FromMilliseconds(reply.RetryAfterMs) : null,
     };

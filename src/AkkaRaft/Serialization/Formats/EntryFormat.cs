@@ -316,6 +316,7 @@ internal static class EntryFormat
             { Name = WireChecks.Manifest(type.Key), Members = { type.Value } }) },
         TableKeys = { capabilities.TableKeys.Select(table => new Proto.TypeMembers
             { Name = table.Key, Members = { table.Value } }) },
+        Indexes = { capabilities.Indexes },
         Version = (uint)capabilities.Version,
         IsTransactional = capabilities.IsTransactional,
     };
@@ -327,6 +328,7 @@ internal static class EntryFormat
             WireChecks.Manifest(type.Name), ImmutableSortedSet.CreateRange(StringComparer.Ordinal, type.Members)))),
         TableKeys = Capabilities.None.TableKeys.SetItems(capabilities.TableKeys.Select(table =>
             KeyValuePair.Create(table.Name, table.Members.ToImmutableSortedSet(StringComparer.Ordinal)))),
+        Indexes = Capabilities.None.Indexes.Union(capabilities.Indexes),
         Version = capabilities.Version is > 0 and <= int.MaxValue
             ? (int)capabilities.Version
             : throw WireChecks.Bad($"there is no version {capabilities.Version} of a state machine"),

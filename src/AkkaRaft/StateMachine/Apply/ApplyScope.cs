@@ -11,9 +11,19 @@ internal sealed class ApplyScope
 
     ReplicatedState? _state;
     EntryRandom? _random;
+    Exception? _queryFault;
+
+    // It flows to other threads, on which AsParallel reads. Null unless the machine has long queries.
+    AsyncLocal<FrozenView?>? _views;
+
+    /// <summary>
+    /// The state of the caller's long query; null in any other code. Such a query runs concurrently with other
+    /// handlers, so their entry and their transaction, which has uncommitted rows, are hidden from it.
+    /// </summary>
+    public FrozenView? View { get => _views?.Value; set => _views?.Value = value; }
 
     /// <summary>The entry being applied; null outside of command handlers and upgrade steps.</summary>
-    public EntryContext? Entry { get; private set; }
+    public EntryContext? Entry { get => View is null ? field : null; private set; }
 
     public bool IsUpgrade { get; private set; }
 
@@ -24,7 +34,7 @@ internal sealed class ApplyScope
     public bool IsRunning => _running == this;
 
     /// <summary>The transaction that the leader is evaluating; null in any other handler.</summary>
-    public TransactionScope? Transaction { get; set; }
+    public TransactionScope? Transaction { get => View is null ? field : null; set; }
 
     /// <summary>The record of the steps that are running on a fork of the tables; otherwise null.</summary>
     public MigrationWrites? Migration { get; set; }
@@ -55,6 +65,24 @@ internal sealed class ApplyScope
         Entry = new EntryContext(entry.Index, entry.Term, entry.Time > state.WallClock ? entry.Time : state.WallClock)
             { GroupClock = entry.Moment.Clock, Version = state.Version };
         (_running, _state, _random, IsUpgrade) = (this, state, null, entry is AgreementEntry);
+    }
+
+    public void AllowViews() => _views ??= new();
+
+    /// <summary>Like <see cref="Poison"/>, but it also fails a query whose handler catches the error.</summary>
+    public Exception FailRequest(Exception fault)
+    {
+        if (View is { } view) view.Fault ??= fault;
+        else _queryFault ??= fault;
+        return Poison(fault);
+    }
+
+    /// <summary>The first error of <see cref="FailRequest"/> since the last call, or the fault of the view.</summary>
+    public Exception? TakeQueryFault()
+    {
+        if (View is { } view) return view.Fault;
+        (var fault, _queryFault) = (_queryFault, null);
+        return fault;
     }
 
     public void End() => (_running, Entry) = (null, null);

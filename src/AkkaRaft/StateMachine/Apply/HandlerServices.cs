@@ -6,7 +6,7 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// Gives each run of a handler its own scope of services. The scope is created for the first service, so handlers
-/// without any cost nothing. Only the machine's thread uses it.
+/// without any cost nothing.
 /// </summary>
 internal sealed class HandlerServices
 {
@@ -21,8 +21,11 @@ internal sealed class HandlerServices
 
     const string NotRegistered = "which is not registered. Register it, for example with services.AddScoped.";
 
+    // A run begins and ends on one thread, and long queries run concurrently with other handlers.
+    [ThreadStatic]
+    static IServiceScope? _scope;
+
     readonly List<ServiceParameter> _parameters = [];
-    IServiceScope? _scope;
     long _failedDisposals;
 
     public IServiceProvider? Provider { get; set; }

@@ -62,6 +62,8 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
         MachineWork.Transaction when number == HandlerRunId.Migration => "the Version steps of a migration",
         MachineWork.Transaction when number == HandlerRunId.RenameTrial =>
             "a trial of the pending Version steps on empty tables",
+        MachineWork.Transaction when type is not null && StoredTable.IsHidden(type) =>
+            $"the decoding or the index selectors of a row, for {type}",
         MachineWork.Transaction when string.IsNullOrEmpty(timer) => $"the handler of command {type}",
         MachineWork.Transaction => $"the handler of command {type} for the timer \"{timer}\"",
         MachineWork.Query => $"the handler of query {type}",

@@ -9,7 +9,8 @@ internal static class Misuse
 {
     const string Mark = "AkkaRaft.Misuse";
 
-    public static InvalidOperationException Error(string message) => new(message) { Data = { [Mark] = true } };
+    public static InvalidOperationException Error(string message, Exception? cause = null) =>
+        new(message, cause) { Data = { [Mark] = true } };
 
     public static bool Is(Exception error) =>
         error.GetType() == typeof(InvalidOperationException) && error.Data.Contains(Mark);

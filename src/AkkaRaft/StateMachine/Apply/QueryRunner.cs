@@ -3,18 +3,40 @@ using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Answers queries from the current state.</summary>
-internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState state, IPayloadCodec codec, int maxBytes)
+/// <summary>Answers queries from the current state, or on any thread from a frozen view.</summary>
+internal sealed class QueryRunner(
+    MachineDefinition machine, ApplyScope scope, ReplicatedState live, IPayloadCodec codec, int maxBytes)
 {
+    ReplicatedState State => scope.View?.State ?? live;
+
     public QueryAnswered Answer(RunQuery request)
     {
         try
         {
-            return Run(request);
+            scope.TakeQueryFault();
+            var answer = Run(request);
+            return scope.TakeQueryFault() is { } fault ? Threw(request, fault) : answer;
         }
         finally
         {
             machine.Services.EndRun();
+        }
+    }
+
+    public FrozenView Freeze() => new(machine.Tables!, live);
+
+    /// <summary>Answers from a view, and closes it.</summary>
+    public QueryAnswered Answer(RunQuery request, FrozenView view)
+    {
+        scope.View = view;
+        try
+        {
+            return Answer(request);
+        }
+        finally
+        {
+            scope.View = null;
+            view.Close();
         }
     }
 
@@ -27,8 +49,8 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
         try
         {
             if (query is Inspection raw)
-                return new(request.ReadId, state.Applied, raw.AnswerFrom(machine.Tables?.All ?? []), null);
-            if (machine.Queries.Find(query, state.Version) is not { } handler)
+                return new(request.ReadId, State.Applied, raw.AnswerFrom(machine.Tables?.All ?? []), null);
+            if (machine.Queries.Find(query, State.Version) is not { } handler)
                 return Failed(request, WhyNoHandler(query.GetType()));
 
             answer = handler(query);
@@ -40,17 +62,17 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
 
         if (TypedResults.WhyAsync(answer) is { } why)
             return Failed(request, $"The query {TypeNames.Of(query.GetType())} failed: {why}. Nothing was changed.");
-        if (answer is null) return new QueryAnswered(request.ReadId, state.Applied, null, null);
+        if (answer is null) return new QueryAnswered(request.ReadId, State.Applied, null, null);
 
         try
         {
             using var limit = PayloadLimit.ForMessage(maxBytes);
-            var encoded = codec.EncodeAnswer(answer, state.Format);
+            var encoded = codec.EncodeAnswer(answer, State.Format);
             // An oversized answer is dropped here, because the node gets the answers of a whole batch at once.
             if (encoded.Size > maxBytes) encoded = EncodedResult.Of(codec, encoded, Formats.Newest, maxBytes);
             return encoded.Size > maxBytes
                 ? TooLarge(request, $"has {encoded.Size} bytes")
-                : new QueryAnswered(request.ReadId, state.Applied, encoded, null);
+                : new QueryAnswered(request.ReadId, State.Applied, encoded, null);
         }
         catch (PayloadUnwritableException cause) when (PayloadLimit.HasCaused(cause))
         {
@@ -66,7 +88,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
     }
 
     QueryAnswered? Refused(RunQuery request, Exception cause) =>
-        machine.Refusals.Translate(cause, codec, state.Format, isStored: false) switch
+        machine.Refusals.Translate(cause, codec, State.Format, isStored: false) switch
         {
             null => null,
             RequestRefusedException refusal =>
@@ -80,12 +102,12 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
         + $"{UserErrors.MessageOf(cause)} Nothing was changed.", cause);
 
     string WhyNoHandler(Type query) => machine.Queries.Since.TryGetValue(query, out var since)
-        ? $"The query {query} needs version {since} of the state machine, and the group runs {state.Version}. Nothing "
+        ? $"The query {query} needs version {since} of the state machine, and the group runs {State.Version}. Nothing "
             + "was changed. Retry after the migration; the leader's status says what it waits for."
         : $"The query {query} has no handler in {machine.Type}. Nothing was changed. Register one with "
             + $"Query<{query.Name}>.";
 
-    QueryAnswered TooLarge(RunQuery request, string what) => new(request.ReadId, state.Applied, null,
+    QueryAnswered TooLarge(RunQuery request, string what) => new(request.ReadId, State.Applied, null,
         $"The result {what}; the limit is {maxBytes} bytes. Make the result smaller, or raise "
         + "akka.raft.max-payload-size, up to 16MiB.")
         { IsTooLarge = true };
@@ -94,7 +116,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ReplicatedState sta
     {
         // A lazy sequence reads its rows while it is serialized, and the serializer wraps the exception.
         while (cause is not (null or IncompatibleStateException)) cause = cause.InnerException;
-        return new(request.ReadId, state.Applied, null, error)
-            { Gap = state.IsTransactional && cause is not null ? BuildGap.Of(cause) : null };
+        return new(request.ReadId, State.Applied, null, error)
+            { Gap = State.IsTransactional && cause is not null ? BuildGap.Of(cause) : null };
     }
 }

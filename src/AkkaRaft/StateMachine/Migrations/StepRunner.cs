@@ -53,6 +53,7 @@ internal sealed class StepRunner(
                 using var aliases = renames?.UseThoseAfter(number);
                 step();
                 if (scope.Transaction is not null) machine.Tables!.StoreChanges();
+                machine.Tables?.Indexes.Writer.RequireUnique();
                 // The step may have caught one of these, and gone on without a row.
                 if ((scope.Fault ?? scope.Transaction?.Unreadable ?? scope.TornWrite ?? machine.Tables?.Disk?.Fault)
                     is { } fault) throw fault;

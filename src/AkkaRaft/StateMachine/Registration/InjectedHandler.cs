@@ -18,7 +18,8 @@ internal sealed record ServiceParameter(Type Message, Type Type, object? Key, bo
 /// <summary>Registers a handler that has services as further parameters.</summary>
 internal static class InjectedHandler
 {
-    public static void Register(Delegate handler, int since, MachineHandlers handlers, HandlerServices services)
+    public static void Register(Delegate handler, int since, MachineHandlers handlers, HandlerServices services,
+        bool isLong = false)
     {
         ArgumentNullException.ThrowIfNull(handler);
         var invoke = handler.GetType().GetMethod(nameof(Action.Invoke))!;
@@ -43,6 +44,6 @@ internal static class InjectedHandler
         Expression body = result == typeof(void) ? Expression.Block(call, Expression.Constant(null))
             : Expression.Convert(call, typeof(object));
         handlers.Add(message, result == typeof(void) || result == typeof(object) ? null : result, handler,
-            Expression.Lambda<Func<object, object?>>(body, input).Compile(), since);
+            Expression.Lambda<Func<object, object?>>(body, input).Compile(), since, isLong);
     }
 }

@@ -33,7 +33,8 @@ internal sealed class MachineDefinition(Type type)
 
     /// <summary>The result types that the registrations declare.</summary>
     public IReadOnlyList<Type> ResultTypes =>
-        [.. Commands.ResultTypes.Union(Queries.ResultTypes).Union(Refusals.DetailTypes)];
+        [.. Commands.ResultTypes.Union(Queries.ResultTypes).Union(Refusals.DetailTypes)
+            .Union(Tables?.Indexes.All.Any(index => index.IsUnique) == true ? [typeof(DuplicateKey)] : [])];
 
     /// <summary>The machine's tables; null if no version has any.</summary>
     public TableStore? Tables => _states.Values.OfType<TableStore>().FirstOrDefault();
@@ -74,6 +75,7 @@ internal sealed class MachineDefinition(Type type)
                 .Select(state => (int?)state.Key).FirstOrDefault(),
             TransactionsSince = TransactionsSince,
             HasTrackedTables = Tables is { HasTrackedTables: true },
+            LongQueries = Queries.LongTypes,
             HasChecksum = Checksum is not null,
             HasValueState = _states.Values.Any(state => state.Form == Proto.SnapshotForm.Value),
             StateTypes = [.. _states.Values.SelectMany(state => state.Types).Concat(Actions.Types).Distinct()],
@@ -87,6 +89,7 @@ internal sealed class MachineDefinition(Type type)
         return started with
         {
             WhyNoSnapshots = errors.Find(why => why is not null),
+            Indexes = Tables?.Indexes.Capabilities ?? [],
             Tables = [.. Tables?.All.Select(table => table.Keys!) ?? []],
         };
     }

@@ -18,16 +18,20 @@ internal sealed class MachineHandlers(string kind)
     /// <summary>Types that may occur in stored entries, but that clients may no longer send.</summary>
     public IReadOnlySet<Type> Retired => _retired;
 
+    /// <summary>The types whose handlers run on a frozen view.</summary>
+    public HashSet<Type> LongTypes { get; } = [];
+
     /// <summary>For each type without a handler in version 1, the first version that has one.</summary>
     public IReadOnlyDictionary<Type, int> Since =>
         _types.Select(type => (type, First: FirstVersion(_handlers[type]))).Where(found => found.First > 1)
         .ToDictionary(found => found.type, found => found.First);
 
-    public void Add(Type type, Type? resultType, Delegate handler, Func<object, object?> call, int since = 1)
+    public void Add(Type type, Type? resultType, Delegate handler, Func<object, object?> call, int since = 1,
+        bool isLong = false)
     {
         // The cases of an F# union share its handler.
         var cases = IsOfFSharp(type) ? Serialization.DerivedTypes.Of(type) : [];
-        foreach (var one in cases) Add(one, resultType, handler, call, since);
+        foreach (var one in cases) Add(one, resultType, handler, call, since, isLong);
         if (type.IsAbstract && cases.Count > 0) return;
         if (type.IsAbstract || type.IsInterface || type == typeof(object))
             throw new ArgumentException(
@@ -47,9 +51,14 @@ internal sealed class MachineHandlers(string kind)
 
         if (!_handlers.TryGetValue(type, out var known)) _types.Add(type);
         _handlers[type] = Insert(known, type, since, call);
+        if (known is not null && isLong != LongTypes.Contains(type))
+            throw new ArgumentException($"The query {type} is registered with both Query and LongQuery. Use the same "
+                + "method for all its versions.");
+        if (isLong) LongTypes.Add(type);
         // Rows of a table are sent as a list.
         if (resultType is { IsGenericType: true } && resultType.GetGenericTypeDefinition() is var open
-            && (open == typeof(TableRange<,>) || open == typeof(Table<,>) || open == typeof(TrackedTable<,>)))
+            && (open == typeof(TableRange<,>) || open == typeof(Table<,>) || open == typeof(TrackedTable<,>)
+                || open == typeof(TableIndex<,>) || open == typeof(UniqueIndex<,>)))
             resultType = typeof(List<>).MakeGenericType(
                 typeof(KeyValuePair<,>).MakeGenericType(resultType.GenericTypeArguments));
         if (resultType is not null && !_resultTypes.Contains(resultType)) _resultTypes.Add(resultType);

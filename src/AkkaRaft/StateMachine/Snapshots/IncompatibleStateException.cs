@@ -4,4 +4,8 @@ namespace AkkaRaft.StateMachine;
 /// The stored state is intact, but this build of the application cannot read it. The message is a clause, with what to
 /// change.
 /// </summary>
-internal sealed class IncompatibleStateException(string message, Exception? cause = null) : Exception(message, cause);
+internal sealed class IncompatibleStateException(string message, Exception? cause = null) : Exception(message, cause)
+{
+    /// <summary>Whether it only waits for an index that is being built. The message is then for the caller.</summary>
+    public bool IsTemporary { get; init; }
+}

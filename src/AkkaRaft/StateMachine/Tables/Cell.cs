@@ -19,7 +19,9 @@ public sealed class Cell<T>
     /// </summary>
     public T Value
     {
-        get => _store.Usable(_stored).Rows.Find([]) is { Exists: true } row ? _store.Decode<T>(_stored, row) : Initial;
+        get => _store.Usable(_stored) is var cell && cell.Rows.Find([]) is { Exists: true } row
+            ? _store.Decode<T>(cell, row)
+            : Initial;
         set => _store.Put(_store.Usable(_stored), [], value);
     }
 

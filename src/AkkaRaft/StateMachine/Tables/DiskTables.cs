@@ -62,7 +62,15 @@ internal sealed class DiskTables(ICollection<StoredTable> tables)
     public void KeepFor(LogIndex check, ReplicatedState group)
     {
         _check = (check, group.Seed);
-        _file?.Pin(this, Version, tables.Select(table => table.Rows.Id).Where(id => id > 0));
+        Pin(this);
+    }
+
+    /// <summary>Keeps this version readable until the holder unpins it.</summary>
+    /// <returns>The file; null before the first flush has ended.</returns>
+    public TableFile? Pin(object holder)
+    {
+        _file?.Pin(holder, Version, tables.Select(table => table.Rows.Id).Where(id => id > 0));
+        return _file;
     }
 
     /// <summary>Forgets the file and the flush. A replica comparison reading that file keeps its version.</summary>

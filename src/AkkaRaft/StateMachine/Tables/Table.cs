@@ -61,7 +61,7 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     {
         Store.RequireWriter(Stored);
         if (ContainsKey(key)) return false;
-        this[key] = value;
+        Store.Put(Stored, KeyType.Encode(key), value, Tracks, isAdded: true);
         return true;
     }
 
@@ -95,6 +95,4 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
         value = row.Exists ? Store.Decode<TValue>(Stored, row, Tracks) : default;
         return row.Exists;
     }
-
-    string TextOf(TKey key) => KeyText.Of(KeyType.Encode(key));
 }

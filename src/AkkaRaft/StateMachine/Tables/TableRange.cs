@@ -1,37 +1,44 @@
 using System.Buffers.Text;
 using System.Collections;
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using AkkaRaft.StateMachine;
 using AkkaRaft.Storage;
 using static AkkaRaft.Storage.KeyRange;
 
 namespace AkkaRaft;
 
-/// <summary>Rows of a table in the order of their keys. The methods narrow it, and can be chained.</summary>
+/// <summary>Rows of a table or an index in key order. The methods narrow it, and can be chained.</summary>
 /// <remarks>
 /// A scan gives the rows of the moment at which it began, so a handler may write meanwhile. But a command of a
 /// <see cref="TransactionalStateMachine"/> fails if its scan reads the value of a row that the command has changed
 /// since then. Call <c>ToList()</c> first for the old values, or scan <see cref="Keys"/> and look up the new ones.
+/// A scan of an index instead gives each row's current value, and skips a row that no longer has the key.
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>
 public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> where TKey : notnull
 {
+    readonly StoredTable _table;
     readonly byte[]? _from;
     readonly byte[]? _before;
     readonly bool _isDescending;
 
     private protected TableRange(TableStore store, StoredTable stored, KeyType keyType) =>
-        (Store, Stored, KeyType) = (store, stored, keyType);
+        (Store, _table, KeyType) = (store, stored, keyType);
+
+    private protected TableRange(TableStore store, IndexDefinition index)
+        : this(store, index.Owner.Table, index.Keys) => Definition = index;
 
     TableRange(TableRange<TKey, TValue> wider, byte[]? from, byte[]? before, bool isDescending)
-        : this(wider.Store, wider.Stored, wider.KeyType)
+        : this(wider.Store, wider._table, wider.KeyType)
     {
         _from = from is null || from.AsSpan().SequenceCompareTo(wider._from) < 0 ? wider._from : from;
         _before = before is null || (wider._before is { } end && end.AsSpan().SequenceCompareTo(before) < 0)
             ? wider._before
             : before;
         (_isDescending, Tracks) = (isDescending, wider.Tracks);
+        (Definition, FixedParts) = (wider.Definition, wider.FixedParts);
     }
 
     /// <summary>The keys, in order. No value is decoded.</summary>
@@ -40,13 +47,19 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <summary>The values, in the order of their keys.</summary>
     public IEnumerable<TValue> Values => Rows().Select(ValueOf);
 
-    private protected TableStore Store { get; }
+    internal TableStore Store { get; }
 
-    private protected StoredTable Stored { get => Store.Usable(field); }
+    internal StoredTable Stored => Store.Usable(_table);
+
+    internal bool Tracks { get; init; } = true;
 
     private protected KeyType KeyType { get; }
 
-    private protected bool Tracks { get; init; } = true;
+    /// <summary>Null unless the keys are those of an index.</summary>
+    private protected IndexDefinition? Definition { get; }
+
+    /// <summary>How many parts of the keys a prefix has fixed.</summary>
+    int FixedParts { get; init; }
 
     /// <summary>
     /// The same rows, as copies that the command does not keep. Changes to them are not stored, and they lack the
@@ -65,7 +78,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     /// <summary>The rows with a higher key.</summary>
     /// <param name="key">It need not exist.</param>
-    public TableRange<TKey, TValue> After(TKey key) => Within(Successor(KeyType.Encode(key)), null);
+    public TableRange<TKey, TValue> After(TKey key) => Within([.. KeyType.Encode(key), AboveAll], null);
 
     /// <summary>The rows with a lower key.</summary>
     /// <param name="key">It need not exist.</param>
@@ -73,7 +86,43 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     /// <summary>The rows with this key or a lower one.</summary>
     /// <param name="key">It need not exist.</param>
-    public TableRange<TKey, TValue> Through(TKey key) => Within(null, Successor(KeyType.Encode(key)));
+    public TableRange<TKey, TValue> Through(TKey key) => Within(null, [.. KeyType.Encode(key), AboveAll]);
+
+    /// <summary>A range by the first members of a composite key: <c>Range(("ann", may), ("ann", june))</c>.</summary>
+    /// <param name="from">The lowest first members.</param>
+    /// <param name="before">The lowest first members that are left out.</param>
+    /// <inheritdoc cref="From{TPart}" path="/typeparam|/exception" />
+    // The low priority keeps an argument that converts to the key's type, such as 5 to decimal, a whole key.
+    [OverloadResolutionPriority(-1)]
+    public TableRange<TKey, TValue> Range<TPart>(TPart from, TPart before) where TPart : notnull =>
+        From(from).Before(before);
+
+    /// <summary>
+    /// The rows whose composite keys begin with these members or higher ones: <c>Prefix("ann").From(("ann", may))</c>.
+    /// </summary>
+    /// <typeparam name="TPart">The type of the key's first member, or a tuple of its first members.</typeparam>
+    /// <param name="part">The first members of a key, including those of an earlier <see cref="Prefix"/>.</param>
+    /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
+    [OverloadResolutionPriority(-1)]
+    public TableRange<TKey, TValue> From<TPart>(TPart part) where TPart : notnull => Within([.. BoundOf(part)], null);
+
+    /// <summary>The rows whose composite keys begin with higher members.</summary>
+    /// <inheritdoc cref="From{TPart}" path="/typeparam|/param|/exception" />
+    [OverloadResolutionPriority(-1)]
+    public TableRange<TKey, TValue> After<TPart>(TPart part) where TPart : notnull =>
+        Within([.. BoundOf(part), AboveAll], null);
+
+    /// <summary>The rows whose composite keys begin with lower members.</summary>
+    /// <inheritdoc cref="From{TPart}" path="/typeparam|/param|/exception" />
+    [OverloadResolutionPriority(-1)]
+    public TableRange<TKey, TValue> Before<TPart>(TPart part) where TPart : notnull =>
+        Within(null, [.. BoundOf(part)]);
+
+    /// <summary>The rows whose composite keys begin with these members or lower ones.</summary>
+    /// <inheritdoc cref="From{TPart}" path="/typeparam|/param|/exception" />
+    [OverloadResolutionPriority(-1)]
+    public TableRange<TKey, TValue> Through<TPart>(TPart part) where TPart : notnull =>
+        Within(null, [.. BoundOf(part), AboveAll]);
 
     /// <summary>
     /// The rows whose keys have this prefix. A string or <c>byte[]</c> key starts with it. The first members of a tuple
@@ -84,12 +133,10 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
     public TableRange<TKey, TValue> Prefix<TPrefix>(TPrefix prefix) where TPrefix : notnull
     {
-        var type = KeyType.OfPrefix(typeof(TPrefix));
-        if (!KeyType.StartsWith(type))
-            throw new ArgumentException($"The keys of \"{Stored.Name}\" are {KeyType.Shape}, which does not begin with "
-                + $"{type.Shape}. Give the first members of a key, in their order.", nameof(prefix));
+        var type = TypeOfPart(typeof(TPrefix), nameof(prefix));
         var start = type.Encode(prefix);
-        if (!KeyType.IsSequence) return Within([.. start], [.. start, AboveAll]);
+        if (!KeyType.IsSequence)
+            return new(this, [.. start], [.. start, AboveAll], _isDescending) { FixedParts = type.Parts.Count };
 
         // Drops the string's terminator. The range ends at the first key that does not have this prefix.
         byte[] before = [.. start[..^1].TrimEnd(byte.MaxValue)];
@@ -99,6 +146,20 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     /// <summary>The same rows in the opposite order. Unlike LINQ, it reads only the rows that are used.</summary>
     public TableRange<TKey, TValue> Reverse() => new(this, null, null, !_isDescending);
+
+    /// <summary>The first row.</summary>
+    /// <exception cref="InvalidOperationException">There are no rows.</exception>
+    public KeyValuePair<TKey, TValue> First() => Enumerable.First(this);
+
+    /// <summary>The first row, or a pair of defaults if there are no rows.</summary>
+    public KeyValuePair<TKey, TValue> FirstOrDefault() => Enumerable.FirstOrDefault(this);
+
+    /// <summary>The last row. Unlike LINQ, it reads no other.</summary>
+    /// <exception cref="InvalidOperationException">There are no rows.</exception>
+    public KeyValuePair<TKey, TValue> Last() => Reverse().First();
+
+    /// <summary>The last row, or a pair of defaults if there are no rows. Unlike LINQ, it reads no other.</summary>
+    public KeyValuePair<TKey, TValue> LastOrDefault() => Reverse().FirstOrDefault();
 
     /// <summary>One page of the rows, for a query's answer.</summary>
     /// <param name="size">The maximum number of rows, at least 1.</param>
@@ -128,7 +189,27 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    TValue ValueOf(Row row) => Store.DecodeScanned<TValue>(Stored, row, Tracks);
+    private protected TValue ValueOf(Row row) => Definition is { } index
+        ? Store.Indexes.Reader.ValueOf<TValue>(index, row, Tracks)
+        : Store.DecodeScanned<TValue>(Stored, row, Tracks);
+
+    /// <summary>The entries of one key of an index, for a caller that writes nothing meanwhile.</summary>
+    private protected IEnumerable<Row> EntriesOf(TKey key) =>
+        Store.Indexes.Reader.Scan(Definition!, Of(KeyType.Encode(key)), Tracks, isBrief: true);
+
+    private protected string TextOf(TKey key) => KeyText.Of(KeyType.Encode(key));
+
+    KeyType TypeOfPart(Type part, string parameter) => KeyType.OfPrefix(part) is var type && KeyType.StartsWith(type)
+        ? type
+        : throw new ArgumentException($"The keys of {Definition?.ToString() ?? $"\"{Stored.Name}\""} are "
+            + $"{KeyType.Shape}, which does not begin with {type.Shape}. Give the first members of a key, in their "
+            + "order.", parameter);
+
+    // In Prefix(customer).From(number), the number would silently be compared with the customer.
+    ReadOnlySpan<byte> BoundOf<TPart>(TPart part) where TPart : notnull =>
+        TypeOfPart(typeof(TPart), nameof(part)) is var type && type.Parts.Count > FixedParts ? type.Encode(part)
+        : throw new ArgumentException("A bound after Prefix must repeat the members of the prefix, as in "
+            + "Prefix(customer).From((customer, number)).", nameof(part));
 
     // Adds a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.
     static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);
@@ -143,7 +224,8 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     IEnumerable<Row> Rows()
     {
         var range = new KeyRange(_from ?? All.From, _before ?? All.To, _isDescending);
-        foreach (var row in Stored.Rows.Scan(range)) yield return row;
+        var rows = Definition is { } index ? Store.Indexes.Reader.Scan(index, range, Tracks) : Stored.Rows.Scan(range);
+        foreach (var row in rows) yield return row;
     }
 }
 

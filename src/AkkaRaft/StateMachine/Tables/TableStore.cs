@@ -43,6 +43,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public RowEncoder Encoder => field ??= new RowEncoder(this, Codec, scope, state);
 
+    public IndexSet Indexes => field ??= new IndexSet(this, scope, state);
+
     public bool HasTrackedTables => _tables.Values.Any(table => table.IsTracked);
 
     IPayloadCodec Codec => _codec ?? throw Misuse.Error(
@@ -69,11 +71,21 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         return table;
     }
 
-    /// <summary>Returns the table for a handler's use, and throws if this build would misread its keys.</summary>
-    public StoredTable Usable(StoredTable table) =>
-        _codec is not null && (table.WhyUnusable ?? Keys.ConflictOf(table)) is { } why
+    /// <summary>Returns the table for a handler's use, or its frozen copy for a long query.</summary>
+    /// <exception cref="IncompatibleStateException">This build would misread the table.</exception>
+    public StoredTable Usable(StoredTable table)
+    {
+        var frozen = scope.View?.Of(table);
+        if (frozen is null && Indexes.Keys.IsSelecting)
+            throw Misuse.Error($"The selector uses \"{table.Name}\", whose changes would not update the index. Compute "
+                + "the key from the row alone.");
+        return (frozen is null ? WhyUnusable(table) : frozen.WhyUnusable) is { } why
             ? throw scope.Poison(new IncompatibleStateException(why))
-            : table;
+            : frozen ?? table;
+    }
+
+    public string? WhyUnusable(StoredTable table) =>
+        _codec is null ? null : table.WhyUnusable ?? Keys.ConflictOf(table);
 
     /// <summary>Finds the tables whose values need one object per key. The codec must know their types.</summary>
     public void FindMutableValues()
@@ -85,7 +97,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public string? Open(IPayloadCodec codec, IEnumerable<Type> types)
     {
         _codec = codec;
-        string? error = null;
+        var error = Indexes.Open(codec.Converters);
         foreach (var table in _tables.Values)
         {
             try
@@ -137,6 +149,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         }
     }
 
+    /// <summary>Decodes a row for the library itself. A failure does not end the running transaction.</summary>
+    public RowTrial TryRead(StoredTable table, Row row) => RowTrial.Of(table, row.Key, table.ValueOf(row), Codec);
+
     /// <summary>Decodes a row of a scan, which has the rows of the moment at which it began.</summary>
     /// <remarks>
     /// If the transaction has changed the row since then, either value can be wrong. A loop that shifts rows needs the
@@ -161,7 +176,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public object NewInitial(StoredTable cell) =>
         Values.ReadBack(Values.Write(cell.Initial!, borrows: true), cell.Initial!, cell.ValueType!);
 
-    public void Put<TValue>(StoredTable table, ReadOnlySpan<byte> key, TValue value, bool tracks = true)
+    public void Put<TValue>(StoredTable table, ReadOnlySpan<byte> key, TValue value, bool tracks = true,
+        bool isAdded = false)
     {
         RequireWriter(table);
         // Serializing runs lazy sequences, whose lookups would reuse the key's buffer.
@@ -170,9 +186,10 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         var row = typeof(TValue) == typeof(ReadOnlyMemory<byte>)
             ? table.RowOf(ownKey, ValueForm.Bytes, ((ReadOnlyMemory<byte>)(object)value!).Span)
             : Encoder.RowOf(table, ownKey, value);
+        Indexes.Writer.BeforePut(table, ownKey, value, isAdded);
         if (table.HasMutableValues)
             scope.Transaction?.Objects.Set(new RowObject(table, row, value, IsVerbatim: true), tracks);
-        Write(new StateWrite(Proto.WriteKind.Put, row) { Table = table });
+        Write(Proto.WriteKind.Put, table, row);
     }
 
     /// <summary>Stores the tracked objects that the transaction has changed. They stay tracked.</summary>
@@ -184,8 +201,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         {
             if (objects.At(i) is not { Table.IsTracked: true } tracked || transaction.HasRemoved(tracked)
                 || Encoder.ChangeOf(tracked) is not { Exists: true } row) continue;
+            Indexes.Writer.BeforePut(tracked.Table, row.Key, tracked.Value, isAdded: false);
             objects.SetAt(i, tracked with { Row = row, IsVerbatim = true });
-            Write(new StateWrite(Proto.WriteKind.Put, row) { Table = tracked.Table });
+            Write(Proto.WriteKind.Put, tracked.Table, row);
         }
 
         transaction.Kept.FindCopies(transaction.Writes);
@@ -196,14 +214,18 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         RequireWriter(table);
         var old = table.Rows.Find(key);
-        if (old.Exists) Write(new StateWrite(Proto.WriteKind.Remove, old) { Table = table });
+        if (!old.Exists) return old;
+        Indexes.Writer.BeforeRemove(table, old.Key);
+        Write(Proto.WriteKind.Remove, table, old);
         return old;
     }
 
     public void Clear(StoredTable table)
     {
         RequireWriter(table);
-        if (table.Rows.Count > 0) Write(new StateWrite(Proto.WriteKind.Clear, default) { Table = table });
+        if (table.Rows.Count == 0) return;
+        Indexes.Writer.BeforeClear(table);
+        Write(Proto.WriteKind.Clear, table, default);
     }
 
     /// <summary>Throws unless the caller may write. Called even for no-op writes, to show mistakes early.</summary>
@@ -222,6 +244,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public void Drop(string name)
     {
         RequireStep(name);
+        Indexes.Writer.BeforeDrop(name);
         scope.Migration?.AddDrop(name);
         Schema.Drop(name);
     }
@@ -238,6 +261,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
         // The objects of the old table are not tracked under the new name.
         StoreChanges();
+        Indexes.Writer.BeforeRename(from, to);
         scope.Migration?.AddRename(from, target);
         Schema.Rename(from, target);
     }
@@ -385,12 +409,14 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         + $"{QuotedError.WithoutOutcome(cause.Message)} Change the type so that it reads the stored values "
         + "(docs/changing-types.md)", cause);
 
-    void Write(StateWrite write)
+    /// <summary>Writes bytes as part of the running command. The caller has taken care of indexes.</summary>
+    public void Write(Proto.WriteKind kind, StoredTable table, Row row)
     {
+        var write = new StateWrite(kind, row) { Table = table };
         try
         {
             // A step needs no undo log: it runs on a fork of the tables, or else its failure stops the node.
-            var undo = scope.IsUpgrade ? null : Undo;
+            var undo = scope.Transaction?.IsMigration ?? scope.IsUpgrade ? null : Undo;
             if (scope.Transaction is { } transaction) transaction.Write(write, undo);
             else write.ApplyToTable(undo);
         }

@@ -29,16 +29,18 @@ internal sealed class BatchEvaluator
     readonly StartMachine _start;
     readonly CommandEvaluator _commands;
     readonly KeyedEvaluator _keyed;
+    readonly SliceEvaluator _slices;
     readonly BatchOverlay _overlay;
     readonly TransactionReader _reader;
     readonly TransactionWriter _writer = new();
 
-    public BatchEvaluator(MachineDefinition machine, ReplicatedState state, StartMachine start,
+    public BatchEvaluator(MachineDefinition machine, ApplyScope scope, ReplicatedState state, StartMachine start,
         CommandEvaluator commands)
     {
         (_tables, _state, _start, _commands) = (machine.Tables!, state, start, commands);
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
         _keyed = new KeyedEvaluator(_tables, state, start.Codec, commands);
+        _slices = new SliceEvaluator(_tables, scope, state, start, commands.Warnings);
         _tables.FindMutableValues();
     }
 
@@ -87,7 +89,7 @@ internal sealed class BatchEvaluator
         {
             if (candidate.Claim?.TryBegin(now) == false) continue;
             var proposal = candidate.Proposal;
-            if (proposal is { Command: not null } or { Note: TimerFired or DeliveryEnded })
+            if (proposal is { Command: not null } or { Note: TimerFired or DeliveryEnded or IndexSlice })
             {
                 bytes += Append(candidate, batch.Rules, output);
             }
@@ -96,6 +98,8 @@ internal sealed class BatchEvaluator
                 // No other entry changes what a handler or the overlay would find, except that a session may end.
                 // A new version must come with the writes of its steps, so only LeaderMigration appends it.
                 Invariant.Holds(!(proposal.Agreement?.Version > _state.Version));
+                if (ActionOrder.ResumeHeldTimers.Equals(proposal.Note) && _tables.Indexes.Catalog.IsExpiryHeld)
+                    Append(new Candidate(new Proposal { Note = IndexSlice.Resume }), batch.Rules, output);
                 output.Entries.Add(proposal);
                 output.IsBarrier = proposal is { Agreement: not null } or { Note: ActionOrder };
             }
@@ -150,12 +154,22 @@ internal sealed class BatchEvaluator
         return new Proposal { Note = new Fragment(offset, new Payload(0, "", part)) };
     }
 
-    /// <returns>Null if the candidate is left to a successor.</returns>
+    /// <returns>Null if the candidate is left to a successor, or needs an unfinished index.</returns>
     (Transaction, string Type, FailedEvaluation?)? Decide(Candidate candidate, EntryId id, EvaluationRules rules,
         BatchEvaluated output)
     {
         var (proposal, basis) = (candidate.Proposal, output.Basis);
         _commands.Reset();
+        if (proposal.Note is IndexSlice slice)
+        {
+            // Staging its many writes for each later batch would cost more than waiting for them.
+            output.IsBarrier = true;
+            if (_slices.Run(slice, rules) is not { } lacking)
+                return (new Transaction(_slices.Writes), slice.ExpiresUpTo is null ? "~indexes" : "~expiry", null);
+            output.Deferred = (candidate, lacking);
+            return null;
+        }
+
         if (!IsDue(proposal, basis.Moment, out var command))
         {
             var skipped = TypeNames.CurrentIn(proposal.Command?.Manifest ?? "");
@@ -189,9 +203,10 @@ internal sealed class BatchEvaluator
         transaction = transaction
             with { Result = outcome.Result, Failure = outcome.KeyFailure, Repeats = outcome.Repeats };
         if (outcome.Gap is not { } gap) return (transaction, outcome.Type, null);
-        if (!rules.HasSuccessor(gap))
+        if (!gap.AwaitsIndex && !rules.HasSuccessor(gap))
             return Withhold(transaction, id, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
-        output.Deferred = (candidate, gap);
+        if (gap.AwaitsIndex && proposal.Note is null) output.Postponed = output.Postponed.Add(candidate, gap);
+        else output.Deferred = (candidate, gap);
         return null;
     }
 

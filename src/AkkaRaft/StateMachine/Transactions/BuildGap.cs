@@ -21,9 +21,16 @@ internal sealed record BuildGap(string Why)
     /// <summary>Whether the gap is in a client's request, and not in stored data.</summary>
     public bool IsOfRequest { get; init; }
 
+    /// <summary>The <see cref="Capabilities.Indexes"/> that this build would drop; empty for any other gap.</summary>
+    public IReadOnlyList<string> Indexes { get; init; } = [];
+
+    /// <summary>Whether no other build is needed, but only time: the work needs an index that is being built.</summary>
+    public bool AwaitsIndex => Cause is IncompatibleStateException { IsTemporary: true };
+
     /// <summary>Exact for members and handlers. Whether a build reads a value can only be guessed.</summary>
     public bool MayBeClosedBy(Capabilities other, Capabilities mine)
     {
+        if (Indexes.Count > 0) return other.Indexes.IsSupersetOf(mine.Indexes) && Indexes.Any(other.Indexes.Contains);
         if (Members.Count > 0) return Members.All(member => other.MembersOf(member.Type).Contains(member.Name));
         if (Command is not null && !MovedTypes.IsAmong(Command, other.Commands)) return false;
         if (Query is not null && !MovedTypes.IsAmong(Query, other.Members.Keys)) return false;
@@ -55,6 +62,9 @@ internal sealed record BuildGap(string Why)
     public static BuildGap Of(Exception unreadable) =>
         new($"This build cannot use a stored value: {QuotedError.WithoutOutcome(unreadable.Message)}")
             { Cause = unreadable };
+
+    public static BuildGap OfIndexes(IReadOnlyList<string> lacking) =>
+        new($"This build does not declare the index {string.Join(", or ", lacking)}.") { Indexes = [.. lacking] };
 
     public static BuildGap OfHandler(string command) =>
         new($"This build has no handler for the command {command}. Deploy a build that has one.") { Command = command };

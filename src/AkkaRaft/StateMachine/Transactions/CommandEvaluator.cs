@@ -74,7 +74,8 @@ internal sealed class CommandEvaluator(
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
             // Nobody would receive the refusal of a timer or a delivery, so its exception stays one that is logged.
-            outcome = outcome with { Error = candidate.Proposal.Note is null ? AsRefusal(cause) ?? cause : cause };
+            outcome = outcome
+                with { Error = candidate.Proposal.Note is null ? AsRefusal(cause) ?? cause : Loud(cause) };
         }
         finally
         {
@@ -133,8 +134,13 @@ internal sealed class CommandEvaluator(
         scope.End();
         if (result is not null) outcome = outcome with { Result = Encode(result) };
         _tables.StoreChanges();
+        _tables.Indexes.Writer.RequireUnique();
         Warnings.FindDroppedChanges(outcome.Type, _transaction);
     }
+
+    static Exception Loud(Exception cause) => cause is RequestRefusedException { Detail: DuplicateKey }
+        ? new InvalidOperationException(cause.Message, cause)
+        : cause;
 
     // After the handler has returned, an exception is the library's own, unless a lazy sequence has thrown it.
     Exception? AsRefusal(Exception cause)
@@ -184,7 +190,7 @@ internal sealed class CommandEvaluator(
         if (_transaction.TooLarge is { } tooLarge) return outcome with { Error = tooLarge };
         // A write could put a row back without its new members, or rest on a decision that ignored them.
         return outcome is { Error: null, Gap: null } && Writes.Count > 0
-            ? outcome with { Gap = DroppedMembers(rules) }
+            ? outcome with { Gap = DroppedMembers(rules) ?? Warnings.JudgeDroppedIndexes(_transaction, rules) }
             : outcome;
     }
 

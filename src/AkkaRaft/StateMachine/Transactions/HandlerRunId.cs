@@ -28,6 +28,10 @@ internal static class HandlerRunId
         _ => Hash([5, proposal.Command!.Checksum, proposal.Command.Size]) & ~1L,
     };
 
+    /// <summary>Identifies the decoding and indexing of a row in the background.</summary>
+    public static long OfRow(Storage.Row row) =>
+        Hash([6, (long)XxHash3.HashToUInt64(row.Key), (long)XxHash3.HashToUInt64(row.Value.Span)]);
+
     /// <summary>Identifies a command's type before it is decoded; 0 if its serializer does not name types.</summary>
     public static long OfType(string manifest) => manifest.Length == 0 ? 0 : (long)XxHash3.HashToUInt64(
         MemoryMarshal.AsBytes(TypeNames.CurrentIn(ExtendedJson.Unmarked(manifest)).AsSpan()));

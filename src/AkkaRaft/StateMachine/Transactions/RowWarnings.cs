@@ -14,6 +14,7 @@ internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
     readonly Dictionary<string, long> _runs = [];
     readonly HashSet<(string Command, StoredTable Table)> _dropped = [];
     readonly HashSet<UnknownMember> _kept = [];
+    readonly HashSet<object> _indexes = [];
     ImmutableList<string> _new = [];
 
     /// <summary>Returns the warnings since the last call.</summary>
@@ -28,6 +29,25 @@ internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
                 + "Commands keep its value, but cannot see or update it. That is expected after a rollback. If the "
                 + $"member was removed on purpose, write [Removed(\"{member.Name}\")] before the type.");
         }
+    }
+
+    public void NoteOutdated(IndexDefinition index)
+    {
+        if (!_indexes.Add(index)) return;
+        _new = _new.Add($"The selector of {index} gives other keys than those that are stored, so the index is being "
+            + "repaired. Raise its revision whenever you change the selector, and compute the key from the row's "
+            + "stored members alone.");
+    }
+
+    /// <returns>The gap, if another member would keep the indexes that the transaction drops.</returns>
+    public BuildGap? JudgeDroppedIndexes(TransactionScope transaction, EvaluationRules rules)
+    {
+        if (transaction.DroppedIndexes is not [_, ..] dropped) return null;
+        if (BuildGap.OfIndexes(dropped) is var gap && rules.HasSuccessor(gap)) return gap;
+        if (_indexes.Add(gap.Why))
+            _new = _new.Add($"{gap.Why} So this leader drops that. This is expected after a rollback, and after an "
+                + "index was changed or removed. A build that declares the index builds it again.");
+        return null;
     }
 
     /// <summary>Looks for changed objects of untracked tables and cells that were not written back.</summary>

@@ -17,7 +17,6 @@ internal sealed class TransactionScope
     readonly Dictionary<RowKey, int> _written = [];
     readonly Lock _reading = new();
     int _thread = Environment.CurrentManagedThreadId;
-    long _bytes;
     bool _hasRemoved;
     bool _hasForgottenWrites;
 
@@ -33,6 +32,17 @@ internal sealed class TransactionScope
     public RowObjects Objects => field ??= new RowObjects(IsMigration);
 
     public KeptMembers Kept { get; } = new();
+
+    /// <summary>The entries that it has added to unique indexes, and that may be duplicates.</summary>
+    public List<(IndexDefinition Index, Row Entry)> UncheckedKeys { get; } = [];
+
+    /// <summary>The <see cref="Capabilities.Indexes"/> that it has dropped, because this build lacks them.</summary>
+    public List<string> DroppedIndexes { get; } = [];
+
+    /// <summary>Grows with each write, also of a key that was written before.</summary>
+    public long WriteCount { get; private set; }
+
+    public long Bytes { get; private set; }
 
     public long ReplacedBytes { get; private set; }
 
@@ -62,7 +72,9 @@ internal sealed class TransactionScope
         Objects.Clear();
         Unknown.Clear();
         Kept.Clear();
-        (_bytes, ReplacedBytes, Unreadable, TooLarge, _hasRemoved) = (0, 0, null, null, false);
+        UncheckedKeys.Clear();
+        DroppedIndexes.Clear();
+        (Bytes, ReplacedBytes, Unreadable, TooLarge, _hasRemoved) = (0, 0, null, null, false);
     }
 
     /// <summary>Notes what the command of a timer or a delivery has lost in decoding, and returns it.</summary>
@@ -94,6 +106,7 @@ internal sealed class TransactionScope
     public void Write(StateWrite write, UndoLog? undo)
     {
         var key = new RowKey(write.Table!.Rows, write.Row);
+        WriteCount++;
         _hasRemoved |= write.Kind != WriteKind.Put;
         if (write.Kind != WriteKind.Clear && _written.TryGetValue(key, out var at))
         {
@@ -114,9 +127,9 @@ internal sealed class TransactionScope
     public void Count(int bytes)
     {
         if (IsMigration) return;
-        if ((_bytes += bytes) <= MaxBytes && ReplacedBytes <= MaxReplacedBytes && TooLarge is null) return;
+        if ((Bytes += bytes) <= MaxBytes && ReplacedBytes <= MaxReplacedBytes && TooLarge is null) return;
         throw TooLarge ??= new InvalidOperationException(
-            (_bytes > MaxBytes ? $"The command's writes and result exceed {MaxBytes >> 20} MiB"
+            (Bytes > MaxBytes ? $"The command's writes and result exceed {MaxBytes >> 20} MiB"
                 : $"The rows that the command replaces or removes exceed {MaxReplacedBytes >> 20} MiB")
             + ", the limit of a transaction. Split it into several commands, or let it do a part and set a timer for "
             + "the rest. Clear() counts as one small write, and a Version step has no limit.");

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
@@ -33,6 +34,7 @@ public abstract class TransactionalStateMachine : TableStateMachine
         ArgumentOutOfRangeException.ThrowIfLessThan(since, tablesSince);
         Definition.TransactionsSince = since;
         KeyTables.Declare(Definition.Tables!);
+        if (since == 1) Definition.Tables!.Indexes.WhyClosed = null;
     }
 
     /// <summary>
@@ -40,6 +42,36 @@ public abstract class TransactionalStateMachine : TableStateMachine
     /// <c>MachineTester</c> or a simulated cluster. Read it in a handler, not in the constructor.
     /// </summary>
     protected TimeProvider Clock => NodeTime;
+
+    /// <summary>
+    /// Registers the handler of a query that reads many rows, such as a report. It runs on another thread and sees all
+    /// tables as they were when it began, so commands do not wait for it (docs/long-queries.md).
+    /// </summary>
+    /// <remarks>
+    /// Other handlers run meanwhile, so it must not use <c>Context</c>, or a service that is not thread-safe. A node
+    /// runs two long queries at a time, and stops one at its caller's timeout.
+    /// </remarks>
+    /// <typeparam name="TQuery">The exact, concrete type of the query.</typeparam>
+    /// <typeparam name="TResult">The type of the answer.</typeparam>
+    /// <param name="handler">Answers from the state. If it throws, only the query fails.</param>
+    /// <param name="since">The <c>Version</c> from which this handler is used.</param>
+    /// <exception cref="ArgumentException">The type is registered already or not concrete, or the handler is
+    /// asynchronous.</exception>
+    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    protected void LongQuery<TQuery, TResult>(Func<TQuery, TResult> handler, int since = 1) where TQuery : notnull =>
+        LongQueries(handler).Add(typeof(TQuery), typeof(TResult), handler, query => handler((TQuery)query), since,
+            isLong: true);
+
+    /// <inheritdoc cref="LongQuery{TQuery, TResult}" />
+    [OverloadResolutionPriority(-1)]
+    protected void LongQuery<TQuery>(Func<TQuery, object?> handler, int since = 1) where TQuery : notnull =>
+        LongQueries(handler).Add(typeof(TQuery), null, handler, query => handler((TQuery)query), since, isLong: true);
+
+    /// <summary>Registers the handler of a long query that takes services as further parameters.</summary>
+    /// <inheritdoc cref="LongQuery{TQuery, TResult}" path="/remarks|/param|/exception" />
+    [OverloadResolutionPriority(-2)]
+    protected void LongQuery(Delegate handler, int since = 1) =>
+        InjectedHandler.Register(handler, since, LongQueries(handler), Definition.Services, isLong: true);
 
     /// <summary>
     /// Declares an exception as a refusal, so that it does not count as a bug. If the handler of a command or query
@@ -93,5 +125,14 @@ public abstract class TransactionalStateMachine : TableStateMachine
                 + $"group has switched, remove \"since: {since}\" from the call of the base constructor, and add the "
                 + "selector (docs/deterministic-machines.md).");
         return new TrackedTable<TKey, TValue>(Definition.Tables!, name, key);
+    }
+
+    MachineHandlers LongQueries(Delegate handler)
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        if (handler.Method.ReturnType == typeof(void))
+            throw new ArgumentException("The handler of a long query returns nothing. Return the answer.");
+        Scope.AllowViews();
+        return Definition.ToRegister("A long query").Queries;
     }
 }

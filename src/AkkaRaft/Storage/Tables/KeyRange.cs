@@ -12,6 +12,9 @@ internal readonly record struct KeyRange(byte[] From, byte[] To, bool IsDescendi
 
     public bool Has(ReadOnlySpan<byte> key) => key.SequenceCompareTo(From) >= 0 && key.SequenceCompareTo(To) < 0;
 
+    /// <summary>The keys that equal these parts, or begin with them.</summary>
+    public static KeyRange Of(ReadOnlySpan<byte> parts) => new([.. parts], [.. parts, AboveAll]);
+
     /// <summary>The lowest key above this one.</summary>
     public static byte[] Successor(ReadOnlySpan<byte> key) => [.. key, 0];
 

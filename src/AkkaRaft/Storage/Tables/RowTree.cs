@@ -30,6 +30,21 @@ internal sealed class RowTree
         return node.Search(key) is var index and >= 0 ? node.Rows[index] : default;
     }
 
+    /// <returns>The row with this key or the next higher one, or the default.</returns>
+    public Row FirstFrom(ReadOnlySpan<byte> key) => FirstFrom(_root, key);
+
+    static Row FirstFrom(Node node, ReadOnlySpan<byte> key)
+    {
+        if (node.Children is not { } children)
+            return node.FirstNotBelow(key) is var index && index < node.Count ? node.Rows[index] : default;
+        for (var child = node.ChildFor(key); child < node.Count; child++)
+        {
+            if (FirstFrom(children[child], key) is { Exists: true } row) return row;
+        }
+
+        return default;
+    }
+
     /// <returns>The row that it replaces, or the default.</returns>
     public Row Put(Row row)
     {

@@ -8,7 +8,7 @@ namespace AkkaRaft.Node;
 /// fires timers, delivers messages and trims feeds.
 /// </summary>
 internal sealed class NodeActions(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
-    LeaderHints hints, GroupUpgrades upgrades, MachineTypes types, FatalHandlers fatal,
+    LeaderHints hints, GroupUpgrades upgrades, MachineTypes types, FatalHandlers fatal, MajorityClock clock,
     SortedSet<ActionOrdinal> survivedAttempts) : INodeFeature
 {
     const string WakeTimer = "wake";
@@ -57,7 +57,7 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
                 sender.Tell(new ClockReply(context.Id, context.Now.Utc.UtcTicks));
                 return true;
             case ClockReply reply:
-                _leading?.Timers.OnClock(reply);
+                if (node.State.Role == RaftRole.Leader) clock.OnReply(reply);
                 break;
             case AttemptEnded ended:
                 _leading?.Outbox.OnEnded(ended);
@@ -124,7 +124,7 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
             if (!proposals.MayPropose) return;
         }
 
-        var (timers, outbox, feeds) = _leading ??= (new TimerFiring(context, node, proposals, peers, fatal),
+        var (timers, outbox, feeds) = _leading ??= (new TimerFiring(context, node, proposals, clock, fatal),
             new OutboxDelivery(context, node, proposals, upgrades, types, fatal),
             new FeedRetention(context, node, proposals));
         // Each of them may step the core, which may end the leadership. A timer's command may send messages, so it has
@@ -143,6 +143,7 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
         survivedAttempts.UnionWith(_leading?.Outbox.CancelAll() ?? []);
         (_leading, _wakeAt) = (null, TimeSpan.MaxValue);
         context.Timers.CancelTimer(WakeTimer);
+        clock.Forget();
         _requests.OnLeadershipLost();
     }
 

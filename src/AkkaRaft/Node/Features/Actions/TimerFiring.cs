@@ -7,10 +7,9 @@ namespace AkkaRaft.Node;
 /// <summary>Within one leadership: appends an entry for each timer that is due.</summary>
 /// <remarks>
 /// A delay has passed when the group clock has, and that clock is never early (<see cref="GroupClock"/>). A time of day
-/// has come when a majority of the voters have each reported a reading of their wall clock at or after it, so no
-/// minority of wrong clocks can fire a timer early, or keep it from firing.
+/// has come when the <see cref="MajorityClock"/> says so.
 /// </remarks>
-internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals, PeerLinks peers,
+internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals, MajorityClock wallClock,
     FatalHandlers fatal)
 {
     /// <summary>The most unapplied firings. It bounds memory, and leaves room for clients' commands.</summary>
@@ -18,9 +17,6 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
 
     /// <summary>The limit until the first firings of a series have shown how long their handlers take.</summary>
     const int FirstInFlight = 32;
-
-    /// <summary>How often readings are renewed while no timer is near: a clock may have been corrected.</summary>
-    static readonly TimeSpan IdlePollInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Each search for due timers passes all postponed ones, of which there may be thousands. The next search waits
@@ -30,15 +26,11 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
 
     readonly HashSet<TimerFired> _inFlight = [];
     readonly Queue<(LogIndex Index, TimerFired Firing)> _byIndex = [];
-    readonly Dictionary<NodeId, (long Ticks, TimeSpan At)> _readings = [];
 
     (TimerView? View, long Clock, long Wall) _next;
-    TimeSpan? _askedAt;
     int _limit = FirstInFlight;
     bool _hasWarned;
     TimeSpan _searchAt = TimeSpan.MinValue;
-
-    public void OnClock(ClockReply reply) => _readings[reply.From] = (reply.UtcTicks, context.Now.Monotonic);
 
     /// <returns>When to call it again, by the monotonic clock.</returns>
     public TimeSpan FireDue(TimerView view)
@@ -60,7 +52,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
         var now = context.Now.Monotonic;
         if (now < _searchAt) return _searchAt;
         var clock = GroupClock.At(node.State, now).Ticks;
-        var wall = view.ByWall.Count == 0 ? -1 : WallOfMajority(now, isEstimate: false);
+        var wall = view.ByWall.Count == 0 ? -1 : wallClock.Reached;
         if (!ReferenceEquals(view, _next.View) || clock >= _next.Clock || wall >= _next.Wall)
         {
             List<TimerFired> due = [];
@@ -75,7 +67,9 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
         // This runs again when some of them are applied.
         if (_inFlight.Count >= _limit) return TimeSpan.MaxValue;
         var byClock = _next.Clock == long.MaxValue ? TimeSpan.MaxValue : now + new TimeSpan(_next.Clock - clock);
-        return _next.Wall != long.MaxValue && AskForClocks(now) is var byWall && byWall < byClock ? byWall : byClock;
+        return _next.Wall != long.MaxValue && wallClock.Await(_next.Wall) is var byWall && byWall < byClock
+            ? byWall
+            : byClock;
     }
 
     TimeSpan AwaitFormat()
@@ -120,29 +114,4 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
             _next.View = null;
         });
     }
-
-    /// <returns>When the next reading is needed.</returns>
-    TimeSpan AskForClocks(TimeSpan now)
-    {
-        // An estimate lags the true clocks by a reply's latency, so the readings that it prompts are not too early.
-        var estimate = WallOfMajority(now, isEstimate: true);
-        var wait = estimate < 0 ? TimeSpan.Zero : new TimeSpan(_next.Wall - estimate);
-        var pause = wait > TimeSpan.Zero ? IdlePollInterval : context.Settings.TickInterval;
-        if (!(now - _askedAt < pause))
-        {
-            _askedAt = now;
-            foreach (var voter in node.State.Configuration.Quorum.Voters.Where(voter => voter != context.Id))
-            {
-                context.Tell(peers.AddressOf(voter),
-                    new ClockRequest(context.Settings.ClusterId, context.Settings.GroupId));
-            }
-        }
-
-        return wait > TimeSpan.Zero ? now + wait : _askedAt!.Value + pause;
-    }
-
-    long WallOfMajority(TimeSpan now, bool isEstimate) => node.State.Configuration.Quorum.ReachedByMajority(voter =>
-        voter == context.Id ? context.Now.Utc.UtcTicks
-        : !_readings.TryGetValue(voter, out var reading) || now - reading.At > 3 * IdlePollInterval ? -1
-        : reading.Ticks + (isEstimate ? (now - reading.At).Ticks : 0), none: -1);
 }

@@ -10,7 +10,8 @@ namespace AkkaRaft.Node;
 /// memory for the answer (<see cref="ClientConnections"/>). Confirmed reads survive a loss of leadership.
 /// </summary>
 internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientReplies replies,
-    ClientConnections connections, BuildHandover handover, QueryScheduler scheduler) : INodeFeature
+    ClientConnections connections, BuildHandover handover, QueryScheduler scheduler, LongQueryScheduler longQueries)
+    : INodeFeature
 {
     readonly ReadBatch _batch = new();
     readonly Dictionary<long, PendingRequest> _pending = replies.NewBacklog<long>();
@@ -22,6 +23,9 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     bool _mayResume;
 
     public int Count => _pending.Count;
+
+    /// <inheritdoc cref="LongQueryScheduler.Problem" />
+    public string? Problem => longQueries.Problem;
 
     public int BatchCount => _batch.Count;
 
@@ -51,6 +55,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         foreach (var shedder in _busyShedders) shedder.Shed(now);
         _busyShedders.RemoveAll(shedder => shedder.IsIdle);
         scheduler.Dispatch(now);
+        longQueries.Dispatch(now);
     }
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();
@@ -90,7 +95,9 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     public void OnAnswered(QueriesAnswered batch)
     {
         var now = context.Monotonic;
-        scheduler.OnAnswered(batch, now);
+        if (batch.IsLong) longQueries.OnAnswered(batch.Answers[0].ReadId);
+        else scheduler.OnAnswered(batch, now);
+        if (batch.Warning is { } warning) context.Log.Warning("node {0}: {1}", context.Id, warning);
         if (batch.Answers is [var first, ..] && _pending.TryGetValue(first.ReadId, out var query))
             query.Cost?.OnAnswered(query.BeganAt, now);
         foreach (var answer in batch.Answers) OnAnswered(answer);
@@ -128,7 +135,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             query.HasReservation = true;
             if (query.Options!.MaxStaleness is null)
             {
-                scheduler.Add(run, now);
+                if (!longQueries.TryAdd(run)) scheduler.Add(run, now);
                 continue;
             }
 
@@ -137,6 +144,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         }
 
         scheduler.Dispatch(now);
+        longQueries.Dispatch(now);
         return true;
     }
 
@@ -146,6 +154,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         _mayResume = true;
         replies.Lent.Expire();
         scheduler.RemoveWithdrawn();
+        while (longQueries.CancelNext(now) is { } failure) OnAnswered(failure);
         while (connections.TakeSilent(now) is var (connection, queries))
         {
             var seconds = ClientConnections.SilenceTimeout.TotalSeconds;
@@ -162,12 +171,17 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         connections.RemoveIdle();
     }
 
-    public void Close(string why) => replies.RefuseAll(_pending);
+    public void Close(string why)
+    {
+        longQueries.CancelAll();
+        replies.RefuseAll(_pending);
+    }
 
     // Another node's build may read the row. A client that may ask any node tries the next one after TooStale.
     void OnGap(PendingRequest query, BuildGap gap, string error)
     {
-        if (query.Options!.AnyNode) replies.Fail(query, ClientOutcome.TooStale, error);
+        if (gap.AwaitsIndex) replies.Postpone(query, gap);
+        else if (query.Options!.AnyNode) replies.Fail(query, ClientOutcome.TooStale, error);
         else if (!handover.TryDefer(gap, () => replies.Fail(query, ClientOutcome.NotLeader, error)))
             replies.Fail(query, ClientOutcome.QueryFailed, error);
     }
@@ -187,7 +201,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             shedder.Add(query, now);
         }
 
-        if (query.HasReservation) scheduler.Add(run, now);
+        if (query.HasReservation && !longQueries.TryAdd(run)) scheduler.Add(run, now);
     }
 
     void RefuseLate(PendingRequest query)

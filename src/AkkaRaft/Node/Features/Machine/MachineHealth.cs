@@ -16,7 +16,8 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
     StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
-    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration) : INodeFeature
+    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration, IndexUpkeep indexes)
+    : INodeFeature
 {
     static readonly TimeSpan MaxTransferAfter = TimeSpan.FromMinutes(5);
     static readonly TimeSpan BackoffResetAfter = TimeSpan.FromHours(1);
@@ -149,7 +150,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             // The replay has yet to show whether the cause is gone.
             _ when deterministic.IsReplaying => before.Trouble,
             _ => deterministic.Problem ?? snapshots.Problem ?? migration.Problem
-                ?? fatal.Problem ?? unreadable.Problem ?? checks.Problem,
+                ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? indexes.Problem ?? checks.Problem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

@@ -124,7 +124,8 @@ internal sealed class BuildHandover(NodeContext context, ActiveNode node, Agreem
         if (ReferenceEquals(build, agreement.Mine) || (attempts >= MaxTransfers && _target is null)
             || (!isReady && now - readyAt > RestartTimeouts * context.Settings.ElectionTimeoutMax)
             || (build is not null && _transfersDown.GetValueOrDefault(build) >= MaxTransfers)) return null;
-        return new Successor(peer.Node, build, isUp, isReady, peer.Priority);
+        return new Successor(peer.Node, build, isUp, isReady, peer.Priority)
+            { WasJustReady = isReady || now - readyAt <= context.Settings.ElectionTimeoutMin };
     }
 
     void Release()
@@ -140,15 +141,21 @@ internal sealed class BuildHandover(NodeContext context, ActiveNode node, Agreem
         gap => Find(successors, mine, gap) is not null;
 
     // A member that is down, and whose build is unknown, is awaited only for stored data, which proves that another
-    // build has run. A request without a handler is more likely a mistake, and must fail at once.
+    // build has run. A request without a handler is more likely a mistake, and must fail at once. An index can be
+    // built again, so writes wait for it only as long as a new leader needs to hear from the members.
     static Successor? Find(Successor[] successors, Capabilities mine, BuildGap gap) => successors
         .Where(one => one.Build is { } build ? gap.MayBeClosedBy(build, mine) : one.IsUp || !gap.IsOfRequest)
+        .Where(one => gap.Indexes.Count == 0 || one.WasJustReady)
         .MaxBy(one => (one.IsReady, RankOf(one.Build ?? Capabilities.None), one.Priority));
 
     // Without the constraints on members (see TypeShape), of which a build that knows less may have more.
-    static (int Version, int Names) RankOf(Capabilities build) => (build.Version, build.Commands.Count
+    static (int Version, int Names) RankOf(Capabilities build) => (build.Version,
+        build.Commands.Count + build.Indexes.Count
         + build.Members.Sum(type => 1 + type.Value.Count(entry => !entry.AsSpan().ContainsAny('!', ':'))));
 
     /// <summary>A member with another build. Unless it is ready to lead, work waits for it.</summary>
-    sealed record Successor(NodeId Id, Capabilities? Build, bool IsUp, bool IsReady, int Priority);
+    sealed record Successor(NodeId Id, Capabilities? Build, bool IsUp, bool IsReady, int Priority)
+    {
+        public bool WasJustReady { get; init; }
+    }
 }

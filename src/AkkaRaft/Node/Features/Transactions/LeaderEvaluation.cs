@@ -15,7 +15,7 @@ namespace AkkaRaft.Node;
 /// costs more than it saves. So behind many entries a batch waits, and grows.
 /// </remarks>
 internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, WaitingProposals waiting,
-    BuildHandover handover, FatalHandlers fatal, LeaderMigration migration) : INodeFeature
+    BuildHandover handover, FatalHandlers fatal, LeaderMigration migration, IndexUpkeep indexes) : INodeFeature
 {
     const int MaxStaged = 16;
     const int MaxStagedBytes = 1024 * 1024;
@@ -66,12 +66,15 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         if (!sender.Equals(context.Children.Machine)) return true;
         _isEvaluating = false;
         foreach (var warning in evaluated.Warnings) context.Log.Warning("node {0}: {1}", context.Id, warning);
+        if (!evaluated.Postponed.IsEmpty) waiting.Postpone(evaluated.Postponed);
         // A state that may lack writes must not be the source of new ones.
         _evaluated = node.State.IsStateSuspect ? null : evaluated;
         node.Step(new AppendBatch(evaluated.Basis, _evaluated?.Entries ?? []));
         _evaluated = null;
-        if (evaluated.Deferred is var (candidate, gap) && waiting.Withdraw(candidate) is { } refuse
-            && !handover.TryDefer(gap, refuse)) refuse();
+        if (evaluated.Deferred is not var (candidate, gap) || waiting.Withdraw(candidate) is not { } refuse)
+            return true;
+        if (gap.AwaitsIndex) indexes.AfterBuild(refuse);
+        else if (!handover.TryDefer(gap, refuse)) refuse();
         return true;
     }
 

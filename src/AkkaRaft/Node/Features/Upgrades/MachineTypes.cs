@@ -18,6 +18,7 @@ internal sealed class MachineTypes(MachineStarted machine, IPayloadCodec? codec)
         // With the queries, a transactional leader can find the member that answers one of a newer build.
         Members = codec?.ShapesForPeers(machine.CommandTypes.Concat(machine.StateTypes)
             .Concat(machine.TransactionsSince is null ? [] : machine.QueryTypes)) ?? Capabilities.None.Members,
+        Indexes = Capabilities.None.Indexes.Union(machine.Indexes),
         Version = machine.Version,
         IsTransactional = machine.TransactionsSince is not null,
     };

@@ -19,7 +19,7 @@ internal enum MigrationVerdict
 /// step does, it then takes down one member and never a majority. After two such deaths it is withheld.
 /// </remarks>
 internal sealed class MigrationGate(NodeContext context, ActiveNode node, Agreement agreement, FatalHandlers fatal,
-    MachineStarted machine)
+    IndexUpkeep indexes, MachineStarted machine)
 {
     (int Version, int Format, FailedStep Step)? _failed;
     (Term Term, TimeSpan Until) _grace;
@@ -43,8 +43,8 @@ internal sealed class MigrationGate(NodeContext context, ActiveNode node, Agreem
 
     bool IsWithheld => fatal.IsMigrationFatal;
 
-    // In format 6 each node runs the steps, and a node of release 0.4 would not store the changes of tracked rows.
-    bool AwaitsFormat => FormatSwitch.IsPending(node.State) || (machine.HasTrackedTables
+    // In format 6 each node runs the steps, and a node of release 0.4 knows neither tracked rows nor indexes.
+    bool AwaitsFormat => FormatSwitch.IsPending(node.State) || ((machine.HasTrackedTables || machine.Indexes.Count > 0)
         && node.State.LastMoment.Format < Formats.Migrations);
 
     IEnumerable<Progress> Absent => node.State.Leadership!.Peers.Values.Where(peer => peer.Leaves is null
@@ -55,8 +55,8 @@ internal sealed class MigrationGate(NodeContext context, ActiveNode node, Agreem
     public MigrationVerdict Judge()
     {
         if (Pending is not { } version || FailureOf(version) is not null || IsWithheld || AwaitsFormat
-            || node.State.IsStateSuspect) return MigrationVerdict.NotNow;
-        if (!Absent.Any()) return MigrationVerdict.Due;
+            || node.State.IsStateSuspect || indexes.IsBuilding == true) return MigrationVerdict.NotNow;
+        if (!Absent.Any()) return indexes.IsBuilding is null ? MigrationVerdict.Soon : MigrationVerdict.Due;
 
         var now = context.Now.Monotonic;
         if (_grace.Term != node.State.Term) _grace = (node.State.Term, now + (2 * context.Settings.HeartbeatInterval));
@@ -79,6 +79,7 @@ internal sealed class MigrationGate(NodeContext context, ActiveNode node, Agreem
     string? WaitsFor(int version) => FailureOf(version) is { } failure ? $"an operator, because {failure}"
         : IsWithheld ? "an operator, because two leaders have died or hung in its steps"
         : AwaitsFormat ? $"format {node.State.LastMoment.Format + 1}"
+        : indexes.IsBuilding == true ? "the indexes that are being built"
         : Absent.Any() ? $"node {string.Join(", node ", Absent.Select(peer => peer.Node))} to be up and healthy"
         : null;
 }

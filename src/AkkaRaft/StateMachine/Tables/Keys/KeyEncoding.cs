@@ -97,6 +97,16 @@ internal static class KeyEncoding
 
     public static bool StartsWithNull(ReadOnlySpan<byte> key) => key is [Null, ..];
 
+    public static bool HasNull(ReadOnlySpan<byte> key)
+    {
+        while (!key.IsEmpty)
+        {
+            if (Read(ref key) is null) return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Consumes the first part. An integer is a long, or a ulong if that does not fit.</summary>
     public static object? Read(ref ReadOnlySpan<byte> key)
     {

@@ -56,6 +56,8 @@ internal sealed class KeyType
         if (_members.All(member => member.Type.IsUsable)) UseMembers();
     }
 
+    public Type Type => _type;
+
     /// <summary>Describes the parts; stored with a table. Types of one shape read each other's keys.</summary>
     public string Shape => _shape ??= Shapes(TypeChanges.InSourceOnly).First();
 

@@ -35,6 +35,9 @@ internal sealed class StoredTable(string name, string keyShape)
 
     public bool IsTracked => KeyOf is not null;
 
+    /// <summary>Null unless this build declares an index or an expiry for it.</summary>
+    public TableIndexes? Indexes { get; set; }
+
     public TableRows Rows { get; set; } = new();
 
     /// <summary>What is replicated of the table, as opposed to what this build declares.</summary>
@@ -70,6 +73,14 @@ internal sealed class StoredTable(string name, string keyShape)
 
     /// <summary>Replaces the rows, and the list of serializers and manifests that they refer to.</summary>
     public void Replace(TableRows rows, ImmutableArray<ValueForm> forms) => (Rows, _forms) = (rows, forms);
+
+    /// <inheritdoc cref="TableRows.CopyFor" />
+    public StoredTable CopyFor(FrozenView view, string? whyUnusable)
+    {
+        var copy = (StoredTable)MemberwiseClone();
+        (copy.Rows, copy.WhyUnusable) = (Rows.CopyFor(view), whyUnusable);
+        return copy;
+    }
 
     /// <inheritdoc cref="TableRows.Freeze" />
     public TableImage Freeze(long version = IRowFile.Latest) =>

@@ -23,6 +23,9 @@ internal sealed class TableRows
     TableFile? _file;
     EmptyRanges? _empty;
 
+    // Set in a copy that a long query reads.
+    FrozenView? _view;
+
     // An exclusive upper bound of the keys in the lower layers, so that ascending keys need no lookup there.
     byte[] _end = [];
 
@@ -82,10 +85,35 @@ internal sealed class TableRows
     }
 
     /// <summary>Enumerates the rows as they were when the enumeration began.</summary>
-    public IEnumerable<Row> Scan(KeyRange range)
+    public IEnumerable<Row> Scan(KeyRange range) => _view is null ? Scan(range, isFrozen: true) : ScanView(range);
+
+    /// <summary>
+    /// Enumerates a few rows in ascending order, for a caller that writes nothing meanwhile. Unlike a scan, it does not
+    /// make the next write copy a path of the tree.
+    /// </summary>
+    public IEnumerable<Row> Seek(KeyRange range) =>
+        _view is not null ? ScanView(range) : Id == 0 ? SeekInMemory(range) : Scan(range, isFrozen: false);
+
+    IEnumerable<Row> SeekInMemory(KeyRange range)
+    {
+        for (var row = _recent.FirstFrom(range.From); row.Exists && range.Has(row.Key);
+            row = _recent.FirstFrom(KeyRange.Successor(row.Key))) yield return row;
+    }
+
+    // Several threads may read a view, so it has no empty ranges.
+    IEnumerable<Row> ScanView(KeyRange range)
+    {
+        foreach (var row in Peek().WithTombstones(range))
+        {
+            _view!.RequireOpen();
+            if (!row.IsTombstone) yield return row;
+        }
+    }
+
+    IEnumerable<Row> Scan(KeyRange range, bool isFrozen)
     {
         var (skipped, hasFound, flushes) = (0, false, _flushes);
-        foreach (var row in Freeze().WithTombstones(_empty?.Narrow(range) ?? range))
+        foreach (var row in (isFrozen ? Freeze() : Peek()).WithTombstones(_empty?.Narrow(range) ?? range))
         {
             if (row.IsTombstone)
             {
@@ -113,9 +141,10 @@ internal sealed class TableRows
 
     RowImage Over(RowTree.Frozen recent, long version)
     {
-        var (file, id, end) = (_file, Id, _end);
+        var (file, id, end, view) = (_file, Id, _end, _view);
         return new RowImage(Count, recent, _flushing?.Freeze(), file is null ? null
-            : range => range.From.AsSpan().SequenceCompareTo(end) < 0 ? file.Scan(id, range, version) : []);
+            : range => range.From.AsSpan().SequenceCompareTo(end) >= 0 ? []
+                : view?.Scan(file, id, range) ?? file.Scan(id, range, version));
     }
 
     /// <summary>A copy in constant time. Both share the lower layers, so only one of them may be flushed.</summary>
@@ -124,6 +153,14 @@ internal sealed class TableRows
         var fork = (TableRows)MemberwiseClone();
         (fork._recent, fork._empty) = (_recent.Fork(), null);
         return fork;
+    }
+
+    /// <summary>A read-only copy in constant time, which stays valid during later flushes.</summary>
+    public TableRows CopyFor(FrozenView view)
+    {
+        var copy = Fork();
+        (copy._view, copy._flushing) = (view, _flushing?.Fork());
+        return copy;
     }
 
     /// <summary>Freezes the write buffer. If the last flush failed, its buffer is merged in.</summary>
@@ -168,9 +205,12 @@ internal sealed class TableRows
 
     Row Below(ReadOnlySpan<byte> key)
     {
-        if (_lastRead.Exists && _lastRead.Key.SequenceEqual(key)) return _lastRead;
+        // Read once, because a handler may look up rows on several threads.
+        if (_lastRead is var last && last.Exists && last.Key.SequenceEqual(key)) return last;
         var row = _flushing?.Find(key) ?? default;
-        if (!row.Exists && _file is not null) row = _file.Find(Id, key);
+        if (!row.Exists && _file is not null)
+            row = _view?.Scan(_file, Id, new KeyRange([.. key], KeyRange.Successor(key))).FirstOrDefault()
+                ?? _file.Find(Id, key);
         return _lastRead = row.Exists ? row : Row.Of(key, Row.Removed, []);
     }
 

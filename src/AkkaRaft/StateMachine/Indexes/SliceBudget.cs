@@ -1,0 +1,40 @@
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Limits one slice of background work to a few milliseconds and about one entry of the log.</summary>
+internal sealed class SliceBudget(StartMachine start, TransactionScope transaction, EvaluationRules rules)
+{
+    const int MaxBytes = 256 * 1024;
+
+    /// <summary>Rows that are only read count less. This ends a slice where time stands still, as in a test.</summary>
+    const int ReadPerByte = 8;
+
+    static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(5);
+
+    readonly long _began = start.Time.GetTimestamp();
+    long _read;
+
+    /// <summary>False until the first row, so that each slice makes progress.</summary>
+    public bool IsSpent => _read > 0 && (start.Time.GetElapsedTime(_began) >= MaxTime
+        || Math.Max(transaction.Bytes, _read / ReadPerByte) >= Math.Min(rules.MaxEntryBytes, MaxBytes) * 7 / 8);
+
+    /// <summary>The ready indexes in which the slice has corrected an entry.</summary>
+    public HashSet<IndexDefinition> Outdated { get; } = [];
+
+    /// <summary>
+    /// Begins the application's code for a row. A death in it counts like one in a handler, because otherwise the row
+    /// would take down each leader in turn.
+    /// </summary>
+    /// <returns>Why that code must not run; null if it may.</returns>
+    public string? Begin(TableIndexes table, Row row)
+    {
+        var run = HandlerRunId.OfRow(row);
+        if (rules.Withheld.Of(run, type: 0) != Withholding.None)
+            return $"Two leaders have died or hung while they indexed the row with the key {KeyText.Of(row.Key)}. "
+                + "Correct the selector or the row, and run akkaraft timers resume --held.";
+        _read += row.Bytes.Length;
+        start.Activity.Begin(MachineWork.Transaction, run, table.Reverse.Name);
+        return null;
+    }
+}

@@ -1,0 +1,70 @@
+using AkkaRaft.Storage;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// The state at one index, for a long query. Any thread may read it while the machine applies further entries, until
+/// the view is closed.
+/// </summary>
+internal sealed class FrozenView
+{
+    readonly long _diskVersion;
+    readonly TableFile? _pinned;
+    volatile Dictionary<StoredTable, StoredTable>? _tables;
+
+    /// <summary>Freezes the state, on the machine's thread. The time does not depend on the number of rows.</summary>
+    public FrozenView(TableStore store, ReplicatedState state)
+    {
+        (_diskVersion, _pinned) = (store.Disk?.Version ?? 0, store.Disk?.Pin(this));
+        _tables = store.All.ToDictionary(table => table, table => table.CopyFor(this, store.WhyUnusable(table)));
+        Indexes = store.Indexes.Tables.ToDictionary(table => table, store.Indexes.Catalog.StateOf);
+        State = state.CopyOfPosition();
+    }
+
+    /// <inheritdoc cref="ReplicatedState.CopyOfPosition" />
+    public ReplicatedState State { get; }
+
+    public IReadOnlyDictionary<TableIndexes, IndexState> Indexes { get; }
+
+    /// <summary>The first read that has failed. It fails the query, even if the handler has caught it.</summary>
+    public Exception? Fault { get; set; }
+
+    /// <summary>The frozen copy of a declared table.</summary>
+    public StoredTable Of(StoredTable live) => (_tables ?? throw Closed())[live];
+
+    /// <summary>Call it after a read: the file may have lost this version meanwhile.</summary>
+    public void RequireOpen()
+    {
+        if (_tables is null) throw Closed();
+    }
+
+    public IEnumerable<Row> Scan(TableFile file, int table, KeyRange range)
+    {
+        using var rows = file.Scan(table, range, _diskVersion).GetEnumerator();
+        while (MoveNext(rows)) yield return rows.Current;
+    }
+
+    /// <summary>Frees the rows, so that a scan ends at its next one. Any thread may call it, also repeatedly.</summary>
+    public void Close()
+    {
+        _tables = null;
+        _pinned?.Unpin(this);
+    }
+
+    Exception Closed() => Fault ??= Misuse.Error("A table was read after its LongQuery had ended.");
+
+    bool MoveNext(IEnumerator<Row> rows)
+    {
+        try
+        {
+            var hasRow = rows.MoveNext();
+            RequireOpen();
+            return hasRow;
+        }
+        catch (Exception cause)
+        {
+            Fault ??= cause;
+            throw;
+        }
+    }
+}
