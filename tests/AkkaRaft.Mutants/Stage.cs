@@ -103,6 +103,7 @@ internal sealed class SimulationStage(int seeds) : Stage
             ["AKKARAFT_HUNT_SEEDS"] = seeds.ToString(CultureInfo.InvariantCulture),
             ["AKKARAFT_HUNT_FAULTS"] = IsIn(Actions, tree, mutant) ? "Recoveries,All" : FaultsFor(mutant),
             ["AKKARAFT_HUNT_MACHINES"] = IsIn(Actions, tree, mutant) ? "actions"
+                : IsIn(["Indexes", "LongQueries"], tree, mutant) ? "indexes,indexes-on-disk"
                 : IsIn(["Transactions", "Idempotency"], tree, mutant) ? "bank,reminders"
                 : IsIn(["Archive"], tree, mutant) ? "tables-archived,bank-archived"
                 : IsIn(["Proposals.cs"], tree, mutant) ? "map,tables,bank"

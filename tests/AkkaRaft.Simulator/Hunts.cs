@@ -20,7 +20,7 @@ public static class Hunts
     const string Archived = "-archived";
 
     /// <summary>Those that switch are deterministic at first, and with upgrades begin in an older release.</summary>
-    static readonly string[] Transactional = ["bank", "reminders", "switch", "switch-actions", "migration"];
+    static readonly string[] Transactional = ["bank", "reminders", "switch", "switch-actions", "migration", "indexes"];
 
     public static readonly IReadOnlyList<string> Kinds =
     [
@@ -122,7 +122,8 @@ public static class Hunts
             .Faults(faults).WithReminderClients(),
         "switch-actions" => cluster => cluster
             .StateMachine(() => new TransactionalReminders(since: 2)).Faults(faults).WithReminderClients(),
-        "migration" => cluster => cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(),
+        "migration" or "indexes" => cluster =>
+            cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(hasIndexes: machine == "indexes"),
         "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine,
             $"There is no such machine. There are: {string.Join(", ", Machines)}."),
@@ -132,10 +133,11 @@ public static class Hunts
         .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
             .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024).WithIdempotencyRetention(3.Seconds()));
 
-    static void WithMigration(this Scenario cluster)
+    static void WithMigration(this Scenario cluster, bool hasIndexes)
     {
         var smallEntries = cluster.WithSmallEntries().ChangeSettings;
-        cluster.StateMachine(() => new Migrating.OldStock()).NextStateMachine(() => new Migrating.NewStock())
+        cluster.StateMachine(() => new Migrating.OldStock(hasIndexes))
+            .NextStateMachine(() => new Migrating.NewStock(hasIndexes))
             .Settings(settings => smallEntries(settings).WithMigrationTimeout(Migrating.MigrationFaults.Timeout))
             .Clients(5, MapInput).LocalReads().Check(history => Linearizability.Of(history, Map))
             .Application = running => new Migrating.MigrationFaults(running);

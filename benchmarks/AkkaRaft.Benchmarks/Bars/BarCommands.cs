@@ -10,7 +10,7 @@ internal static class BarCommands
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
             Archive(), Overload(),
-            Transactions(), Tracking(), FailOver(), Process() };
+            Transactions(), Tracking(), Indexes(), FailOver(), Process() };
 
     static Command Recovery()
     {
@@ -63,6 +63,14 @@ internal static class BarCommands
 
     static Command Tracking() => New(OwnBar.Tracking, "A change in a tracked table beside one with a write-back.", [],
         (run, _) => TrackingBar.Measure(run));
+
+    static Command Indexes()
+    {
+        var parts = new Option<IndexesPart[]>("--part")
+            { AllowMultipleArgumentsPerToken = true, Description = "The parts to run; all by default." };
+        return New(OwnBar.Indexes, "What indexes, their build, expiry and long queries cost the writes.", [parts],
+            (run, parsed) => IndexesBar.Measure(run, parsed.GetValue(parts) ?? []));
+    }
 
     static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
         [], (run, _) => ActionsBar.Measure(run));

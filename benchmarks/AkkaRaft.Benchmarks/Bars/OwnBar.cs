@@ -30,6 +30,9 @@ internal sealed record OwnBar(
 
     public static OwnBar Tracking { get; } = new("tracking", "Tracked tables", 9, 1, TrackingBar.Measure);
 
+    public static OwnBar Indexes { get; } =
+        new("indexes", "Indexes, expiry and long queries", 5, 3, run => IndexesBar.Measure(run, []));
+
     /// <summary>Not in <see cref="All"/>: it needs another build.</summary>
     public static OwnBar Builds { get; } =
         new("builds", "Two builds", 5, 3, run => BuildsBar.Measure(run, null, "", Enum.GetValues<BuildsPart>()));
@@ -75,7 +78,7 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive, Overload, Tracking];
+        Template, LargeJournal, Archive, Overload, Tracking, Indexes];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

@@ -54,6 +54,9 @@ public sealed record ClusterOptions
     /// <inheritdoc cref="Scenario.HasArchive" />
     internal bool HasArchive { get; init; }
 
+    /// <summary>False if the builds have different selectors under one revision on purpose.</summary>
+    internal bool ChecksIndexes { get; init; } = true;
+
     /// <summary>
     /// Whether machines with fields are compared by their snapshots in the simple form, which must then be equal for
     /// equal states. Tables, and a machine that registers a checksum, are always compared. Default false.

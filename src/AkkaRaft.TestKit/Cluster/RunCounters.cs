@@ -186,6 +186,12 @@ public sealed record RunCounters
     /// <summary>Committed commands that got the earlier result of their idempotency key.</summary>
     public long RepeatedKeys { get; set; }
 
+    /// <summary>Committed transactions that build or verify indexes.</summary>
+    public long IndexSlices { get; set; }
+
+    /// <summary>Committed transactions that remove expired rows.</summary>
+    public long ExpirySlices { get; set; }
+
     /// <summary>Comparisons of the replicas by the group itself.</summary>
     public long StateChecks { get; set; }
 
@@ -219,6 +225,8 @@ public sealed record RunCounters
         if (transaction is { HasFailed: true }) FailedCommands++;
         if (transaction is { Cause: TimerFired }) TimersFired++;
         if (committed is NoteEntry { Note: FailureRecord record }) FailedCommands += record.Commands.Count;
+        if (committed is CommandEntry { Command.Manifest: StateMachine.IndexCatalog.Name }) IndexSlices++;
+        if (committed is CommandEntry { Command.Manifest: StateMachine.IndexSlice.ExpiryName }) ExpirySlices++;
         if (committed is NoteEntry { Note: CheckEnded }) StateChecks++;
         if (committed is NoteEntry { Note: TimerFired }) TimersFired++;
         if (committed is CommandEntry entry && PayloadReference.In(entry.Command) is not null) LargeCommands++;
@@ -270,6 +278,7 @@ public sealed record RunCounters
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
         + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
         + $"{Transactions} transactions {RepeatedKeys} repeated keys {SkippedTransactions} skipped, "
+        + $"{IndexSlices} index slices {ExpirySlices} expiry slices, "
         + $"{Deliveries} deliveries, {ChangesRead} changes read, {Folds} folds, {Cuts} cuts, "
         + $"{ClockChanges} clock changes, "
         + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} chunks sent {SnapshotGaps} "

@@ -40,6 +40,7 @@ internal sealed class SimulatedNode : INodeObserver
         View = new NodeView
         {
             Id = Id, Monotonic = () => clock.Monotonic, Rows = _transactions.Rows,
+            Indexes = new IndexWatcher(world, this).Images,
             LatestWall = () => clock.LatestUtc, Actions = () => _checkedView ?? Machine?.Replicated.View,
         };
         _entropy = world.Random.For($"entropy of node {number}");
@@ -225,7 +226,7 @@ internal sealed class SimulatedNode : INodeObserver
         View = new NodeView
         {
             Id = Id, Incarnation = View.Incarnation, Monotonic = View.Monotonic,
-            LatestWall = View.LatestWall, Actions = View.Actions, Rows = View.Rows,
+            LatestWall = View.LatestWall, Actions = View.Actions, Rows = View.Rows, Indexes = View.Indexes,
         };
     }
 

@@ -10,14 +10,18 @@ namespace AkkaRaft.TestKit.Cluster;
 internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode node)
 {
     ReplicaImage? _before;
+    IReadOnlyList<IndexImage> _indexes = [];
 
-    public void OnBegins() => _before = Image();
+    public void OnBegins() => (_before, _indexes) = (Image(), node.View.Indexes());
 
     public void OnEvaluated(EntryId entry, Proposal proposal, Payload payload)
     {
         var transaction = EvaluatedTransaction.Of(proposal, payload);
         node.History.View.Transactions.Add(entry, proposal.Stamp, payload,
             transaction with { Rows = Rows(transaction.Written) });
+        if (_indexes.Count == 0) return;
+        foreach (var invariant in node.History.Invariants)
+            invariant.OnTransaction(node.View, _indexes, node.History.View);
     }
 
     public void OnSteps(AgreementEntry entry) =>

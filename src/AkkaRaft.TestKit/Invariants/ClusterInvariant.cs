@@ -78,6 +78,11 @@ internal abstract class ClusterInvariant
     {
     }
 
+    /// <summary>A leader with indexes has evaluated one transaction, whose writes are in its tables.</summary>
+    public virtual void OnTransaction(NodeView node, IReadOnlyList<IndexImage> beforeBatch, ClusterView cluster)
+    {
+    }
+
     /// <summary>A leader's machine has evaluated a batch of transactions, and rolled it back.</summary>
     public virtual void OnEvaluated(NodeView node, ReplicaImage before, ReplicaImage after, ClusterView cluster)
     {

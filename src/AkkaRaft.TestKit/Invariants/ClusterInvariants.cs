@@ -38,7 +38,8 @@ internal static class ClusterInvariants
             new NoHandlerAtApply(committed),
             new ResultsAreKept(committed),
             new MigrationsAreAtomic(committed),
-        new KeysApplyOnce(committed),
+            new IndexesMatchRows(),
+            new KeysApplyOnce(committed),
             new PromisesAreKept(),
             new NoWorkAfterDeadline(),
         ];

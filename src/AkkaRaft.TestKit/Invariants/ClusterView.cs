@@ -119,6 +119,9 @@ internal sealed class NodeView
     /// <summary>A hash of its machine's tables, given a transaction's written keys; null if unreadable.</summary>
     public Func<IReadOnlySet<ulong>, ulong?> Rows { get; set; } = _ => null;
 
+    /// <summary>The indexes of its build, as far as their tables can be read.</summary>
+    public Func<IReadOnlyList<IndexImage>> Indexes { get; set; } = () => [];
+
     /// <summary>Its index in <see cref="PerNode{T}"/> tables; -1 until it is assigned.</summary>
     public int Ordinal { get; set; } = -1;
 

@@ -338,6 +338,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     void ExpireRows()
     {
         BuildIndexes();
+        if (Machine.Replicated.Version < _hosted.Started.Version) return;
         while (ReportIndexes()?.NextExpiry <= Time.UtcTicks)
             Propose(new Proposal { Note = new IndexSlice(_leadership, Time.UtcTicks) });
     }

@@ -40,6 +40,8 @@ internal static class FeatureOrder
         OrderConstraint.Last<ClientTraffic>(nameof(INodeFeature.AfterMessage),
             "It sends the replies that all other features have produced."),
 
+        OrderConstraint.Between<GroupUpgrades, IndexUpkeep>(nameof(INodeFeature.AddTo),
+            "It adds to the list of what a deployment holds up."),
         OrderConstraint.Between<NodeActions, ExtraSnapshots>(nameof(INodeFeature.DelayStop),
             "The outbox appends its last entries before the final snapshot is taken, so that snapshot covers them."),
         OrderConstraint.Last<ClientTraffic>(nameof(INodeFeature.Close),

@@ -37,7 +37,7 @@ internal sealed class NodeFeatures
         Transfers = new TransferRequests(context, node, hints);
         var handover = new BuildHandover(context, node, agreement, Transfers, types);
         var clock = new MajorityClock(context, node, peers);
-        var indexes = new IndexUpkeep(context, node, proposals, clock, types.Machine);
+        var indexes = new IndexUpkeep(context, node, proposals, clock, agreement, types.Machine);
         var migration = new LeaderMigration(context, node, agreement, waiting, Transfers,
             new MigrationGate(context, node, agreement, fatal, indexes, types.Machine));
         var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration);

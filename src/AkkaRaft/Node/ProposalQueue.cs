@@ -8,9 +8,6 @@ internal interface IProposer
     /// <summary>The proposal never was in the log, and never will be.</summary>
     void OnRefused(long proposalId, RequestRefusal reason);
 
-    /// <summary>A refusal of a command that needs an index that is being built.</summary>
-    void OnPostponed(long proposalId, StateMachine.BuildGap gap) => OnRefused(proposalId, RequestRefusal.Overloaded);
-
     /// <summary>The client's request that a proposal stands for; null for the node's own proposals.</summary>
     PendingRequest? RequestOf(long proposalId) => null;
 }

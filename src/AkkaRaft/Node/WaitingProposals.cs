@@ -86,14 +86,6 @@ internal sealed class WaitingProposals(long maxBytes)
             each => each.Proposer?.OnRefused(each.Proposal.ProposalId, RequestRefusal.Transferring));
     }
 
-    /// <summary>Gives the commands that need an unfinished index back to their clients.</summary>
-    public void Postpone(ImmutableDictionary<Candidate, BuildGap> commands) =>
-        _ofClients.RemoveAll(commands.ContainsKey, each =>
-        {
-            Release(each);
-            each.Proposer?.OnPostponed(each.Proposal.ProposalId, commands[each]);
-        });
-
     public void RefuseAll(RequestRefusal reason)
     {
         List<Waiting> refused = [];

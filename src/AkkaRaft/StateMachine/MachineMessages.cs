@@ -50,6 +50,9 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     /// <inheritdoc cref="Capabilities.Indexes" />
     public IReadOnlyList<string> Indexes { get; init; } = [];
 
+    /// <summary>Those of the <see cref="Indexes"/> that remove rows.</summary>
+    public IReadOnlyList<string> Expiries { get; init; } = [];
+
     /// <summary>The types of the queries that run on a frozen view.</summary>
     public IReadOnlySet<Type> LongQueries { get; init; } = ReadOnlySet<Type>.Empty;
 

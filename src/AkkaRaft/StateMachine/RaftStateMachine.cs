@@ -42,7 +42,7 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     /// <summary>The log entry of the running command: its index and time.</summary>
     /// <exception cref="InvalidOperationException">No command handler is running.</exception>
-    protected EntryContext Entry => Scope.Entry ?? throw Misuse.Error(
+    protected EntryContext Entry => Scope.OutsideSelector(Scope.Entry, nameof(Entry)) ?? throw Misuse.Error(
         "Entry was read outside a command handler, where there is none. Keep what a query needs of it in the state, "
         + "in a command handler.");
 

@@ -97,6 +97,19 @@ public sealed class HuntTests(ITestOutputHelper output)
         bool HasSeenAll() => total is { FailedMigrations: > 0, StepHangs: > 0, Rollbacks: > 0, VersionsRaised: > 0 };
     }
 
+    [Theory, Trait("Category", "Properties")]
+    [InlineData("indexes", nameof(Faults.Upgrades)), InlineData("indexes-on-disk-archived", nameof(Faults.Recoveries))]
+    public void No_seed_makes_an_index_differ_from_its_rows(string machine, string faults)
+    {
+        if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
+        var (total, seed) = (new RunCounters(), CommitSeeds.First(output));
+        while (total.Runs < ManyRuns && !HasSeenAll()) total.Add(RunnerOf(machine, faults).Run(++seed, 1));
+
+        HasSeenAll().ShouldBeTrue($"{total}");
+
+        bool HasSeenAll() => total is { Runs: >= 3, IndexSlices: > 0, ExpirySlices: > 0, Rollbacks: > 0 };
+    }
+
     /// <summary>One disk is wiped in six runs of changing members: too few for a short hunt.</summary>
     [Fact, Trait("Category", "Properties")]
     public void Rare_faults_happen_too()

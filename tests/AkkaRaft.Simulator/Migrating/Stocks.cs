@@ -23,21 +23,23 @@ public sealed record Announce;
 /// <summary>A map in a tracked table, whose name the next build corrects.</summary>
 public sealed class OldStock : TransactionalStateMachine
 {
-    public OldStock()
+    public OldStock(bool hasIndexes)
     {
+        var badges = hasIndexes ? new Badges(Table("badges", (Badge badge) => badge.Id), isNext: false) : null;
         var items = Table("stok", (OldItem item) => item.Key);
         ChangeFeed<string>("news");
         var dropped = Cell<int>("dropped");
         Command<Put>(put => { Set(put.Key, put.Value); });
         Command((Add add) => !items.ContainsKey(add.Key) && Set(add.Key, add.Value));
         Command((Delete delete) => items.Remove(delete.Key));
-        Query<Get>(get => items.GetValueOrDefault(get.Key)?.Value);
+        Query<Get>(get => badges?.AreLookupsRight() == false ? -1 : items.GetValueOrDefault(get.Key)?.Value);
 
         bool Set(string key, int value)
         {
             if (dropped.Value++ == 0) items.Add(new OldItem { Key = "never deleted" });
             if (!items.TryGetValue(key, out var item)) items.Add(item = new OldItem { Key = key });
             item.Value = value;
+            badges?.Write(value, Entry.Time);
             return true;
         }
     }
@@ -55,8 +57,9 @@ public sealed class NewStock : TransactionalStateMachine
     readonly Cell<int> _offset;
     readonly ChangeFeed<string> _news;
     readonly Variation _variation;
+    readonly Badges? _badges;
 
-    public NewStock()
+    public NewStock(bool hasIndexes)
     {
         _items = Table("stock", (NewItem item) => item.Key);
         (_index, _ballast) = (Table<(string, int), bool>("index"), Table<int, string>("ballast"));
@@ -73,6 +76,16 @@ public sealed class NewStock : TransactionalStateMachine
             return item is not null;
         });
         Command((Announce _) => _news.Publish($"migrated with {_ballast.Count} rows of ballast"), since: 2);
+        if (hasIndexes)
+        {
+            _badges = new Badges(Table("badges", (Badge badge) => badge.Id), isNext: true);
+            var byValue = _items.Index("value", item => (item.Key, item.Value));
+            // No client writes -1, so the check of linearizability finds it.
+            LongQuery((Get get) => !_badges.AreLookupsRight() ? -1
+                : byValue.Prefix(get.Key).Keys.Select(row => (int?)row.Value).SingleOrDefault() - _offset.Value);
+            return;
+        }
+
         Query<Get>(get => _items.GetValueOrDefault(get.Key)?.Value);
         Query<Get>(get => _index.Prefix(get.Key).Keys.Select(row => (int?)row.Value).SingleOrDefault() - _offset.Value,
             since: 3);
@@ -95,6 +108,7 @@ public sealed class NewStock : TransactionalStateMachine
     void FillIndex()
     {
         foreach (var item in _items.Values) _index.Add((item.Key, item.Value), true);
+        if (_variation.Setting > 4) _badges?.Renumber();
         MayFail();
     }
 
@@ -111,6 +125,7 @@ public sealed class NewStock : TransactionalStateMachine
         if (!_items.TryGetValue(key, out var item)) _items.Add(item = new NewItem { Key = key });
         _index.Remove((key, item.Value));
         (item.Value, item.Note) = (value + _offset.Value, _variation.Random.Chance(0.3) ? "new" : item.Note);
+        _badges?.Write(value, Entry.Time);
         if (MachineVersion == 3) _index.Add((key, item.Value), true);
         return true;
     }

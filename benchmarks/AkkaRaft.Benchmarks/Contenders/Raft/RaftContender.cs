@@ -87,6 +87,13 @@ internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
         return await StartAll(new RaftCluster(folder, [.. ofNodes], endpoints, client));
     }
 
+    /// <summary>Restarts a node with further settings.</summary>
+    public Task Deploy(int node, string settings)
+    {
+        _settings[node] += $"\n{settings}";
+        return Restart(node);
+    }
+
     public override async Task<int> Leader() =>
         int.Parse((await Client.FindLeader(TimeSpan.FromSeconds(30))).Node.Value, CultureInfo.InvariantCulture) - 1;
 

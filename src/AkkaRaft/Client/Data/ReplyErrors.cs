@@ -51,6 +51,8 @@ internal static class ReplyErrors
     public static RaftException HandlerThrew(CommandFailure failure, LogIndex index, DetailReader? read = null)
     {
         if (KeyFailures.ErrorOf(failure) is { } ofKey) return ofKey;
+        if (failure.Type == UnfinishedIndex.FailureType)
+            return new OverloadedException(failure.Message, UnfinishedIndex.RetryAfter);
         var failed = CommandFailedException.Of(failure, index, read: read);
         var what = failed is RequestRefusedException
             ? $"The command's handler refused it: {failed.Message.TrimEnd('.')}."

@@ -186,7 +186,7 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
         return TimeSpan.FromMilliseconds(Math.Max(1, left / TimeSpan.TicksPerMillisecond));
     }
 
-    /// <summary>Makes it a new request to the leader. All earlier copies must have been refused.</summary>
+    /// <summary>Makes it a new request to the leader. It must be certain that no copy is applied.</summary>
     public void Renew() => (From, Options, Session, SessionSequence, MayBeApplied, Retries) =
         (ReadFrom.Leader, QueryOptions.AtLeader, LogIndex.Zero, 0, false, 0);
 

@@ -334,6 +334,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     void OnLeaderReply(CommandOrQuery operation, ClientReply reply, NodeId from, ref bool refused)
     {
         if (operation.IsInSession && _session.OnCommandReply(operation, reply, from)) return;
+        if (TryPostpone(operation, reply)) return;
         if (reply.Failure is { } failure)
         {
             Fail(operation, ReplyErrors.HandlerThrew(failure, reply.Index, _details.Read));
@@ -354,7 +355,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     void OnNodeReply(CommandOrQuery operation, ClientReply reply, NodeId from)
     {
-        if (!reply.AwaitsIndex && _nodeReads.AwaitsOtherNode(reply, _open.Now)) return;
+        if (TryPostpone(operation, reply) || _nodeReads.AwaitsOtherNode(reply, _open.Now)) return;
         if (reply.Outcome is ClientOutcome.NotLeader or ClientOutcome.Unknown
             || (reply.Outcome == ClientOutcome.TooStale && _nodeReads.HasUntriedNodes(reply.RequestId)))
             _nodeReads.OnRefused(reply.RequestId, ClientErrors.FromNode(from, reply.Error ?? "It cannot answer now."),
@@ -362,15 +363,17 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         else Complete(operation, reply, from);
     }
 
+    bool TryPostpone(CommandOrQuery operation, ClientReply reply)
+    {
+        if (reply is not ({ AwaitsIndex: true } or { Failure.Type: UnfinishedIndex.FailureType })
+            || !_postponed.TryAdd(operation, _open.Now)) return false;
+        Detach(operation);
+        operation.Renew();
+        return true;
+    }
+
     void Complete(CommandOrQuery operation, ClientReply reply, NodeId from)
     {
-        if (reply.AwaitsIndex && _postponed.TryAdd(operation, _open.Now))
-        {
-            Detach(operation);
-            operation.Renew();
-            return;
-        }
-
         if (reply.Outcome != ClientOutcome.Ok)
         {
             if (reply is { Outcome: ClientOutcome.Overloaded, AwaitsIndex: false })

@@ -178,7 +178,7 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
     /// <summary>Whether the command was rejected because the state machine cannot store idempotency keys.</summary>
     public bool IsKeyUnsupported { get; init; }
 
-    /// <summary>Whether the overload is only that the request needs an index that is being built.</summary>
+    /// <summary>Whether the overload is only that the query needs an index that is being built.</summary>
     public bool AwaitsIndex { get; init; }
 
     /// <summary>Whether the request was rejected because the client's certificate does not allow it.</summary>

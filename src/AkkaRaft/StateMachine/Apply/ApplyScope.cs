@@ -30,6 +30,9 @@ internal sealed class ApplyScope
     /// <summary>During an upgrade, the version whose step is running.</summary>
     public int Step { get; set; }
 
+    /// <summary>Whether the selector of an index or an expiry is running.</summary>
+    public bool IsSelecting { get; set; }
+
     /// <summary>Whether the caller is the handler, and not a task that an earlier one has left behind.</summary>
     public bool IsRunning => _running == this;
 
@@ -66,6 +69,10 @@ internal sealed class ApplyScope
             { GroupClock = entry.Moment.Clock, Version = state.Version };
         (_running, _state, _random, IsUpgrade) = (this, state, null, entry is AgreementEntry);
     }
+
+    /// <summary>Returns the value, unless a selector asks for it: a change of it would not update the index.</summary>
+    public T OutsideSelector<T>(T value, string name) => !IsSelecting || View is not null ? value
+        : throw Misuse.Error($"The selector uses \"{name}\". Compute the key from the row alone.");
 
     public void AllowViews() => _views ??= new();
 

@@ -11,7 +11,7 @@ internal readonly record struct KeyChange(BegunIndex Index, ReadOnlyMemory<byte>
 /// Computes and compares the values of reverse rows. Such a value lists a row's keys in all indexes, each as the
 /// index's number, the key's length, and the key. The list is sorted by these bytes, and has no repeats.
 /// </summary>
-internal sealed class IndexKeys
+internal sealed class IndexKeys(ApplyScope scope)
 {
     /// <summary>The most bytes of one row's entries in one index. It also ends an endless sequence of keys.</summary>
     const int MaxEntryBytes = 1024 * 1024;
@@ -23,9 +23,6 @@ internal sealed class IndexKeys
         (one, other) => one.Length != other.Length ? one.Length - other.Length : one.AsSpan().SequenceCompareTo(other));
 
     readonly ArrayBufferWriter<byte> _list = new();
-
-    /// <summary>Whether a selector is running. It must not read tables, whose changes would not reach its index.</summary>
-    public bool IsSelecting { get; private set; }
 
     /// <summary>The result of the last call of <see cref="Of"/>.</summary>
     public ReadOnlyMemory<byte> Last => _list.WrittenMemory;
@@ -58,7 +55,7 @@ internal sealed class IndexKeys
         if (value is null) return [];
         foreach (var index in indexes)
         {
-            IsSelecting = true;
+            scope.IsSelecting = true;
             try
             {
                 Add(index, rowKey.Length, value);
@@ -71,7 +68,7 @@ internal sealed class IndexKeys
             }
             finally
             {
-                IsSelecting = false;
+                scope.IsSelecting = false;
             }
         }
 

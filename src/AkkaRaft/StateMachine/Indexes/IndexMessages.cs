@@ -8,8 +8,13 @@ namespace AkkaRaft.StateMachine;
 /// <param name="ExpiresUpTo">A time that has come, in UTC ticks; null for a slice of the pass.</param>
 internal sealed record IndexSlice(long Leadership, long? ExpiresUpTo = null) : MachineNote
 {
+    public const string ExpiryName = "~expiry";
+
     /// <summary>Ends the hold on expiry after a restore.</summary>
     public static readonly IndexSlice Resume = new(Leadership: 0);
+
+    /// <summary>The command type of its transaction.</summary>
+    public string Name => ExpiresUpTo is null ? IndexCatalog.Name : ExpiryName;
 
     public override int Size => 0;
 }

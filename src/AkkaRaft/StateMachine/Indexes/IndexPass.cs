@@ -24,6 +24,7 @@ internal enum PassNeed
 internal sealed class IndexPass(TableStore store, IndexSet indexes)
 {
     readonly List<KeyChange> _keys = [];
+    bool _hasCheckedStability;
 
     public PassNeed NeedOf(TableIndexes declared)
     {
@@ -44,7 +45,7 @@ internal sealed class IndexPass(TableStore store, IndexSet indexes)
             ? begun
             : new Proto.IndexPass { Id = declared.Findings.PassId };
         string? halt = null;
-        pass.HasEnded = true;
+        (pass.HasEnded, _hasCheckedStability) = (true, false);
         foreach (var row in declared.Table.Rows.Scan(KeyRange.All with { From = [.. pass.Cursor] }))
         {
             if (budget?.IsSpent == true
@@ -62,6 +63,23 @@ internal sealed class IndexPass(TableStore store, IndexSet indexes)
         return halt;
     }
 
+    /// <summary>
+    /// Call it after a repair. Notes the indexes that have rejected the row, and may decode the row once more: a key
+    /// that differs each time would be repaired for ever, and no lookup would find it.
+    /// </summary>
+    /// <inheritdoc cref="Advance" path="/returns" />
+    public string? Review(IndexState table, Row row, bool checksStability)
+    {
+        foreach (var (index, why) in indexes.Keys.Rejections)
+            table.Declared.Findings.AddUnindexed(index, row, why.Message);
+        if (!checksStability) return null;
+        var first = indexes.Keys.Last.ToArray();
+        var second = indexes.Keys.Of(table.Begun.AsSpan(), row.Key, store.TryRead(table.Declared.Table, row).Value);
+        return second.SequenceEqual(first) ? null
+            : $"The row with the key {KeyText.Of(row.Key)} has other index keys each time it is read. A selector must "
+            + "not read a clock. If it uses a new member with a random default, store that in a Version step.";
+    }
+
     string? Visit(IndexState table, Row row, Proto.IndexedTable record, SliceBudget? budget)
     {
         var (declared, read) = (table.Declared, store.TryRead(table.Declared.Table, row));
@@ -69,12 +87,15 @@ internal sealed class IndexPass(TableStore store, IndexSet indexes)
         if (read.Error is { } error)
             return record.Indexes.All(index => index.IsReady) ? null : IndexFindings.Unreadable(row, error);
 
-        foreach (var (index, _, _) in indexes.Writer.Repair(table, row.Key, read.Value))
+        var changes = indexes.Writer.Repair(table, row.Key, read.Value);
+        foreach (var (index, _, _) in changes)
         {
             if (index.IsReady) MarkUnfinished(index, record, budget);
         }
 
-        foreach (var (index, why) in indexes.Keys.Rejections) declared.Findings.AddUnindexed(index, row, why.Message);
+        // One row of each slice is enough, since such a mistake affects most rows.
+        if (Review(table, row, changes.Count > 0 && !_hasCheckedStability) is { } unstable) return unstable;
+        _hasCheckedStability |= changes.Count > 0;
         IndexKeys.Compare(table, old: default, indexes.Keys.Last, _keys);
         foreach (var ((index, _, _), key, _) in _keys)
         {

@@ -17,11 +17,8 @@ internal sealed class IndexReporter(IndexSet indexes, TimeProvider time)
     /// <summary>The table with the row that expires first, if any.</summary>
     public TableIndexes? NextExpiry => indexes.Tables.Where(table => DueOf(table) is not null).MinBy(DueOf);
 
-    public static long TimeOf(Row entry)
-    {
-        var key = entry.Key;
-        return ((DateTime)KeyEncoding.Read(ref key)!).Ticks;
-    }
+    /// <summary>The UTC ticks in the key of an expiry's entry.</summary>
+    public static long TimeOf(ReadOnlySpan<byte> key) => ((DateTime)KeyEncoding.Read(ref key)!).Ticks;
 
     public IndexReport Report(long leadership)
     {
@@ -44,7 +41,7 @@ internal sealed class IndexReporter(IndexSet indexes, TimeProvider time)
 
     long? DueOf(TableIndexes table) => table.Expiry is { } index && !IsHeld(index) && MayTry(table.Findings.ExpiryHalt)
         && index.Entries.Rows.Seek(KeyRange.All).FirstOrDefault() is { Exists: true } first
-        ? TimeOf(first)
+        ? TimeOf(first.Key)
         : null;
 
     bool IsHeld(IndexDefinition index) => index.Kind == RaftIndexKind.Expiry && indexes.Catalog.IsExpiryHeld;

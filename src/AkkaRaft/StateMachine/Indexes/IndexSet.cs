@@ -13,6 +13,7 @@ internal sealed class IndexSet
     public IndexSet(TableStore store, ApplyScope scope, ReplicatedState state)
     {
         (_store, Catalog, Pass) = (store, new IndexCatalog(store, state), new IndexPass(store, this));
+        Keys = new IndexKeys(scope);
         (Reader, Writer) = (new IndexReader(store, this, scope), new IndexWriter(store, this, scope, state));
     }
 
@@ -29,7 +30,7 @@ internal sealed class IndexSet
 
     public IndexCatalog Catalog { get; }
 
-    public IndexKeys Keys { get; } = new();
+    public IndexKeys Keys { get; }
 
     public IndexReader Reader { get; }
 

@@ -89,7 +89,10 @@ internal sealed class IndexWriter(TableStore store, IndexSet indexes, ApplyScope
         if (Compare(table, key, keys) is not { Exists: true } next) return;
         foreach (var ((index, _, isReady), indexKey, isNew) in _changes)
         {
-            if (isNew && index.IsUnique && !(isAdded && isReady && IsUnused(index, indexKey.Span)))
+            if (!isNew || !index.IsUnique) continue;
+            // A command ends early, because it will be retried. A step may first correct the rows that halt the build.
+            if (!isReady && !Transaction!.IsMigration) indexes.Reader.RequireReady(index);
+            if (!(isAdded && isReady && IsUnused(index, indexKey.Span)))
                 Transaction!.UncheckedKeys.Add((index, index.EntryOf(indexKey.Span, key)));
         }
 

@@ -64,7 +64,7 @@ internal sealed class SliceEvaluator(
         var (rows, entries) = (table.Declared.Table, table.Declared.Expiry!.Entries);
         foreach (var entry in entries.Rows.Scan(KeyRange.All))
         {
-            if (IndexReporter.TimeOf(entry) > time || budget.IsSpent) break;
+            if (IndexReporter.TimeOf(entry.Key) > time || budget.IsSpent) break;
             var row = rows.Rows.Find(IndexDefinition.RowKeyOf(entry));
             if (budget.Begin(table.Declared, row) is { } withheld) return withheld;
             var read = store.TryRead(rows, row);
@@ -72,7 +72,8 @@ internal sealed class SliceEvaluator(
             if (read.Unknown is { } unknown) _transaction.Unknown.AddRange([.. unknown.Except(_transaction.Unknown)]);
 
             // The entry may be from an earlier selector, and only this build's own may delete a row.
-            _indexes.Writer.Repair(table, row.Key, read.Value);
+            var hasChanged = _indexes.Writer.Repair(table, row.Key, read.Value).Count > 0;
+            if (_indexes.Pass.Review(table, row, hasChanged) is { } unstable) return unstable;
             if (!entries.Rows.Find(entry.Key).Exists) continue;
             _indexes.Writer.BeforeRemove(rows, row.Key);
             store.Write(WriteKind.Remove, rows, row);

@@ -90,6 +90,7 @@ internal sealed class MachineDefinition(Type type)
         {
             WhyNoSnapshots = errors.Find(why => why is not null),
             Indexes = Tables?.Indexes.Capabilities ?? [],
+            Expiries = [.. Tables?.Indexes.Tables.Select(table => table.Expiry?.Entries?.Name).OfType<string>() ?? []],
             Tables = [.. Tables?.All.Select(table => table.Keys!) ?? []],
         };
     }

@@ -76,9 +76,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public StoredTable Usable(StoredTable table)
     {
         var frozen = scope.View?.Of(table);
-        if (frozen is null && Indexes.Keys.IsSelecting)
-            throw Misuse.Error($"The selector uses \"{table.Name}\", whose changes would not update the index. Compute "
-                + "the key from the row alone.");
+        scope.OutsideSelector(table, table.Name);
         return (frozen is null ? WhyUnusable(table) : frozen.WhyUnusable) is { } why
             ? throw scope.Poison(new IncompatibleStateException(why))
             : frozen ?? table;

@@ -154,7 +154,7 @@ internal sealed class BatchEvaluator
         return new Proposal { Note = new Fragment(offset, new Payload(0, "", part)) };
     }
 
-    /// <returns>Null if the candidate is left to a successor, or needs an unfinished index.</returns>
+    /// <returns>Null if the candidate is left to a successor, or waits for an index.</returns>
     (Transaction, string Type, FailedEvaluation?)? Decide(Candidate candidate, EntryId id, EvaluationRules rules,
         BatchEvaluated output)
     {
@@ -164,8 +164,7 @@ internal sealed class BatchEvaluator
         {
             // Staging its many writes for each later batch would cost more than waiting for them.
             output.IsBarrier = true;
-            if (_slices.Run(slice, rules) is not { } lacking)
-                return (new Transaction(_slices.Writes), slice.ExpiresUpTo is null ? "~indexes" : "~expiry", null);
+            if (_slices.Run(slice, rules) is not { } lacking) return (new Transaction(_slices.Writes), slice.Name, null);
             output.Deferred = (candidate, lacking);
             return null;
         }
@@ -203,10 +202,11 @@ internal sealed class BatchEvaluator
         transaction = transaction
             with { Result = outcome.Result, Failure = outcome.KeyFailure, Repeats = outcome.Repeats };
         if (outcome.Gap is not { } gap) return (transaction, outcome.Type, null);
+        if (gap.AwaitsIndex && proposal.Note is null)
+            return (transaction with { Failure = UnfinishedIndex.FailureOf(gap.Cause!.Message) }, outcome.Type, null);
         if (!gap.AwaitsIndex && !rules.HasSuccessor(gap))
             return Withhold(transaction, id, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
-        if (gap.AwaitsIndex && proposal.Note is null) output.Postponed = output.Postponed.Add(candidate, gap);
-        else output.Deferred = (candidate, gap);
+        output.Deferred = (candidate, gap);
         return null;
     }
 

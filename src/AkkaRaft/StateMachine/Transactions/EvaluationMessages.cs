@@ -54,9 +54,6 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
     /// <summary>Whether the next batch needs these entries applied, because they cannot be staged.</summary>
     public bool IsBarrier { get; set; }
 
-    /// <summary>The clients' commands that need an unfinished index. The others have passed them.</summary>
-    public ImmutableDictionary<Candidate, BuildGap> Postponed { get; set; } = [];
-
     /// <summary>Set if the next candidate needs another member's build, or must wait for an index.</summary>
     public (Candidate Candidate, BuildGap Gap)? Deferred { get; set; }
 

@@ -41,7 +41,7 @@ public abstract class TransactionalStateMachine : TableStateMachine
     /// The clock of this node. Unlike <c>DateTime.UtcNow</c>, it follows the virtual time of a
     /// <c>MachineTester</c> or a simulated cluster. Read it in a handler, not in the constructor.
     /// </summary>
-    protected TimeProvider Clock => NodeTime;
+    protected TimeProvider Clock => Scope.OutsideSelector(NodeTime, nameof(Clock));
 
     /// <summary>
     /// Registers the handler of a query that reads many rows, such as a report. It runs on another thread and sees all

@@ -81,10 +81,10 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
                 : $"{SettingKeys.MaxPendingProposals} or {SettingKeys.MaxPendingProposalBytes}"), RetryAfter));
     }
 
-    /// <summary>For a request that needs an unfinished index. A client of release 0.4 sees an overload.</summary>
-    public void Postpone(PendingRequest request, StateMachine.BuildGap gap) => Fail(request,
-        new ClientReply(request.RequestId, ClientOutcome.Overloaded, LogIndex.Zero, null, gap.Cause!.Message)
-            { AwaitsIndex = true, RetryAfter = TimeSpan.FromSeconds(1), Refused = request.Copies });
+    /// <summary>For a query that needs an unfinished index. A client of release 0.4 sees an overload.</summary>
+    public void Postpone(PendingRequest query, string why) =>
+        Fail(query, new ClientReply(query.RequestId, ClientOutcome.Overloaded, LogIndex.Zero, null, why)
+            { AwaitsIndex = true, RetryAfter = UnfinishedIndex.RetryAfter });
 
     /// <summary>For a request that a <see cref="LoadShedder"/> has withdrawn.</summary>
     public void RefuseLate(PendingRequest request, TimeSpan now)

@@ -180,7 +180,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     // Another node's build may read the row. A client that may ask any node tries the next one after TooStale.
     void OnGap(PendingRequest query, BuildGap gap, string error)
     {
-        if (gap.AwaitsIndex) replies.Postpone(query, gap);
+        if (gap.AwaitsIndex) replies.Postpone(query, gap.Cause!.Message);
         else if (query.Options!.AnyNode) replies.Fail(query, ClientOutcome.TooStale, error);
         else if (!handover.TryDefer(gap, () => replies.Fail(query, ClientOutcome.NotLeader, error)))
             replies.Fail(query, ClientOutcome.QueryFailed, error);

@@ -138,11 +138,6 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         if (Remove(proposalId) is { } request) replies.Refuse(request, reason);
     }
 
-    public void OnPostponed(long proposalId, BuildGap gap)
-    {
-        if (Remove(proposalId) is { } request) replies.Postpone(request, gap);
-    }
-
     /// <summary>Flags the entries whose result a client awaits here, and attaches their decoded commands.</summary>
     public CommittedEntry[] Annotate(IReadOnlyList<LogEntry> committed)
     {

@@ -9,7 +9,7 @@ namespace AkkaRaft.Node;
 /// for, one <see cref="IndexSlice"/> at a time, so that the log orders the slices with the commands.
 /// </summary>
 internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, ProposalQueue proposals, MajorityClock clock,
-    MachineStarted machine) : INodeFeature
+    Agreement agreement, MachineStarted machine) : INodeFeature
 {
     const string WakeTimer = "index-upkeep";
 
@@ -42,6 +42,16 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
     long Leadership =>
         node.State.Leadership is { } leader && node.State.Applied >= leader.FirstIndex ? node.State.Term.Value : 0;
 
+    /// <summary>
+    /// A removed row cannot be brought back. So nothing expires while a voter's build has another rule, which may be
+    /// the correction of this one, or before the steps have run, which may set the members that keep a row.
+    /// </summary>
+    string? ExpiryWaitsFor => machine.Expiries.Count == 0 ? null
+        : machine.Version > agreement.Version ? $"the migration to version {machine.Version}"
+        : node.State.Configuration.Quorum.Voters
+            .Where(voter => agreement.AnnouncedBy(voter)?.Indexes.IsSupersetOf(machine.Expiries) == false)
+            .Select(voter => $"node {voter} to declare the same expiry").FirstOrDefault();
+
     TimeSpan Now => context.Now.Monotonic;
 
     /// <summary>Calls back once, when no index is being built or the leadership has ended.</summary>
@@ -65,7 +75,8 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
         // Halted work becomes due again by time alone.
         _isOutdated |= Now - _asked.At >= ReportInterval
             && (_asked.Applied != node.State.Applied || _report.Problem is not null || _waiting.Count > 0);
-        if (Leadership == 0 || _report.NextExpiry is not { } next) return;
+        _wall = -1;
+        if (Leadership == 0 || _report.NextExpiry is not { } next || ExpiryWaitsFor is not null) return;
         _wall = clock.Reached;
         if (_wall < next) clock.Await(next);
     }
@@ -90,7 +101,13 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
         Release();
     }
 
-    public RaftStatus AddTo(RaftStatus status) => _isOn ? status with { Indexes = _report.Indexes } : status;
+    public RaftStatus AddTo(RaftStatus status) => !_isOn ? status : status with
+    {
+        Indexes = _report.Indexes,
+        Upgrade = Leadership != 0 && status.Upgrade is { } upgrade && ExpiryWaitsFor is { } what
+            ? upgrade with { HeldUp = [.. upgrade.HeldUp, $"the expiry of rows waits for {what}"] }
+            : status.Upgrade,
+    };
 
     void AskForReport()
     {

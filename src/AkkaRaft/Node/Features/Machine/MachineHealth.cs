@@ -150,7 +150,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             // The replay has yet to show whether the cause is gone.
             _ when deterministic.IsReplaying => before.Trouble,
             _ => deterministic.Problem ?? snapshots.Problem ?? migration.Problem
-                ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? indexes.Problem ?? checks.Problem,
+                ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? checks.Problem ?? indexes.Problem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

@@ -66,7 +66,6 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         if (!sender.Equals(context.Children.Machine)) return true;
         _isEvaluating = false;
         foreach (var warning in evaluated.Warnings) context.Log.Warning("node {0}: {1}", context.Id, warning);
-        if (!evaluated.Postponed.IsEmpty) waiting.Postpone(evaluated.Postponed);
         // A state that may lack writes must not be the source of new ones.
         _evaluated = node.State.IsStateSuspect ? null : evaluated;
         node.Step(new AppendBatch(evaluated.Basis, _evaluated?.Entries ?? []));

@@ -1,0 +1,70 @@
+using AkkaRaft.StateMachine;
+using static AkkaRaft.Simulation.Tests.Indexes.People;
+
+namespace AkkaRaft.Simulation.Tests.Indexes;
+
+/// <summary>In a simulation, the handler of a long query runs 100 ms after its view was frozen.</summary>
+public sealed class LongQueryTests
+{
+    [Theory, InlineData(RaftTableStore.Memory), InlineData(RaftTableStore.Disk)]
+    public void A_long_query_sees_none_of_the_writes_that_pass_it(RaftTableStore store)
+    {
+        using var group = new PeopleCluster(WithMail, rows: 3, settings: all => all.WithTableStore(store));
+        group.Settle();
+        var before = group.Read(Everything);
+
+        var report = group.Cluster.Query(new Report(group.Script(Everything)));
+        group.Cluster.RunFor(20.Milliseconds());
+        group.Do(people => (people.Rows.Remove(1), people.Rows[2].Mail = "m1", people.Counter.Value = 5));
+
+        report.Result.ShouldBeNull();
+        group.End(report).Output.ShouldBe(before);
+
+        static object Everything(People people) =>
+            (people.Rows.Count, people.ByMail["m1"].Id, people.Rows[2].Mail, people.Counter.Value, people.Seen);
+    }
+
+    [Fact]
+    public void A_third_query_waits_and_is_frozen_only_when_it_begins()
+    {
+        using var group = new PeopleCluster(null);
+        var count = new Report(group.Script(people => people.Rows.Count));
+
+        SimulatedOperation[] reports = [.. Enumerable.Range(0, 3).Select(_ => group.Cluster.Query(count))];
+        group.Cluster.RunFor(20.Milliseconds());
+        group.Do(people => people.Fill(1));
+
+        reports.Select(report => group.End(report).Output).ShouldBe(["0", "0", "1"]);
+    }
+
+    [Fact]
+    public void A_slow_ordinary_query_gets_one_warning()
+    {
+        using var app = new PeopleTester();
+        var time = new SteppedTime();
+        var turn = new QueryTurn(app.Tester.Machine.Replica.Queries, new StartMachine(null!) { Time = time })
+            { AdvisesLongQuery = true };
+        var slow = new Ask(app.Script(_ => time.Seconds++).Script);
+
+        turn.Run(new RunQueries([new RunQuery(1, slow)])).Warning!.ShouldContain("register it with LongQuery");
+        turn.Run(new RunQueries([new RunQuery(2, slow)])).Warning.ShouldBeNull();
+    }
+
+    [Fact]
+    public void A_long_query_cannot_write()
+    {
+        using var app = new PeopleTester();
+
+        Should.Throw<QueryFailedException>(() => app.Tester.Query(new Report(app.Script(one => one.Fill(1)).Script)))
+            .Message.ShouldContain("outside a command handler");
+    }
+
+    sealed class SteppedTime : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
+    }
+}

@@ -1,0 +1,89 @@
+using AkkaRaft.TestKit.Cluster;
+using static AkkaRaft.TestKit.Conditions;
+
+namespace AkkaRaft.Simulation.Tests.Indexes;
+
+/// <summary>A simulated cluster with two builds of <see cref="People"/>. A slice has about 20 rows.</summary>
+internal sealed class PeopleCluster : IDisposable
+{
+    readonly List<Func<People, object?>> _scripts = [];
+
+    public PeopleCluster(Action<People>? old, Action<People>? next = null, int rows = 0,
+        Func<RaftSettings, RaftSettings>? settings = null, bool checksIndexes = true)
+    {
+        Cluster = new SimulatedCluster(1, new ClusterOptions
+        {
+            StateMachine = () => new People(_scripts, old),
+            NextStateMachine = () => new People(_scripts, next),
+            Settings = all => (settings?.Invoke(all) ?? all).WithMaxCommandSize(2048),
+            ChecksIndexes = checksIndexes,
+        });
+        Cluster.Start();
+        Cluster.RunUntil(Upgraded);
+        Do(people => people.Fill(rows));
+    }
+
+    public SimulatedCluster Cluster { get; }
+
+    public SimulatedNode Leader => Cluster.AllNodes[Cluster.Leader!.Value - 1];
+
+    /// <summary>The entries of the leader's first index.</summary>
+    public long Entries => Cluster.Leader is null ? 0
+        : Leader.Machine?.Definition.Tables!.Indexes.All.FirstOrDefault()?.Entries.Rows.Count ?? 0;
+
+    public int Script(Func<People, object?> script)
+    {
+        _scripts.Add(script);
+        return _scripts.Count - 1;
+    }
+
+    public SimulatedOperation Begin(Func<People, object?> script) => Cluster.Propose(new Change(Script(script)));
+
+    public object? Do(Func<People, object?> script) => OutputOf(Begin(script));
+
+    public object? Read(Func<People, object?> script) => OutputOf(Cluster.Query(new Ask(Script(script))));
+
+    public Operation End(SimulatedOperation operation)
+    {
+        Cluster.RunUntil(operation.Ended);
+        return operation.Result!;
+    }
+
+    public void RunUntil(Func<bool> holds) => Cluster.RunUntil(new Condition("the test's condition", _ => holds()));
+
+    /// <summary>Deploys the next build, and stops in the middle of building its first index.</summary>
+    public void DeployUntilBuilding()
+    {
+        Cluster.UpgradeAll();
+        RunUntil(() => Entries > 50);
+    }
+
+    public void Settle()
+    {
+        Cluster.RunFor(5.Seconds());
+        Cluster.RunUntil(Converged);
+    }
+
+    public void Lead(int node)
+    {
+        Settle();
+        Cluster.TransferLeadership(node);
+        Cluster.RunUntil(Leads(node));
+    }
+
+    public RaftStatus Status()
+    {
+        Task<RaftStatus>? status = null;
+        Cluster.World.Kernel.RunAs(Leader.Host!, () => status = Leader.Group!.GetStatus());
+        RunUntil(() => status!.IsCompleted);
+        return status!.Result;
+    }
+
+    public void Dispose() => Cluster.Dispose();
+
+    object? OutputOf(SimulatedOperation operation)
+    {
+        End(operation).Error.ShouldBeNull();
+        return operation.Result!.Output;
+    }
+}
