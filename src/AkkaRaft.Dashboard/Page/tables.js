@@ -1,4 +1,5 @@
-// The tables in which an application shows some of a group's state, such as who holds which lock.
+// The tables in which an application shows some of a group's state, such as who holds which lock, and the
+// table of its indexes.
 
 import { byId, each, el, say, set } from './dom.js';
 import { clock, plain } from './words.js';

@@ -35,6 +35,7 @@ internal sealed record GroupData(string Id, string Cluster, string Group)
     /// <summary>The points of the traffic charts. In a stream, only the new ones.</summary>
     public IReadOnlyList<TrafficData> Traffic { get; init; } = [];
 
+    /// <summary>The application's tables, and then one that lists the group's indexes, if it has any.</summary>
     public IReadOnlyList<TableData> Tables { get; init; } = [];
 }
 

@@ -28,6 +28,9 @@ internal static class GroupReport
             MachineVersion = report.Explanations.Max(answer => answer.Status.Upgrade?.MachineVersion),
             Actions = report.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions,
             HeldUp = leader?.Status.Upgrade?.HeldUp ?? [],
+            Tables = GroupIndex.RowsOf(report) is [_, ..] indexes
+                ? [new TableData("Indexes", GroupIndex.Columns) { Rows = indexes }]
+                : [],
             Verdict = (hasDiverged ? $"{NodesDiagnosis.DivergedHeadline} " : "")
                 + (leader is null ? report.NoLeader.Verdict : VerdictOf(leader.Status, report)),
             Findings = [.. findings.OrderBy(finding => finding.Cause != RaftCause.StateDiverged).Select(Of)],

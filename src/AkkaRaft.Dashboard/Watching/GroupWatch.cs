@@ -46,7 +46,7 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
             Nodes = _lastAnswers.Add(group.Nodes),
             Events = _timeline.Add(activities),
             Traffic = _traffic.Add(time.GetUtcNow(), activities),
-            Tables = [.. (await reading.NoContext()).OfType<TableData>()],
+            Tables = [.. (await reading.NoContext()).OfType<TableData>(), .. group.Tables],
         };
     }
 

@@ -12,8 +12,9 @@ internal static class ActionCommands
     {
         var timers = List(app, "timers", "Lists the timers by name.",
             (client, timeout) => client.ListTimers(timeout).Select(Line));
-        timers.Add(Operation(app, "resume", "Resumes held timers.", "timer",
-            (client, which, timeout) => client.ResumeTimers(which, timeout)));
+        timers.Add(Operation(app, "resume", "Resumes held timers, and with --held also the expiry of rows.", "timer",
+            (client, which, timeout) => client.ResumeTimers(which, timeout),
+            heldNote: "If the expiry of rows was held, it is resumed too. It does not count as a timer."));
         timers.Add(Operation(app, "drop", "Deletes timers, so that they never fire.", "timer",
             (client, which, timeout) => client.DropTimers(which, timeout)));
 
@@ -49,7 +50,7 @@ internal static class ActionCommands
     }
 
     static Command Operation(OperatorProgram app, string verb, string description, string noun,
-        Func<RaftClient, RaftSelection, TimeSpan, Task<long>> operation)
+        Func<RaftClient, RaftSelection, TimeSpan, Task<long>> operation, string? heldNote = null)
     {
         var options = new ClientOptionSet(app, Patience);
         var isTimer = noun == "timer";
@@ -73,6 +74,7 @@ internal static class ActionCommands
             var selected = await operation(client, name is not null ? RaftSelection.Named(name)
                 : result.GetValue(held) ? RaftSelection.Held : RaftSelection.Failed, timeout);
             Console.WriteLine($"{verb}: {selected} {noun}{(selected == 1 ? "" : "s")}");
+            if (heldNote is not null && result.GetValue(held)) StderrLogger.Say(heldNote);
             return name is not null && selected == 0 ? 1 : ExitCodes.Done;
         }));
         return command;

@@ -1,12 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using AkkaRaft.Model;
 
 namespace AkkaRaft.Tool;
 
 /// <summary>Nodes' status as JSON: <c>_ms</c> is milliseconds, <c>_bytes</c> bytes, null unknown.</summary>
 public static class StatusJson
 {
-    /// <summary>All nodes; unreachable ones with <c>"answers":false</c>.</summary>
+    /// <summary>All nodes, unreachable ones with <c>"answers":false</c>, and the group's indexes.</summary>
     public static JsonObject Status(RaftDiagnosis told)
     {
         ArgumentNullException.ThrowIfNull(told);
@@ -15,7 +16,8 @@ public static class StatusJson
                 Json: new JsonObject
                     { ["node"] = silent.Node.Value, ["address"] = silent.Address, ["answers"] = false })))
             .OrderBy(node => node.Node).Select(node => (JsonNode)node.Json);
-        return new JsonObject { ["nodes"] = new JsonArray([.. nodes]) };
+        return new JsonObject
+            { ["nodes"] = new JsonArray([.. nodes]), ["indexes"] = Array(GroupIndex.AllOf(told), Of) };
     }
 
     /// <summary>The verdicts of <c>explain</c> with causes and evidence, and each node's status.</summary>
@@ -135,6 +137,21 @@ public static class StatusJson
             ["commit"] = told.Commit is { } commit ? Of(commit) : null,
         };
     }
+
+    static JsonObject Of(GroupIndex index) => new()
+    {
+        ["table"] = index.Status.Table,
+        ["name"] = index.Status.Name,
+        ["kind"] = Name(index.Status.Kind),
+        ["ready"] = index.Status.IsReady && !index.AwaitsLeader,
+        ["awaits_leader"] = index.AwaitsLeader,
+        ["percent"] = index.Status.Percent,
+        ["entries"] = index.Status.Entries,
+        ["bytes"] = index.Status.Bytes,
+        ["duplicates"] = index.IsFromLeader ? index.Status.Duplicates : null,
+        ["unindexed_rows"] = index.IsFromLeader ? index.Status.UnindexedRows : null,
+        ["held"] = index.Status.IsHeld,
+    };
 
     static JsonObject Of(RaftPeerStatus peer) => new()
     {

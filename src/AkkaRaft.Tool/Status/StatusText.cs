@@ -1,3 +1,5 @@
+using AkkaRaft.Consensus;
+using AkkaRaft.Model;
 using Spectre.Console;
 
 namespace AkkaRaft.Tool;
@@ -8,7 +10,7 @@ public static class StatusText
     // Wide enough never to wrap: a terminal wraps by itself, and a script needs unbroken lines.
     const int Width = 400;
 
-    /// <summary>A table of the nodes, and one of the leader's peers.</summary>
+    /// <summary>Tables of the nodes, the leader's peers, and the indexes.</summary>
     public static string Status(RaftDiagnosis told)
     {
         ArgumentNullException.ThrowIfNull(told);
@@ -52,6 +54,8 @@ public static class StatusText
 
         if (told.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions is { } actions
             && actions != RaftActionStatus.None) text += $"\n{actions}\n";
+        if (GroupIndex.RowsOf(told) is [_, ..] indexes)
+            text += "\n" + Table([.. GroupIndex.Columns.Select(head => head.ToLowerInvariant())], 4, indexes);
         return (text + Releases(told)).TrimEnd('\n');
     }
 
@@ -120,34 +124,28 @@ public static class StatusText
         $"{peer.Node}", $"{peer.State}{(peer.IsRepairing ? ",repairing" : "")}", $"{peer.Match}", $"{peer.Next}",
         peer is { State: RaftPeerState.Probe, Match.Value: 0 } ? "unknown" : Number(peer.Lag),
         peer.HeardAgo is { } ago ? $"{Time(ago)} ago" : "never",
-        peer.InflightAppends > 0 ? $"{peer.InflightAppends} ({Bytes(peer.InflightBytes)})"
+        peer.InflightAppends > 0 ? $"{peer.InflightAppends} ({Phrase.Bytes(peer.InflightBytes)})"
             : "", peer.Transfer is { } transfer ? Of(transfer) : "",
     ];
 
     static string Snapshot(RaftSnapshotStatus snapshot)
     {
-        var newest = snapshot.Last is { } last ? $"{last.Index} ({Bytes(snapshot.Bytes)})" : "";
+        var newest = snapshot.Last is { } last ? $"{last.Index} ({Phrase.Bytes(snapshot.Bytes)})" : "";
         if (snapshot.Taking is { } taking) return $"{newest} taking {taking.Index}".TrimStart();
         return snapshot.IsRestoring ? $"{newest} restoring".TrimStart() : newest;
     }
 
     static string Of(RaftSnapshotTransfer transfer) =>
-        $"{Bytes(transfer.Stored)} of {Bytes(transfer.Total)}, to {transfer.Last.Index}";
+        $"{Phrase.Bytes(transfer.Stored)} of {Phrase.Bytes(transfer.Total)}, to {transfer.Last.Index}";
 
     static string Pending(RaftPendingStatus pending) =>
         $"{Number(pending.Proposals)} entries wait to be committed, {Number(pending.Unapplied)} to be applied, "
-        + $"{Number(pending.Reads)} reads wait; {Bytes(pending.ProposalBytes)} are not yet applied and on its disk";
+        + $"{Number(pending.Reads)} reads wait; "
+        + $"{Phrase.Bytes(pending.ProposalBytes)} are not yet applied and on its disk";
 
     static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     static string Ms(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.0} ms");
-
-    static string Bytes(long bytes) => bytes switch
-    {
-        < 10_000 => string.Create(CultureInfo.InvariantCulture, $"{bytes} B"),
-        < 10_000_000 => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1000.0:0} kB"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1_000_000.0:0} MB"),
-    };
 
     static string Time(TimeSpan time) => time switch
     {

@@ -103,6 +103,18 @@ public sealed class GroupReportTests
         (data.IsWell, data.CanWrite, data.Verdict).ShouldBe((false, null, "There are two clusters of this name."));
     }
 
+    [Fact]
+    public void Indexes_have_a_table_if_there_are_any()
+    {
+        var leader = Told.ByLeader(commit: 9, stored: [9, 9, 9]);
+        var index = new RaftIndexStatus("users", "mail", RaftIndexKind.Unique)
+            { Percent = 40, Entries = 7, Bytes = 500, Duplicates = 2 };
+
+        Of([leader]).Tables.ShouldBeEmpty();
+        Of([leader.With(status => status with { Indexes = [index] })]).Tables.ShouldHaveSingleItem().Rows
+            .ShouldHaveSingleItem().ShouldBe(["users", "mail", "unique", "building, 40%", "7", "500 B", "2", "0"]);
+    }
+
     static GroupData Of(RaftExplanation[] answers, params int[] silent) =>
         GroupReport.Of(new ClusterId("orders"), new GroupId("main"), Diagnosis.Of(answers, silent.Select(Told.Silent)));
 }

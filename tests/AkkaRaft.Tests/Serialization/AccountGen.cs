@@ -82,8 +82,17 @@ internal static class AccountGen
     static readonly Gen<RaftBootstrapStatus> Bootstrap = Gen.Select(Maybe(Gen.UInt), Member, Member,
         (mark, by, other) => new RaftBootstrapStatus { Checksum = mark, PreventedBy = by, OtherCluster = other });
 
+    static readonly Gen<RaftIndexStatus> TableIndex = Gen.Select(Gen.Enum<RaftIndexKind>(), Gen.Bool, Gen.Bool,
+        Gen.Int[0, 100], Gen.Long[0, long.MaxValue].Array[4], (kind, isReady, isHeld, percent, counts) =>
+            new RaftIndexStatus("users", "mail", kind)
+            {
+                IsReady = isReady, IsHeld = isHeld, Percent = percent, Entries = counts[0], Bytes = counts[1],
+                Duplicates = counts[2], UnindexedRows = counts[3],
+            });
+
     static readonly Gen<RaftStatus> Status = Gen.OneOf(Basic, More, Gen.Select(Basic, Repair, Bootstrap,
-        (status, repair, bootstrap) => status with { Repair = repair, Bootstrap = bootstrap }));
+        TableIndex.Array[0, 3], (status, repair, bootstrap, indexes) =>
+            status with { Repair = repair, Bootstrap = bootstrap, Indexes = indexes }));
 
     static readonly Gen<RaftVoterAnswer> Answer = Gen.Select(Node, Gen.Enum<RaftVoteAnswer>(), Term, Maybe(Duration),
         (v, a, t, ago) => new RaftVoterAnswer(v, a, t, ago));

@@ -124,7 +124,8 @@ internal static class MessageAssertions
     {
         read.Peers.ShouldBe(written.Peers);
         read.Dropped.ShouldBe(written.Dropped);
-        (read with { Peers = written.Peers, Dropped = written.Dropped }).ShouldBe(written);
+        read.Indexes.ShouldBe(written.Indexes);
+        (read with { Peers = written.Peers, Dropped = written.Dropped, Indexes = written.Indexes }).ShouldBe(written);
     }
 
     static IEnumerable<uint> ChecksumsOf(IReadOnlyList<LogEntry> entries) =>

@@ -110,6 +110,7 @@ internal static class MessageGen
                 ? new RefusalData(404, new Payload(1, "detail", new byte[300]))
                 : null,
             IsKeyUnsupported = o == ClientOutcome.Rejected && id % 2 == 0,
+            AwaitsIndex = o == ClientOutcome.Overloaded && id % 2 == 0,
             IsDenied = o == ClientOutcome.Rejected && id % 3 == 0,
         });
 
@@ -153,7 +154,7 @@ internal static class MessageGen
     public static readonly Gen<IRaftWireMessage> Wire = Gen.OneOf(
         Gen.Select(Header, Raft, (h, m) => (IRaftWireMessage)new PeerMessage(h with { From = m.From }, m)),
         Gen.Select(Header, Gen.Bool, Gen.Bool, Term, Index, (h, r, known, t, i) =>
-            (IRaftWireMessage)new Handshake(h, r) { Capabilities = r ? Messages.TwoCommands : null,
+            (IRaftWireMessage)new Handshake(h, r) { Capabilities = r ? Build(known) : null,
                 Confirmed = known ? new Confirmed(t) { IsVote = r, Stored = i, Incarnation = h.Incarnation } : null }),
         Gen.Select(Name, Name, Requests, (c, g, r) =>
             (IRaftWireMessage)new ProposeBatch(ClusterId.Parse(c), GroupId.Parse(g), r)),
@@ -229,4 +230,7 @@ internal static class MessageGen
 
     // UTF-8 cannot represent an unpaired surrogate.
     static string WellFormed(string text) => new(text.Where(c => !char.IsSurrogate(c)).ToArray());
+
+    static Capabilities Build(bool hasIndexes) => Messages.TwoCommands with
+        { Indexes = Capabilities.None.Indexes.Union(hasIndexes ? ["~a.b#01234567", "~a.b#01234567 (unique)"] : []) };
 }

@@ -32,7 +32,7 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
                     // A firing that could not run has no cause. Its one write holds the timer.
                     null when transaction is { Failure: not null, Writes: [{ Kind: Proto.WriteKind.SetTimer }] } =>
                         "timer",
-                    _ => payload.Manifest == MigrationPieces.Name ? "migration" : entry.Kind,
+                    _ => KindOfOwnWork(payload.Manifest) ?? entry.Kind,
                 },
                 Json = Encoding.UTF8.GetString(text.WrittenSpan),
                 Failure = transaction.Failure is { } failure ? $"{failure.Type}: {failure.Message}" : null,
@@ -45,6 +45,14 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
             return entry with { Json = PayloadText.Of(payload, raw) };
         }
     }
+
+    static string? KindOfOwnWork(string manifest) => manifest switch
+    {
+        MigrationPieces.Name => "migration",
+        "~indexes" => "index",
+        "~expiry" => "expiry",
+        _ => null,
+    };
 
     void Write(Proto.Transaction transaction)
     {
