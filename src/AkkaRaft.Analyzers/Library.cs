@@ -7,6 +7,7 @@ internal static class Library
     public const string TableMachine = "AkkaRaft.TableStateMachine";
     public const string TransactionalMachine = "AkkaRaft.TransactionalStateMachine";
     public const string TrackedTable = "AkkaRaft.TrackedTable";
+    public const string Range = "AkkaRaft.TableRange";
     public const string Entry = "AkkaRaft.EntryContext";
     public const string TypedCommand = "AkkaRaft.IRaftCommand";
     public const string TypedQuery = "AkkaRaft.IRaftQuery";
@@ -16,8 +17,12 @@ internal static class Library
 
     public static bool IsMachine(this ITypeSymbol? type) => type.Inherits(Machine);
 
+    /// <summary>Also true for an index or a range, which give the rows of their table.</summary>
     public static bool IsTableOrCell(this ITypeSymbol? type) =>
-        type.FullName() is "AkkaRaft.Table" or TrackedTable or "AkkaRaft.TableRange" or "AkkaRaft.Cell";
+        type.FullName() is "AkkaRaft.Table" or TrackedTable or Range or "AkkaRaft.Cell" || type.IsIndex();
+
+    public static bool IsIndex(this ITypeSymbol? type) =>
+        type.FullName() is "AkkaRaft.TableIndex" or "AkkaRaft.UniqueIndex";
 
     /// <summary>The type of a table's or cell's values; null for any other type.</summary>
     public static ITypeSymbol? RowType(this ITypeSymbol? type) =>

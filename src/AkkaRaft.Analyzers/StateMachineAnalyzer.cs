@@ -49,7 +49,7 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         var updates = new LostUpdateChecks(code, mutations, findings);
         var caches = new CacheChecks(code, mutations, logging, findings);
         // Code that several handlers share is checked once for each combination that affects the verdict.
-        var seen = new HashSet<(IOperation, Reach, HandlerKind, bool, bool, bool, bool)>();
+        var seen = new HashSet<(IOperation, Reach, HandlerKind, bool, bool, bool, bool, bool)>();
         var walks = new List<(Handler, List<Site>)>();
 
         foreach (var handler in Handler.AllIn(code))
@@ -61,7 +61,7 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
             {
                 stop.ThrowIfCancellationRequested();
                 if (!seen.Add((site.Operation, site.Reach, handler.Kind, handler.HasTables, handler.UsesNewApi,
-                    handler.IsTransactional, handler.HasIdentityMap))) continue;
+                    handler.IsTransactional, handler.HasIdentityMap, handler.IsLongQuery))) continue;
                 apis.Check(site);
                 tables.Check(site);
                 caches.Collect(site);

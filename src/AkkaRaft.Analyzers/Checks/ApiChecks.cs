@@ -8,6 +8,8 @@ internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings f
     public void Check(Site site)
     {
         if (site.Handler.Kind == HandlerKind.Message || Classify(site) is not { } api) return;
+        // Any thread may read a long query's view, and a parallel loop ends before the handler does.
+        if (site.Handler.IsLongQuery && ReferenceEquals(api, ForbiddenApis.ParallelLoop)) return;
         if (site.Handler.IsTransactional)
         {
             if (site.Reach == Reach.Setup || SideEffects.Of(site.Operation, api) is not { } remaining) return;

@@ -11,6 +11,9 @@ internal sealed record ForbiddenApi(DiagnosticDescriptor Rule, string? Equivalen
 /// </summary>
 internal static class ForbiddenApis
 {
+    /// <summary>It returns when its work is done, and pure work gives the same result in any order.</summary>
+    public static readonly ForbiddenApi ParallelLoop = new(Rules.Concurrency, Certain: false);
+
     static readonly Dictionary<string, ForbiddenApi?> Table = new (ForbiddenApi? Api, string[] Names)[]
     {
         (new(Rules.Clock, "Entry.Time.UtcDateTime"), ["System.DateTime.Now", "System.DateTime.UtcNow"]),
@@ -75,9 +78,7 @@ internal static class ForbiddenApis
             "System.Threading.PeriodicTimer", "System.Timers.Timer", "Akka.Actor.UntypedActor.RunTask",
             "Akka.Dispatch.ActorTaskScheduler",
         ]),
-        // These return when their work is done, and pure work gives the same result in any order.
-        (new(Rules.Concurrency, Certain: false),
-            ["System.Threading.Tasks.Parallel", "System.Linq.ParallelEnumerable.AsParallel"]),
+        (ParallelLoop, ["System.Threading.Tasks.Parallel", "System.Linq.ParallelEnumerable.AsParallel"]),
         (new(Rules.HashCode),
         [
             "System.HashCode.Combine", "System.HashCode.ToHashCode", "System.String.GetHashCode",

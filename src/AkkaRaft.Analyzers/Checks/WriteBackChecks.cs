@@ -160,6 +160,6 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
             .Any(operation => Writes(operation, table));
 
     // Tables are told apart by their types, which a range shares with its table.
-    static bool Writes(IOperation operation, IOperation table) =>
-        operation.WrittenTable()?.Type.HasRowsOf(table) == true;
+    bool Writes(IOperation operation, IOperation table) =>
+        operation.WrittenTable() is { } written && _rows.MayOwn(written.Type, table);
 }

@@ -25,6 +25,8 @@ internal sealed record Handler(
     public IReadOnlyList<ITypeSymbol> DeclaredResults =>
         Message?.DeclaredResults(Kind == HandlerKind.Query ? Library.TypedQuery : Library.TypedCommand) ?? [];
 
+    public bool IsLongQuery => Argument?.Parent is IInvocationOperation { TargetMethod.Name: "LongQuery" };
+
     public bool HasTables { get; } = Machine.Inherits(Library.TableMachine);
 
     /// <summary>The version from which its machine is transactional; null in a deterministic machine.</summary>
@@ -76,8 +78,9 @@ internal sealed record Handler(
     static Handler? RegisteredBy(IInvocationOperation call, INamedTypeSymbol machine, int? since, SourceCode code)
     {
         var method = call.TargetMethod;
-        if (method.Name is not ("Command" or "Query" or "Version" or "Outbox")
-            || method.ContainingType.FullName() is not (Library.Machine or Library.TableMachine)
+        if (method.Name is not ("Command" or "Query" or "LongQuery" or "Version" or "Outbox")
+            || method.ContainingType.FullName()
+                is not (Library.Machine or Library.TableMachine or Library.TransactionalMachine)
             || call.Arguments.FirstOrDefault(passed => passed.Parameter?.Type
                 is { TypeKind: TypeKind.Delegate } or { SpecialType: SpecialType.System_Delegate }) is not { } argument)
             return null;
@@ -91,7 +94,7 @@ internal sealed record Handler(
             : method.Name == "Version" ? "an upgrade step"
             : message is null or ITypeParameterSymbol ? "a handler"
             : $"the handler of {message.Name}";
-        var kind = method.Name == "Query" ? HandlerKind.Query : HandlerKind.Command;
+        var kind = method.Name is "Query" or "LongQuery" ? HandlerKind.Query : HandlerKind.Command;
         return new Handler(kind, name, machine, targets)
         {
             Argument = argument,

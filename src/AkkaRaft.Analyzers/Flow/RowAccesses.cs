@@ -15,12 +15,13 @@ internal sealed record RowAccess(IOperation Operation, IOperation Table, IOperat
 /// <summary>Recognizes reads and writes by key, also through helper methods such as Load(id) and Save(row).</summary>
 internal sealed class RowAccesses(SourceCode code, Mutations mutations)
 {
+    /// <summary>A lookup in an index is no such read, because its key is not the row's key.</summary>
     public RowAccess? AsRead(IOperation operation)
     {
         if (operation is IInvocationOperation helper && code.HasBody(helper.TargetMethod))
         {
             return mutations.OriginsOf(helper).FirstOrDefault(origin => origin.Type.IsTableOrCell()) is { } source
-                && helper.Type.Is(source.Type.RowType())
+                && helper.Type.Is(source.Type.RowType()) && !source.Type.IsIndex()
                 ? new RowAccess(helper, source, KeyOf(helper))
                 : null;
         }
@@ -28,7 +29,7 @@ internal sealed class RowAccesses(SourceCode code, Mutations mutations)
         return operation.Member()?.Name is "this[]" or "Value" or "TryGetValue" or "GetValueOrDefault" or "Update"
                 or "Find"
             && !ReplacesRow(operation) && !operation.IsOnlyWritten() && operation.Receiver() is { } table
-            && table.Type.IsTableOrCell()
+            && table.Type.IsTableOrCell() && !table.Type.IsIndex()
             ? new RowAccess(operation, table, KeyOf(operation))
             : null;
     }
@@ -63,16 +64,16 @@ internal sealed class RowAccesses(SourceCode code, Mutations mutations)
     /// tracked table of the machine with these types counts, because a false error would stop the build.</remarks>
     public bool NeedsNoWriteBack(IOperation table, Site site)
     {
-        var sources = Graph.Reachable([table], value => value switch
-        {
-            IConversionOperation conversion => [conversion.Operand],
-            IInvocationOperation call => call.Receiver() is { } wider ? [wider] : [],
-            _ => value.Variable() is { } variable ? code.ValuesOf(variable) : value.Alternatives(),
-        }).ToList();
+        var sources = SourcesOf(table);
         if (sources.Exists(source => IsTracked(source) || source.Member()?.Name == "AsNoTracking")) return true;
         return !sources.Exists(source => source.Member()?.ContainingType.FullName() == Library.TableMachine)
-            && TrackedTypes(site).Any(type => type.HasRowsOf(table));
+            && TrackedTypes(site).Any(type => MayOwn(type, table));
     }
+
+    /// <summary>Whether a table of this type may hold the rows of a table, an index or a range.</summary>
+    /// <remarks>An index has other keys than its table, so only the type of its rows is compared.</remarks>
+    public bool MayOwn(ITypeSymbol? type, IOperation rows) =>
+        type.HasRowsOf(rows) || type.RowType().Is(rows.Type.RowType()) && MayBeOfIndex(rows);
 
     /// <summary>Whether a method of the project, such as a repository's, returns a tracked table's row type.</summary>
     public bool GivesTrackedRow(IOperation value, Site site) => value is IInvocationOperation call
@@ -89,6 +90,22 @@ internal sealed class RowAccesses(SourceCode code, Mutations mutations)
             ILocalReferenceOperation local => code.ValuesOf(local.Local).Where(value => value is not ILoopOperation),
             _ => operation.ChildOperations,
         }).Select(AsRead).OfType<RowAccess>();
+
+    // The way back from a range or an index to the declaration of its table.
+    List<IOperation> SourcesOf(IOperation rows) => Graph.Reachable([rows], value => value switch
+    {
+        IConversionOperation conversion => [conversion.Operand],
+        IInvocationOperation call => call.Receiver() is { } wider ? [wider] : [],
+        IPropertyReferenceOperation { Instance: { } index } when index.Type.IsIndex() => [index],
+        _ => value.Variable() is { } variable ? code.ValuesOf(variable) : value.Alternatives(),
+    }).ToList();
+
+    // A range whose source cannot be found may be part of an index too.
+    bool MayBeOfIndex(IOperation rows)
+    {
+        var types = SourcesOf(rows).Select(source => source.Type).Where(Library.IsTableOrCell).ToList();
+        return types.Exists(Library.IsIndex) || types.TrueForAll(type => type.FullName() == Library.Range);
+    }
 
     IEnumerable<ITypeSymbol?> TrackedTypes(Site site) =>
         site.Handler.Machine.Supertypes().OfType<INamedTypeSymbol>().Where(code.Declares)
