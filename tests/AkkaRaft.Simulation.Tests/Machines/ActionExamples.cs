@@ -11,6 +11,7 @@ public sealed class Holds : TransactionalStateMachine
     public Holds()
     {
         var held = Table<string, bool>("held");
+        var freed = ChangeFeed<string>("freed");
         Command((Hold c) =>
         {
             if (!held.TryAdd(c.Seat, true)) return false;
@@ -18,7 +19,11 @@ public sealed class Holds : TransactionalStateMachine
             return true;
         });
         Command((Confirm c) => CancelTimer($"expire {c.Seat}"));
-        Command((Expire c) => held.Remove(c.Seat));
+        Command((Expire c) =>
+        {
+            held.Remove(c.Seat);
+            freed.Publish(c.Seat);
+        });
     }
 }
 

@@ -33,29 +33,24 @@ public sealed class StockInFields : RaftStateMachine
     }
 }
 
-public sealed record SoldOut : IRaftQuery<string[]>;
+public sealed record TotalPieces : IRaftQuery<int>;
 
-public sealed class IndexedStock : TransactionalStateMachine
+public sealed class StockWithTotal : TransactionalStateMachine
 {
-    public IndexedStock()
+    public StockWithTotal()
     {
         var pieces = Table<string, int>("pieces");
-        var soldOut = Table<string, bool>("sold-out");   // new; the handlers keep it up to date
-        Version(2, upgrade: () =>
-        {
-            soldOut.Clear();   // old and new leaders may have alternated
-            foreach (var row in pieces.Where(row => row.Value == 0)) soldOut[row.Key] = true;
-        });
+        var total = Cell("total", 0);   // new; the handlers keep it up to date
+        Version(2, upgrade: () => total.Value = pieces.Values.Sum());
         Command((Deliver c) => Add(c.Article, c.Pieces));
         Command((Take c) => Add(c.Article, -c.Pieces));
-        Query((SoldOut _) => soldOut.Keys.ToArray());
+        Query((TotalPieces _) => total.Value);
 
         int Add(string article, int change)
         {
             var left = pieces.GetValueOrDefault(article) + change;
             if (left < 0) throw new RequestRefusedException("Out of stock.");
-            if (left == 0) soldOut[article] = true;
-            else soldOut.Remove(article);
+            total.Value += change;
             return pieces[article] = left;
         }
     }
@@ -94,19 +89,19 @@ public sealed class ManualExampleTests
     }
 
     [Fact]
-    public void A_version_step_fills_a_new_index()
+    public void A_version_step_fills_a_new_cell()
     {
         using var old = new MachineTester<Stock>();
         old.Apply(new Deliver("pen", 3));
-        old.Apply(new Take("pen", 3));
-        using var stock = new MachineTester<IndexedStock>(version: 1);
+        old.Apply(new Take("pen", 1));
+        using var stock = new MachineTester<StockWithTotal>(version: 1);
         stock.Restore(old.Snapshot());
         stock.Apply(new Deliver("ink", 1));
-        stock.Query(new SoldOut()).ShouldBeEmpty();
+        stock.Query(new TotalPieces()).ShouldBe(1);
 
         stock.Upgrade();
 
-        stock.Query(new SoldOut()).ShouldBe(["pen"]);
+        stock.Query(new TotalPieces()).ShouldBe(3);
     }
 
     [Fact]
