@@ -12,9 +12,6 @@ public sealed class BoxOffice : TransactionalStateMachine
     readonly Table<(string Show, int Seat), bool> _free;
     readonly TrackedTable<Guid, Booking> _bookings;
 
-    // A secondary index.
-    readonly Table<(string Buyer, DateTimeOffset Time, Guid Booking), bool> _byBuyer;
-
     /// <summary>Declares the tables and the handlers.</summary>
     public BoxOffice()
     {
@@ -22,7 +19,7 @@ public sealed class BoxOffice : TransactionalStateMachine
         _sold = Table<string, int>("sold");
         _free = Table<(string, int), bool>("free-seats");
         _bookings = Table("bookings", (Booking booking) => booking.Id);
-        _byBuyer = Table<(string, DateTimeOffset, Guid), bool>("bookings-by-buyer");
+        var byBuyer = _bookings.Index("buyer", booking => (booking.Buyer, booking.Time));
         _charges = Outbox<ChargeCard>();
         _sales = ChangeFeed<Sold>("sales");
 
@@ -35,8 +32,8 @@ public sealed class BoxOffice : TransactionalStateMachine
         Query((FreeSeats query) => _free.Prefix(query.Show).Keys.Take(100).Select(key => key.Seat).ToArray());
         Query((BookingsOf query) =>
         {
-            var page = _byBuyer.Prefix(query.Buyer).Reverse().Page(20, query.Continuation);
-            return new BookingPage([.. page.Rows.Select(row => _bookings[row.Key.Booking])], page.Continuation);
+            var page = byBuyer.Prefix(query.Buyer).Reverse().Page(20, query.Continuation);
+            return new BookingPage([.. page.Rows.Select(row => row.Value)], page.Continuation);
         });
     }
 
@@ -53,7 +50,6 @@ public sealed class BoxOffice : TransactionalStateMachine
         var booking = new Booking(Guid.NewGuid(), book.Show, book.Buyer, [.. book.Seats.Distinct()], Clock.GetUtcNow());
         foreach (var seat in booking.Seats) _free.Remove((book.Show, seat));
         _bookings.Add(booking);
-        _byBuyer.Add((booking.Buyer, booking.Time, booking.Id), true);
         After(TimeSpan.FromSeconds(book.HoldSeconds), $"expire {booking.Id}", new Cancel(booking.Id));
         return booking;
     }
@@ -94,6 +90,5 @@ public sealed class BoxOffice : TransactionalStateMachine
         CancelTimer($"expire {booking.Id}");
         _bookings.Remove(booking);
         foreach (var seat in booking.Seats) _free.Add((booking.Show, seat), true);
-        _byBuyer.Remove((booking.Buyer, booking.Time, booking.Id));
     }
 }

@@ -60,7 +60,8 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
             await Eventually.Holds($"format {format}", () => shop.StatusOf(3),
                 status => status.Upgrade?.Format == format);
             await Sell(shop);
-            await HasAllSales(shop);
+            // The released sample lists bookings from a table of its own, which this build does not write.
+            await HasAllSales(shop, listsBookings: program != released);
         }
 
         async Task<RaftArchiveRange> WhenArchived()
@@ -86,13 +87,14 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         await shop.Send(HttpMethod.Post, $"bookings/{IdOf(_bookings[^1])}/payment");
     }
 
-    async Task HasAllSales(TicketShop shop)
+    async Task HasAllSales(TicketShop shop, bool listsBookings = true)
     {
         await Eventually.Holds($"{_bookings.Count} paid seats", () => shop.Send(HttpMethod.Get, "sales"),
             sales => sales.Body == $$"""{"hamlet":{{_bookings.Count}}}""");
         for (var seat = 1; seat <= _bookings.Count; seat++)
         {
             (await Book(shop, seat)).ShouldBe(_bookings[seat - 1], "a retry gets the result that any build has stored");
+            if (!listsBookings) continue;
             (await shop.Send(HttpMethod.Get, $"bookings?buyer={seat}")).Body.ShouldContain(IdOf(_bookings[seat - 1]));
         }
     }
