@@ -54,7 +54,7 @@ internal static class IndexesBar
         // Both clusters are loaded at once, so that they see the same noise. Round 0 is for the JIT.
         async Task<BarResult> Compare(string written, RaftCluster other, double goal, Func<object> next)
         {
-            await using SteadyCommands ours = new(declared.Client, 100, next), theirs = new(other.Client, 100, next);
+            await using SteadyCommands ours = new(declared.Client, 1000, next), theirs = new(other.Client, 1000, next);
             List<(double, double)> rounds = [];
             for (var round = 0; round <= run.Rounds; round++)
             {
@@ -78,34 +78,48 @@ internal static class IndexesBar
         await Task.Delay(3 * run.Measured);
         var (before, scan) = (await load.During(() => Task.Delay(3 * run.Measured)), await Sum(cluster, Million));
 
-        // The leader is deployed last, so the build begins when it hands over.
-        var last = await cluster.Leader();
-        for (var step = 1; step <= 2; step++) await cluster.Deploy((last + step) % 3, SettingOf(Indexing.Unique));
-        await Task.Delay(3 * run.Measured);
-        var restarted = Task.CompletedTask;
-        var build = await load.During(async () =>
-        {
-            await cluster.Client.TransferLeadership(timeout: Patience);
-            await cluster.Deploy(last, SettingOf(Indexing.Unique));
-            await Until(async () => await Percent() >= 50);
-            var leader = await cluster.Leader();
-            run.Say($"the leader is killed at {await Percent()} %");
-            cluster.Kill(leader);
-            restarted = cluster.Restart(leader);
-            await Until(async () => await Percent() == 100);
-        });
-        await restarted;
+        var build = await Deploy(cluster, load, Indexing.Unique,
+            percent => Until(async () => (await Status(cluster)).Indexes is [var index] && index.Percent >= percent));
         Require(await cluster.Client.Query(new CountIndexed(), timeout: Patience) == Million, "the index lacks rows");
-        run.Say($"before: {before}; during the build: {build}");
+
+        // Restarts cost the writes much by themselves, so the same deployment is repeated without an index.
+        var control = await Deploy(cluster, load, Indexing.None, _ => Task.Delay((int)(build.Seconds * 500)));
+        run.Say($"before: {before}; during the build: {build}; during the other deployment: {control}");
         return
         [
             BarResult.Beside("a scan under that load", "seconds to index a million rows", 30, [(build.Seconds, scan)],
                 isLatency: true),
             BarResult.Beside("a scan without load", "the same", null, [(build.Seconds, idleScan)]),
             BarResult.Beside("those before", "writes per second meanwhile", 0.5, [(build.Rate, before.Rate)]),
+            BarResult.Beside("a deployment without an index", "the same", null, [(build.Rate, control.Rate)]),
         ];
+    }
 
-        async Task<int> Percent() => (await Status(cluster)).Indexes is [var index] ? index.Percent : 0;
+    /// <summary>Restarts each node, the leader last, and kills the next leader when half of the work is done.</summary>
+    /// <returns>The time from the old leader's handover to the end of the work.</returns>
+    static async Task<LoadInterval> Deploy(RaftCluster cluster, SteadyCommands load, Indexing indexing,
+        Func<int, Task> reachPercent)
+    {
+        var last = await cluster.Leader();
+        for (var step = 1; step <= 2; step++)
+        {
+            await cluster.Deploy((last + step) % 3, SettingOf(indexing));
+            await Until(async () => await Status(cluster) is var leader
+                && leader.Peers.All(peer => leader.CommitIndex - peer.Match < 1000));
+        }
+
+        var restarted = Task.CompletedTask;
+        var interval = await load.During(async () =>
+        {
+            await cluster.Client.TransferLeadership(timeout: Patience);
+            await Task.WhenAll(cluster.Deploy(last, SettingOf(indexing)), reachPercent(50));
+            var leader = await cluster.Leader();
+            cluster.Kill(leader);
+            restarted = cluster.Restart(leader);
+            await reachPercent(100);
+        });
+        await restarted;
+        return interval;
     }
 
     static async Task<BarResult[]> Expiry(BarRun run)

@@ -1,3 +1,4 @@
+using AkkaRaft.Simulation.Tests.Cluster;
 using AkkaRaft.StateMachine;
 using static AkkaRaft.Simulation.Tests.Indexes.People;
 
@@ -14,10 +15,10 @@ public sealed class IndexDeploymentTests
         group.DeployUntilBuilding();
         group.Do(_ => "the client has found the leader");
 
-        var duplicate = group.Begin(people => people.Add(-1, $"m{Rows}"));
-        var command = group.Begin(FindsLastRow);
-        var query = group.Cluster.Query(new Ask(group.Script(FindsLastRow)));
-        var report = group.Cluster.Query(new Report(group.Script(FindsLastRow)));
+        var duplicate = group.Begin(people => people.Add(-1, $"m{Rows}"), client: 2);
+        var command = group.Begin(FindsLastRow, client: 3);
+        var query = group.Cluster.Query(new Ask(group.Script(FindsLastRow)), client: 4);
+        var report = group.Cluster.Query(new Report(group.Script(FindsLastRow)), client: 5);
         group.Do(people => (people.Rows[Rows].Age = 3, people.Rows.Remove(1), people.Rows.Remove(Rows - 1)));
 
         group.Status().Indexes.ShouldHaveSingleItem().Percent.ShouldBeInRange(5, 99);
@@ -46,12 +47,16 @@ public sealed class IndexDeploymentTests
         group.DeployUntilBuilding();
         group.Do(_ => "the client has found the leader");
 
-        var waiting = group.Cluster.Propose(new Change(group.Script(FindsLastRow)), 1, 60.Seconds());
+        var (book, lookup) = (group.Cluster.World.History.View.Clients, new Change(group.Script(FindsLastRow)));
+        book.IsOfApplication = command => book.SentOf(command).Begun == 0;
+        var waiting = new OpenLoad(group.Cluster, client => client.Propose(lookup, 60.Seconds()));
+        waiting.Begin(calls: 1);
         group.Cluster.Pause(group.Leader.Number);
         for (var i = 0; i < 8; i++) group.Do(people => people.Counter.Value++);
 
-        waiting.Result.ShouldBeNull();
-        group.End(waiting).Output.ShouldBe("True");
+        waiting.Ended.ShouldBeEmpty();
+        waiting.Drain();
+        waiting.Answered.ShouldBe(1);
     }
 
     [Fact]

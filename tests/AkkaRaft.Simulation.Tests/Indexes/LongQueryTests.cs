@@ -13,7 +13,7 @@ public sealed class LongQueryTests
         group.Settle();
         var before = group.Read(Everything);
 
-        var report = group.Cluster.Query(new Report(group.Script(Everything)));
+        var report = group.Cluster.Query(new Report(group.Script(Everything)), client: 2);
         group.Cluster.RunFor(20.Milliseconds());
         group.Do(people => (people.Rows.Remove(1), people.Rows[2].Mail = "m1", people.Counter.Value = 5));
 
@@ -30,11 +30,11 @@ public sealed class LongQueryTests
         using var group = new PeopleCluster(null);
         var count = new Report(group.Script(people => people.Rows.Count));
 
-        SimulatedOperation[] reports = [.. Enumerable.Range(0, 3).Select(_ => group.Cluster.Query(count))];
+        SimulatedOperation[] reports = [.. Enumerable.Range(2, 3).Select(client => group.Cluster.Query(count, client))];
         group.Cluster.RunFor(20.Milliseconds());
         group.Do(people => people.Fill(1));
 
-        reports.Select(report => group.End(report).Output).ShouldBe(["0", "0", "1"]);
+        reports.Select(report => group.End(report).Output).ShouldBe(["0", "0", "1"], ignoreOrder: true);
     }
 
     [Fact]

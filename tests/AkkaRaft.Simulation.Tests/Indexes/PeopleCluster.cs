@@ -16,6 +16,7 @@ internal sealed class PeopleCluster : IDisposable
             StateMachine = () => new People(_scripts, old),
             NextStateMachine = () => new People(_scripts, next),
             Settings = all => (settings?.Invoke(all) ?? all).WithMaxCommandSize(2048),
+            Clients = 5,
             ChecksIndexes = checksIndexes,
         });
         Cluster.Start();
@@ -37,7 +38,9 @@ internal sealed class PeopleCluster : IDisposable
         return _scripts.Count - 1;
     }
 
-    public SimulatedOperation Begin(Func<People, object?> script) => Cluster.Propose(new Change(Script(script)));
+    /// <summary>A client has one operation at a time.</summary>
+    public SimulatedOperation Begin(Func<People, object?> script, int client = 1) =>
+        Cluster.Propose(new Change(Script(script)), client);
 
     public object? Do(Func<People, object?> script) => OutputOf(Begin(script));
 

@@ -49,8 +49,8 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
     static string? KindOfOwnWork(string manifest) => manifest switch
     {
         MigrationPieces.Name => "migration",
-        "~indexes" => "index",
-        "~expiry" => "expiry",
+        IndexCatalog.Name => "index",
+        IndexSlice.ExpiryName => "expiry",
         _ => null,
     };
 

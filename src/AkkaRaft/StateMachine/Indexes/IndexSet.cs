@@ -18,8 +18,8 @@ internal sealed class IndexSet
     }
 
     /// <summary>Why no index can be declared now; null if one can.</summary>
-    public string? WhyClosed { get; set; } = $"only a {nameof(TransactionalStateMachine)} without \"since\" in the call "
-        + "of its base constructor has indexes and expiry (docs/deterministic-machines.md)";
+    public string? WhyClosed { get; set; } = $"only a {nameof(TransactionalStateMachine)} without \"since\" in the "
+        + "call of its base constructor has indexes and expiry (docs/deterministic-machines.md)";
 
     public List<TableIndexes> Tables { get; } = [];
 

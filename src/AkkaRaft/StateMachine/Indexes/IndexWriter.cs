@@ -13,7 +13,9 @@ internal sealed class IndexWriter(TableStore store, IndexSet indexes, ApplyScope
     /// then, because a leader with indexes runs no steps before format 7.
     /// </summary>
     TransactionScope? Transaction =>
-        scope.Transaction is { } running && !(running.IsMigration && state.Format < Formats.Migrations) ? running : null;
+        scope.Transaction is { } running && !(running.IsMigration && state.Format < Formats.Migrations)
+            ? running
+            : null;
 
     /// <summary>Updates the entries of a row. If it throws, the indexes still match the stored row.</summary>
     /// <param name="table">The row's table.</param>
@@ -129,7 +131,8 @@ internal sealed class IndexWriter(TableStore store, IndexSet indexes, ApplyScope
     void Store(IndexState table, Row reverse)
     {
         foreach (var ((index, _, _), key, isAdded) in _changes)
-            store.Write(isAdded ? WriteKind.Put : WriteKind.Remove, index.Entries, index.EntryOf(key.Span, reverse.Key));
+            store.Write(isAdded ? WriteKind.Put : WriteKind.Remove, index.Entries,
+                index.EntryOf(key.Span, reverse.Key));
         store.Write(reverse.Value.IsEmpty ? WriteKind.Remove : WriteKind.Put, table.Declared.Reverse, reverse);
     }
 }

@@ -164,7 +164,8 @@ internal sealed class BatchEvaluator
         {
             // Staging its many writes for each later batch would cost more than waiting for them.
             output.IsBarrier = true;
-            if (_slices.Run(slice, rules) is not { } lacking) return (new Transaction(_slices.Writes), slice.Name, null);
+            if (_slices.Run(slice, rules) is not { } lacking)
+                return (new Transaction(_slices.Writes), slice.Name, null);
             output.Deferred = (candidate, lacking);
             return null;
         }

@@ -9,8 +9,8 @@ namespace AkkaRaft.Node;
 /// A delay has passed when the group clock has, and that clock is never early (<see cref="GroupClock"/>). A time of day
 /// has come when the <see cref="MajorityClock"/> says so.
 /// </remarks>
-internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals, MajorityClock wallClock,
-    FatalHandlers fatal)
+internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals,
+    MajorityClock wallClock, FatalHandlers fatal)
 {
     /// <summary>The most unapplied firings. It bounds memory, and leaves room for clients' commands.</summary>
     const int MaxInFlight = 1024;
