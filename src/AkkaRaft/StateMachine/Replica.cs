@@ -126,7 +126,8 @@ internal sealed class Replica
         // would stop at it. It fails only now, so that a test can list all that is wrong with the state.
         if (RestoredGap is not null && !_state.IsTransactional)
             throw _machine.Tables?.RestoredGap?.Cause ?? new IncompatibleStateException(RestoredGap);
-        (_state.Applied, _state.Term) = (last.Index, last.Term);
+        _state.Term = last.Term;
+        _state.Applied = last.Index;
         _commands.OnRestored(last.Index);
         _start.Observer?.Restored(last);
     }
