@@ -58,7 +58,7 @@ internal static class IndexesBar
             List<(double, double)> rounds = [];
             for (var round = 0; round <= run.Rounds; round++)
             {
-                var time = round == 0 ? 4 * run.Measured : run.Measured;
+                var time = round == 0 ? 12 * run.Measured : run.Measured;
                 var both = await Task.WhenAll(CpuOfWrite(declared, ours, time), CpuOfWrite(other, theirs, time));
                 run.Say($"{written}, round {round}: {both[0]:0.0} us and {both[1]:0.0} us");
                 if (round > 0) rounds.Add((both[0], both[1]));

@@ -121,6 +121,20 @@ public sealed class IndexLookupTests
     }
 
     [Fact]
+    public void A_typed_id_may_be_optional_and_no_other_type_can_take_its_place()
+    {
+        TableIndex<(Team? Team, DayOfWeek Day), Person> byTeam = null!;
+        using var app = new PeopleTester(people => byTeam = people.Rows.Index("team",
+            one => (one.Age is { } age ? new Team(age) : (Team?)null, DayOfWeek.Monday)));
+        app.Do(people => (people.Fill(2), people.Rows[1].Age = 1));
+
+        app.Read(_ => string.Join(',', byTeam.Keys.Select(key => key.Team?.Number))).ShouldBe(",1");
+        app.Read(_ => IdsOf(byTeam.Prefix(new Team(1)))).ShouldBe("1");
+        Should.Throw<QueryFailedException>(() => app.Read(_ => byTeam.Prefix(DayOfWeek.Monday)))
+            .Message.ShouldContain("are (Team, DayOfWeek), which does not begin with DayOfWeek");
+    }
+
+    [Fact]
     public void A_key_that_differs_at_each_read_halts_the_build()
     {
         using var app = new PeopleTester();
@@ -151,4 +165,6 @@ public sealed class IndexLookupTests
         static string WhyNot(Action<People> declare) =>
             Should.Throw<Exception>(() => new PeopleTester(declare).Dispose()).Message;
     }
+
+    readonly record struct Team(int Number);
 }

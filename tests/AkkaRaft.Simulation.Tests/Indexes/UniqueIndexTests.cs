@@ -37,6 +37,7 @@ public sealed class UniqueIndexTests : IDisposable
         _app.Do(people => (people.Rows[3].Mail = null, people.Add(4, "m3"), people.Add(5, null)));
 
         _app.Read(people => IdsOf(people.ByMail)).ShouldBe("2 1 4");
+        _app.Read(people => people.ByMail.ContainsKey(null)).ShouldBe("False");
     }
 
     [Fact]

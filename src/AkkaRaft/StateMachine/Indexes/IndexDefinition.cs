@@ -32,6 +32,10 @@ internal sealed class IndexDefinition(
     public static string[] CapabilitiesOf(string entries, bool isUnique) =>
         isUnique ? [entries, $"{entries} (unique)"] : [entries];
 
+    /// <summary>The table and the name in a capability, as in "users.mail".</summary>
+    public static string NameIn(string capability) =>
+        capability.LastIndexOf('#') is > 1 and var hash ? capability[1..hash] : capability;
+
     public static ReadOnlySpan<byte> IndexKeyOf(Row entry) => entry.Key[..LengthIn(entry)];
 
     public static ReadOnlySpan<byte> RowKeyOf(Row entry) => entry.Key[LengthIn(entry)..];

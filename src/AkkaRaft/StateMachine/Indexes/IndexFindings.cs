@@ -13,7 +13,7 @@ internal sealed record IndexHalt(string Why, long At);
 internal sealed class IndexFindings(long leadership)
 {
     /// <summary>The most findings of each kind that are kept for a table.</summary>
-    public const int Max = 1000;
+    const int Max = Model.GroupIndex.MaxCounted;
 
     readonly Dictionary<(IndexDefinition Index, UInt128 Hash), byte[]> _duplicates = [];
     readonly Dictionary<(IndexDefinition Index, UInt128 Hash), (byte[] Key, string Why)> _unindexed = [];

@@ -21,6 +21,6 @@ public sealed class TableIndex<TKey, TValue> : TableRange<TKey, TValue> where TK
     public TableRange<TKey, TValue> this[TKey key] => From(key).Through(key);
 
     /// <summary>Whether any row has this key.</summary>
-    /// <param name="key">Not null, because null is not indexed.</param>
-    public bool ContainsKey(TKey key) => EntriesOf(key).Any();
+    /// <param name="key">The key. No row has null.</param>
+    public bool ContainsKey(TKey? key) => EntriesOf(key).Any();
 }

@@ -22,24 +22,24 @@ public sealed class UniqueIndex<TKey, TValue> : TableRange<TKey, TValue> where T
 
     /// <summary>The row with this key, or the default if there is none.</summary>
     /// <inheritdoc cref="TryGetValue" path="/param[@name='key']|/exception" />
-    public TValue? Find(TKey key) => TryGetValue(key, out var value) ? value : default;
+    public TValue? Find(TKey? key) => TryGetValue(key, out var value) ? value : default;
 
     /// <inheritdoc cref="Find" />
-    public TValue? GetValueOrDefault(TKey key) => Find(key);
+    public TValue? GetValueOrDefault(TKey? key) => Find(key);
 
     /// <inheritdoc cref="TableIndex{TKey, TValue}.ContainsKey" />
-    public bool ContainsKey(TKey key) => EntriesOf(key).Any();
+    public bool ContainsKey(TKey? key) => EntriesOf(key).Any();
 
     /// <summary>Gets the row with this key, if there is one.</summary>
-    /// <param name="key">Not null, because null is not indexed.</param>
+    /// <param name="key">The key. No row has null.</param>
     /// <param name="value">The row.</param>
     /// <exception cref="InvalidOperationException">Several rows have the key; see <see cref="All"/>.</exception>
-    public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value)
+    public bool TryGetValue(TKey? key, [MaybeNullWhen(false)] out TValue value)
     {
         Row found = default;
         foreach (var entry in EntriesOf(key))
         {
-            found = !found.Exists ? entry : throw Misuse.Error($"Several rows have the key {TextOf(key)} in "
+            found = !found.Exists ? entry : throw Misuse.Error($"Several rows have the key {TextOf(key!)} in "
                 + $"{Definition}. List them with All(key), and change or remove all but one.");
         }
 

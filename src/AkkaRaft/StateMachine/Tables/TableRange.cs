@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using System.Collections;
 using System.IO.Hashing;
-using System.Runtime.CompilerServices;
 using AkkaRaft.StateMachine;
 using AkkaRaft.Storage;
 using static AkkaRaft.Storage.KeyRange;
@@ -88,42 +87,6 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <param name="key">It need not exist.</param>
     public TableRange<TKey, TValue> Through(TKey key) => Within(null, [.. KeyType.Encode(key), AboveAll]);
 
-    /// <summary>A range by the first members of a composite key: <c>Range(("ann", may), ("ann", june))</c>.</summary>
-    /// <param name="from">The lowest first members.</param>
-    /// <param name="before">The lowest first members that are left out.</param>
-    /// <inheritdoc cref="From{TPart}" path="/typeparam|/exception" />
-    // The low priority keeps an argument that converts to the key's type, such as 5 to decimal, a whole key.
-    [OverloadResolutionPriority(-1)]
-    public TableRange<TKey, TValue> Range<TPart>(TPart from, TPart before) where TPart : notnull =>
-        From(from).Before(before);
-
-    /// <summary>
-    /// The rows whose composite keys begin with these members or higher ones: <c>Prefix("ann").From(("ann", may))</c>.
-    /// </summary>
-    /// <typeparam name="TPart">The type of the key's first member, or a tuple of its first members.</typeparam>
-    /// <param name="part">The first members of a key, including those of an earlier <see cref="Prefix"/>.</param>
-    /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
-    [OverloadResolutionPriority(-1)]
-    public TableRange<TKey, TValue> From<TPart>(TPart part) where TPart : notnull => Within([.. BoundOf(part)], null);
-
-    /// <summary>The rows whose composite keys begin with higher members.</summary>
-    /// <inheritdoc cref="From{TPart}" path="/typeparam|/param|/exception" />
-    [OverloadResolutionPriority(-1)]
-    public TableRange<TKey, TValue> After<TPart>(TPart part) where TPart : notnull =>
-        Within([.. BoundOf(part), AboveAll], null);
-
-    /// <summary>The rows whose composite keys begin with lower members.</summary>
-    /// <inheritdoc cref="From{TPart}" path="/typeparam|/param|/exception" />
-    [OverloadResolutionPriority(-1)]
-    public TableRange<TKey, TValue> Before<TPart>(TPart part) where TPart : notnull =>
-        Within(null, [.. BoundOf(part)]);
-
-    /// <summary>The rows whose composite keys begin with these members or lower ones.</summary>
-    /// <inheritdoc cref="From{TPart}" path="/typeparam|/param|/exception" />
-    [OverloadResolutionPriority(-1)]
-    public TableRange<TKey, TValue> Through<TPart>(TPart part) where TPart : notnull =>
-        Within(null, [.. BoundOf(part), AboveAll]);
-
     /// <summary>
     /// The rows whose keys have this prefix. A string or <c>byte[]</c> key starts with it. The first members of a tuple
     /// or record key equal it: <c>Prefix("ann")</c> or <c>Prefix(("ann", 2026))</c>.
@@ -133,7 +96,8 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
     public TableRange<TKey, TValue> Prefix<TPrefix>(TPrefix prefix) where TPrefix : notnull
     {
-        var type = TypeOfPart(typeof(TPrefix), nameof(prefix));
+        // Released code may pass another enum or id type to a table.
+        var type = TypeOfPart(typeof(TPrefix), nameof(prefix), isStrict: Definition is not null);
         var start = type.Encode(prefix);
         if (!KeyType.IsSequence)
             return new(this, [.. start], [.. start, AboveAll], _isDescending) { FixedParts = type.Parts.Count };
@@ -194,20 +158,21 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
         : Store.DecodeScanned<TValue>(Stored, row, Tracks);
 
     /// <summary>The entries of one key of an index, for a caller that writes nothing meanwhile.</summary>
-    private protected IEnumerable<Row> EntriesOf(TKey key) =>
-        Store.Indexes.Reader.Scan(Definition!, Of(KeyType.Encode(key)), Tracks, isBrief: true);
+    private protected IEnumerable<Row> EntriesOf(TKey? key) => key is null ? []
+        : Store.Indexes.Reader.Scan(Definition!, Of(KeyType.Encode(key)), Tracks, isBrief: true);
 
     private protected string TextOf(TKey key) => KeyText.Of(KeyType.Encode(key));
 
-    KeyType TypeOfPart(Type part, string parameter) => KeyType.OfPrefix(part) is var type && KeyType.StartsWith(type)
-        ? type
+    KeyType TypeOfPart(Type part, string parameter, bool isStrict) =>
+        KeyType.OfPrefix(part) is var type && KeyType.StartsWith(type, isStrict) ? type
         : throw new ArgumentException($"The keys of {Definition?.ToString() ?? $"\"{Stored.Name}\""} are "
-            + $"{KeyType.Shape}, which does not begin with {type.Shape}. Give the first members of a key, in their "
-            + "order.", parameter);
+            + $"{KeyType.Describe(isStrict)}, which does not begin with {type.Describe(isStrict)}. "
+            + "Give the first members of a key, in their order.", parameter);
 
     // In Prefix(customer).From(number), the number would silently be compared with the customer.
-    ReadOnlySpan<byte> BoundOf<TPart>(TPart part) where TPart : notnull =>
-        TypeOfPart(typeof(TPart), nameof(part)) is var type && type.Parts.Count > FixedParts ? type.Encode(part)
+    internal ReadOnlySpan<byte> BoundOf<TPart>(TPart part) where TPart : notnull =>
+        TypeOfPart(typeof(TPart), nameof(part), isStrict: true) is var type && type.Parts.Count > FixedParts
+        ? type.Encode(part)
         : throw new ArgumentException("A bound after Prefix must repeat the members of the prefix, as in "
             + "Prefix(customer).From((customer, number)).", nameof(part));
 
@@ -218,7 +183,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     KeyValuePair<TKey, TValue> PairOf(Row row) => new(KeyOf(row), ValueOf(row));
 
-    TableRange<TKey, TValue> Within(byte[]? from, byte[]? before) => new(this, from, before, _isDescending);
+    internal TableRange<TKey, TValue> Within(byte[]? from, byte[]? before) => new(this, from, before, _isDescending);
 
     // An iterator, so that a range or its Keys kept in a field shows the rows of each later enumeration.
     IEnumerable<Row> Rows()

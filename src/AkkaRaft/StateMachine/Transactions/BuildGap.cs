@@ -64,7 +64,8 @@ internal sealed record BuildGap(string Why)
             { Cause = unreadable };
 
     public static BuildGap OfIndexes(IReadOnlyList<string> lacking) =>
-        new($"This build does not declare the index {string.Join(", or ", lacking)}.") { Indexes = [.. lacking] };
+        new("This build lacks these indexes of the group, or declares them differently: "
+            + $"{string.Join(", ", lacking.Select(IndexDefinition.NameIn).Distinct())}.") { Indexes = [.. lacking] };
 
     public static BuildGap OfHandler(string command) =>
         new($"This build has no handler for the command {command}. Deploy a build that has one.") { Command = command };

@@ -45,7 +45,7 @@ internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
         if (transaction.DroppedIndexes is not [_, ..] dropped) return null;
         if (BuildGap.OfIndexes(dropped) is var gap && rules.HasSuccessor(gap)) return gap;
         if (_indexes.Add(gap.Why))
-            _new = _new.Add($"{gap.Why} So this leader drops that. This is expected after a rollback, and after an "
+            _new = _new.Add($"{gap.Why} This leader drops them. This is expected after a rollback, and after an "
                 + "index was changed or removed. A build that declares the index builds it again.");
         return null;
     }

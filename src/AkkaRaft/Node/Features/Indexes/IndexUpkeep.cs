@@ -47,10 +47,7 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
     /// the correction of this one, or before the steps have run, which may set the members that keep a row.
     /// </summary>
     string? ExpiryWaitsFor => machine.Expiries.Count == 0 ? null
-        : machine.Version > agreement.Version ? $"the migration to version {machine.Version}"
-        : node.State.Configuration.Quorum.Voters
-            .Where(voter => agreement.AnnouncedBy(voter)?.Indexes.IsSupersetOf(machine.Expiries) == false)
-            .Select(voter => $"node {voter} to declare the same expiry").FirstOrDefault();
+        : node.State.Configuration.Quorum.Voters.Select(WhatExpiryNeedsOf).FirstOrDefault(what => what is not null);
 
     TimeSpan Now => context.Now.Monotonic;
 
@@ -109,6 +106,13 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
             : status.Upgrade,
     };
 
+    // A voter that is down and has never announced its build does not count, or an outage would stop expiry.
+    string? WhatExpiryNeedsOf(NodeId voter) => agreement.AnnouncedBy(voter) is not { } build
+        ? node.State.Leadership!.Peers.TryGetValue(voter, out var peer) && peer.HasAnswered
+            && Now - peer.LastContact <= context.Settings.ElectionTimeoutMax ? $"the handshake of node {voter}" : null
+        : build.Version > agreement.Version ? $"the migration to version {build.Version}"
+        : build.Indexes.IsSupersetOf(machine.Expiries) ? null : $"node {voter} to declare the same expiry";
+
     void AskForReport()
     {
         (_asked, _isOutdated) = ((context.Machine.Activity, Now, node.State.Applied), false);
@@ -117,7 +121,7 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
 
     void ProposeIfDue()
     {
-        var mayExpire = _report.NextExpiry <= _wall;
+        var mayExpire = _report.NextExpiry <= _wall && ExpiryWaitsFor is null;
         if ((!mayExpire && _report.Need == PassNeed.None) || Now < _last.EndedAt + _last.Pause) return;
         var mayPass = _report.Need == PassNeed.Build
             || (_report.Need == PassNeed.Verify && (mayExpire || Now >= _last.EndedAt + VerifyPause));

@@ -74,6 +74,11 @@ internal sealed class KeyType
 
     bool IsUsable { get; set; }
 
+    /// <summary>For each part, its enum or typed id; null for a plain value.</summary>
+    IReadOnlyList<Type?> Named => field ??=
+        Parts.Count == 1 && !Values.Contains(_type) && !typeof(ITuple).IsAssignableFrom(_type) ? [_type]
+        : _members?.SelectMany(member => member.Type.Named).ToArray() ?? new Type?[Parts.Count];
+
     bool IsRecord => _type.GetMethod("PrintMembers", BindingFlags.Instance | BindingFlags.NonPublic) is not null
         && !_type.IsAbstract && (_type.IsValueType || _type.BaseType == typeof(object));
 
@@ -119,8 +124,17 @@ internal sealed class KeyType
     public object Decode(ReadOnlySpan<byte> key) => Read(ref key)!;
 
     /// <summary>Whether keys of this type begin with the parts of the other. All integers are encoded alike.</summary>
-    public bool StartsWith(KeyType prefix) => prefix.Parts.Count <= Parts.Count
-        && prefix.Parts.Select(Kind).SequenceEqual(Parts.Take(prefix.Parts.Count).Select(Kind));
+    /// <param name="prefix">The type of the first parts.</param>
+    /// <param name="isStrict">Whether an enum or a typed id in the prefix fits only a part of the same type.</param>
+    public bool StartsWith(KeyType prefix, bool isStrict = false) => prefix.Parts.Count <= Parts.Count
+        && prefix.Parts.Select(Kind).SequenceEqual(Parts.Take(prefix.Parts.Count).Select(Kind))
+        && (!isStrict || prefix.Named.Index().All(part => part.Item is null || part.Item == Named[part.Index]));
+
+    /// <summary>For errors: the shape, or else the parts with the names of their enums and typed ids.</summary>
+    public string Describe(bool hasNames) => !hasNames ? Shape
+        : string.Join(", ", Named.Zip(Parts, (named, part) => (named ?? part).Name)) is var names && Parts.Count > 1
+            ? $"({names})"
+            : names;
 
     /// <summary>The current <see cref="Shape"/>, and then those with former names of members.</summary>
     public IEnumerable<string> Shapes(TypeChanges changes) => _members is null
@@ -133,7 +147,8 @@ internal sealed class KeyType
 
     void UseMembers()
     {
-        if (_isOptional) throw Refusal();
+        // Null takes the place of one part, so a typed id can be optional.
+        if (_isOptional && _members is not [{ Type.Parts.Count: 1 }]) throw Refusal();
         (Parts, IsUsable) = ([.. _members!.SelectMany(member => member.Type.Parts)], true);
         OwnEquality = IsRecord && HasOwnEquals(_type) ? _type
             : _members!.Select(member => member.Type.OwnEquality).FirstOrDefault(own => own is not null);
@@ -141,8 +156,9 @@ internal sealed class KeyType
 
     ArgumentException Refusal() => new($"{_type}{(_isOptional ? "?" : "")} cannot be a key of a table, or a part of "
         + "one. Use a string, an integer, an enum, bool, double, decimal, Guid, a date or time, byte[], or a tuple or "
-        + "record of these. Such a record cannot derive from another one, be optional, or contain itself. For any "
-        + "other type, register an IPayloadConverter to one of these before the node starts (docs/serializers.md).");
+        + "record of these. Such a record cannot derive from another one, contain itself, or be optional unless it has "
+        + "only one member. For any other type, register an IPayloadConverter to one of these before the node starts "
+        + "(docs/serializers.md).");
 
     InvalidOperationException NotBound() => new($"A key of {_type} needs a converter, and was used before its state "
         + "machine started. Use the table in a handler, not in the constructor.");
@@ -172,7 +188,7 @@ internal sealed class KeyType
             return;
         }
 
-        if (_members is null)
+        if (_members is null || (_isOptional && value is null))
         {
             KeyEncoding.Write(bytes, value);
             return;
@@ -202,7 +218,7 @@ internal sealed class KeyType
                 : converter.FromStored(stored.Read(ref key)!);
         }
 
-        if (_members is null)
+        if (_members is null || (_isOptional && KeyEncoding.StartsWithNull(key)))
         {
             return KeyEncoding.Read(ref key) switch
             {
