@@ -13,7 +13,7 @@ public sealed class IndexStatusTests
     [Fact]
     public void The_leaders_counts_are_shown_and_marked_where_it_stops_counting()
     {
-        var counted = Mail with { Duplicates = AkkaRaft.StateMachine.IndexFindings.Max, UnindexedRows = 2 };
+        var counted = Mail with { Duplicates = 1000, UnindexedRows = 2 };
         var expiry = new RaftIndexStatus("carts", "(expiry)", RaftIndexKind.Expiry) { Percent = 40, IsHeld = true };
 
         var told = Diagnosis.Of([Having(Told.By(2).Follows(1), Mail), Having(Leader, counted, expiry)], []);
