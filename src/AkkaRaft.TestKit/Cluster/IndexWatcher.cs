@@ -48,6 +48,7 @@ internal sealed class IndexWatcher(SimulatedWorld world, SimulatedNode node)
 
         return new IndexImage($"{index}", index.Kind, rows.Count, expected)
         {
+            Wall = world.Nodes.Max(one => one.View.LatestWall().UtcTicks),
             IsHeld = store.Indexes.Catalog.IsExpiryHeld,
             Stored = !store.Indexes.Catalog.StateOf(index.Owner).IsReady(index) ? null
                 : [.. index.Entries.Rows.Peek().Scan()

@@ -54,9 +54,8 @@ internal sealed class IndexesMatchRows : ClusterInvariant
     {
         // Otherwise the leader may have had another selector.
         if (after.Stored is null) return;
-        var latest = cluster.Nodes.Max(node => node.LatestWall().UtcTicks);
         var due = before.IsHeld ? 0
-            : before.Expected.Except(after.Expected).Count(gone => IndexReporter.TimeOf(gone.Bytes) <= latest);
+            : before.Expected.Except(after.Expected).Count(gone => IndexReporter.TimeOf(gone.Bytes) <= after.Wall);
         Holds(before.Rows - after.Rows == due, cluster,
             $"entry {entry} removes {before.Rows - after.Rows} rows for {after.Name}, of which {due} were due");
     }
@@ -72,6 +71,12 @@ internal sealed record IndexImage(
     string Name, RaftIndexKind Kind, long Rows, HashSet<IndexedKey> Expected, List<IndexedKey>? Stored = null)
 {
     public bool IsHeld { get; init; }
+
+    /// <summary>
+    /// The latest reading of any node's wall clock, in UTC ticks. The nodes that a forced recovery has left out count
+    /// too, because the survivor replays entries that their clocks have allowed.
+    /// </summary>
+    public long Wall { get; init; }
 }
 
 /// <summary>An entry: the index key and the row's key, both in hexadecimal.</summary>
