@@ -54,9 +54,10 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
                 // So each build leads followers of the other, and continues the other's archive.
                 await Patiently.Do("a transfer", () => shop.Client.TransferLeadership(NodeId.Parse($"{node}")));
                 await Sell(shop);
-                await Patiently.ReplicasAreEqual(shop.Client, Patience);
             }
 
+            // The two samples declare different tables, so the replicas can be compared only once all have one build.
+            await Patiently.ReplicasAreEqual(shop.Client, Patience);
             await Eventually.Holds($"format {format}", () => shop.StatusOf(3),
                 status => status.Upgrade?.Format == format);
             await Sell(shop);
