@@ -4,7 +4,7 @@ using static AkkaRaft.TestKit.Conditions;
 namespace AkkaRaft.Simulation.Tests.Indexes;
 
 /// <summary>A simulated cluster with two builds of <see cref="People"/>. A slice has about 20 rows.</summary>
-internal sealed class PeopleCluster : IDisposable
+internal sealed class PeopleCluster : ClusterDriver
 {
     readonly List<Func<People, object?>> _scripts = [];
 
@@ -24,9 +24,7 @@ internal sealed class PeopleCluster : IDisposable
         Do(people => people.Fill(rows));
     }
 
-    public SimulatedCluster Cluster { get; }
-
-    public SimulatedNode Leader => Cluster.AllNodes[Cluster.Leader!.Value - 1];
+    public override SimulatedCluster Cluster { get; }
 
     /// <summary>The entries of the leader's first index.</summary>
     public long Entries => Cluster.Leader is null ? 0
@@ -52,37 +50,12 @@ internal sealed class PeopleCluster : IDisposable
         return operation.Result!;
     }
 
-    public void RunUntil(Func<bool> holds) => Cluster.RunUntil(new Condition("the test's condition", _ => holds()));
-
     /// <summary>Deploys the next build, and stops in the middle of building its first index.</summary>
     public void DeployUntilBuilding()
     {
         Cluster.UpgradeAll();
         RunUntil(() => Entries > 50);
     }
-
-    public void Settle()
-    {
-        Cluster.RunFor(5.Seconds());
-        Cluster.RunUntil(Converged);
-    }
-
-    public void Lead(int node)
-    {
-        Settle();
-        Cluster.TransferLeadership(node);
-        Cluster.RunUntil(Leads(node));
-    }
-
-    public RaftStatus Status()
-    {
-        Task<RaftStatus>? status = null;
-        Cluster.World.Kernel.RunAs(Leader.Host!, () => status = Leader.Group!.GetStatus());
-        RunUntil(() => status!.IsCompleted);
-        return status!.Result;
-    }
-
-    public void Dispose() => Cluster.Dispose();
 
     object? OutputOf(SimulatedOperation operation)
     {

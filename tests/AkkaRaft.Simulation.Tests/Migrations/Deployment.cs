@@ -6,7 +6,7 @@ using static AkkaRaft.TestKit.Conditions;
 namespace AkkaRaft.Simulation.Tests.Migrations;
 
 /// <summary>A simulated cluster of an old build with the row "a" = 1, whose next build has the test's steps.</summary>
-internal sealed class Deployment : IDisposable
+internal sealed class Deployment : ClusterDriver
 {
     public Deployment(Action<Shelf> second, Action<Shelf>? third = null,
         Func<RaftSettings, RaftSettings>? settings = null, string table = "values", bool isTracked = false)
@@ -22,12 +22,10 @@ internal sealed class Deployment : IDisposable
         Send(new Put("a", 1));
     }
 
-    public SimulatedCluster Cluster { get; }
+    public override SimulatedCluster Cluster { get; }
 
     /// <summary>How often the step of version 2 has begun, on all nodes together.</summary>
     public int Runs { get; private set; }
-
-    public SimulatedNode Leader => Cluster.AllNodes[Cluster.Leader!.Value - 1];
 
     public int Follower => (Leader.Number % 3) + 1;
 
@@ -54,39 +52,16 @@ internal sealed class Deployment : IDisposable
     public void DeployUntil(Func<bool> holds)
     {
         Cluster.UpgradeAll();
-        Cluster.RunUntil(new Condition("the test's condition", _ => holds()));
+        RunUntil(holds);
     }
 
     public void DeployUntilPieces() => DeployUntil(() => Cluster.AllNodes.All(node => PiecesOf(node) > 0));
-
-    public void Settle()
-    {
-        Cluster.RunFor(5.Seconds());
-        Cluster.RunUntil(Converged);
-    }
-
-    public void Lead(int node)
-    {
-        Settle();
-        Cluster.TransferLeadership(node);
-        Cluster.RunUntil(Leads(node));
-    }
 
     public void Retry()
     {
         Cluster.World.Clients[0].Run(client => client.RetryMigration());
         Settle();
     }
-
-    public RaftStatus Status()
-    {
-        Task<RaftStatus>? status = null;
-        Cluster.World.Kernel.RunAs(Leader.Host!, () => status = Leader.Group!.GetStatus());
-        Cluster.RunUntil(new Condition("the status", _ => status!.IsCompleted));
-        return status!.Result;
-    }
-
-    public void Dispose() => Cluster.Dispose();
 
     void Count(Shelf shelf, Action<Shelf> step)
     {

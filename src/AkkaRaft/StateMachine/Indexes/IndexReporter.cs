@@ -15,7 +15,8 @@ internal sealed class IndexReporter(IndexSet indexes, TimeProvider time)
         .MaxBy(table => (indexes.Pass.NeedOf(table), -table.Table.Rows.Count));
 
     /// <summary>The table with the row that expires first, if any.</summary>
-    public TableIndexes? NextExpiry => indexes.Tables.Where(table => DueOf(table) is not null).MinBy(DueOf);
+    public TableIndexes? NextExpiry => indexes.Tables.Select(table => (Table: table, Due: DueOf(table)))
+        .Where(each => each.Due is not null).OrderBy(each => each.Due).Select(each => each.Table).FirstOrDefault();
 
     /// <summary>The UTC ticks in the key of an expiry's entry.</summary>
     public static long TimeOf(ReadOnlySpan<byte> key) => ((DateTime)KeyEncoding.Read(ref key)!).Ticks;

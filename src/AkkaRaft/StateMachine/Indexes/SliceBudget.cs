@@ -7,7 +7,10 @@ internal sealed class SliceBudget(StartMachine start, TransactionScope transacti
 {
     const int MaxBytes = 256 * 1024;
 
-    /// <summary>Rows that are only read count less. This ends a slice where time stands still, as in a test.</summary>
+    /// <summary>
+    /// This many bytes read count as one byte written. Reads must count, because virtual time does not advance during
+    /// a slice: in a test, a slice that writes nothing would otherwise scan the whole table.
+    /// </summary>
     const int ReadPerByte = 8;
 
     static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(5);

@@ -54,8 +54,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         var now = context.Monotonic;
         foreach (var shedder in _busyShedders) shedder.Shed(now);
         _busyShedders.RemoveAll(shedder => shedder.IsIdle);
-        scheduler.Dispatch(now);
-        longQueries.Dispatch(now);
+        Dispatch(now);
     }
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();
@@ -135,7 +134,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             query.HasReservation = true;
             if (query.Options!.MaxStaleness is null)
             {
-                if (!longQueries.TryAdd(run)) scheduler.Add(run, now);
+                Schedule(run, now);
                 continue;
             }
 
@@ -143,8 +142,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             _batch.Add(query.Id, query.Options);
         }
 
-        scheduler.Dispatch(now);
-        longQueries.Dispatch(now);
+        Dispatch(now);
         return true;
     }
 
@@ -201,7 +199,18 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             shedder.Add(query, now);
         }
 
-        if (query.HasReservation && !longQueries.TryAdd(run)) scheduler.Add(run, now);
+        if (query.HasReservation) Schedule(run, now);
+    }
+
+    void Schedule(RunQuery run, TimeSpan now)
+    {
+        if (!longQueries.TryAdd(run)) scheduler.Add(run, now);
+    }
+
+    void Dispatch(TimeSpan now)
+    {
+        scheduler.Dispatch(now);
+        longQueries.Dispatch(now);
     }
 
     void RefuseLate(PendingRequest query)

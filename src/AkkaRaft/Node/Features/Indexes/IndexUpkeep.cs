@@ -106,12 +106,16 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
             : status.Upgrade,
     };
 
-    // A voter that is down and has never announced its build does not count, or an outage would stop expiry.
-    string? WhatExpiryNeedsOf(NodeId voter) => agreement.AnnouncedBy(voter) is not { } build
-        ? node.State.Leadership!.Peers.TryGetValue(voter, out var peer) && peer.HasAnswered
-            && Now - peer.LastContact <= context.Settings.ElectionTimeoutMax ? $"the handshake of node {voter}" : null
-        : build.Version > agreement.Version ? $"the migration to version {build.Version}"
-        : build.Indexes.IsSupersetOf(machine.Expiries) ? null : $"node {voter} to declare the same expiry";
+    string? WhatExpiryNeedsOf(NodeId voter)
+    {
+        // A voter that is down and has never announced its build does not count, or an outage would stop expiry.
+        if (agreement.AnnouncedBy(voter) is not { } build) return IsUp(voter) ? $"the handshake of node {voter}" : null;
+        if (build.Version > agreement.Version) return $"the migration to version {build.Version}";
+        return build.Indexes.IsSupersetOf(machine.Expiries) ? null : $"node {voter} to declare the same expiry";
+    }
+
+    bool IsUp(NodeId voter) => node.State.Leadership!.Peers.TryGetValue(voter, out var peer) && peer.HasAnswered
+        && Now - peer.LastContact <= context.Settings.ElectionTimeoutMax;
 
     void AskForReport()
     {
