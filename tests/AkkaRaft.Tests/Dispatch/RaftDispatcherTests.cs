@@ -1,3 +1,4 @@
+using Akka.Dispatch;
 using Akka.TestKit.Xunit2;
 using AkkaRaft.Dispatch;
 
@@ -85,16 +86,35 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public void A_running_thread_takes_the_next_work_and_wakes_no_other()
+    public async Task A_running_thread_takes_the_next_work_and_wakes_no_other()
     {
-        using var gate = new ManualResetEventSlim();
-        NewWorker("patient-dispatcher").Tell(gate, TestActor);
+        // A thread that has just started takes work without being woken. So the test first brings both threads to a
+        // known place: one into a work item, and the other to sleep.
+        var pool = new WorkerPool("patient", threads: 2, patience: TimeSpan.FromHours(1));
+        using var step = new SemaphoreSlim(0);
+        void Report() => TestActor.Tell(Thread.CurrentThread);
+        pool.Execute(new ActionRunnable(() =>
+        {
+            WorkerPool.BeginWait();
+            Report();
+            step.Wait(Patience);
+            WorkerPool.EndWait();
+            Report();
+            step.Wait(Patience);
+        }));
+        var running = ExpectMsg<Thread>(Patience);
+        Thread? other = null;
+        pool.Execute(new ActionRunnable(() => Volatile.Write(ref other, Thread.CurrentThread)));
+        await Eventually.Holds("the other thread to sleep",
+            () => Volatile.Read(ref other)?.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin) == true);
+        step.Release();
+        ExpectMsg<Thread>(Patience);
 
-        NewWorker("patient-dispatcher").Tell("go", TestActor);
-        gate.Set();
+        pool.Execute(new ActionRunnable(Report));
+        step.Release();
 
-        var first = ExpectMsg<Thread>(Patience);
-        ExpectMsg<Thread>(Patience).ShouldBe(first);
+        ExpectMsg<Thread>(Patience).ShouldBe(running);
+        pool.Shutdown();
     }
 
     [Fact]
@@ -114,7 +134,7 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     public void A_disk_wait_does_not_make_a_foreign_thread_a_worker()
     {
         var runs = 0;
-        var deferred = new Akka.Dispatch.ActionRunnable(() => runs++);
+        var deferred = new ActionRunnable(() => runs++);
 
         Should.NotThrow(DiskWait.Begin);
         Should.NotThrow(DiskWait.End);
