@@ -16,7 +16,7 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         var backup = Path.Combine(folder, "folded.backup");
         await using (var shop = new TicketShop(folder, "tickets", size: 3))
         {
-            await UpgradeTwice(shop, Release.Of(from));
+            await UpgradeTwice(shop, Release.Of(from), folder);
             await shop.Fold(backup);
         }
 
@@ -28,7 +28,21 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         await HasAllSales(restored);
     });
 
-    async Task UpgradeTwice(TicketShop shop, Release release)
+    /// <summary>The released sample on this build's libraries, as after an update of the packages alone.</summary>
+    static string WithNewPackages(string released, string folder)
+    {
+        var (from, to) = (Path.GetDirectoryName(TicketShop.ThisBuild)!, Path.Combine(folder, "updated"));
+        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
+        {
+            var copy = new FileInfo(Path.Combine(to, Path.GetRelativePath(from, file)));
+            copy.Directory!.Create();
+            File.Copy(file == TicketShop.ThisBuild ? released : file, copy.FullName);
+        }
+
+        return Path.Combine(to, Path.GetFileName(released));
+    }
+
+    async Task UpgradeTwice(TicketShop shop, Release release, string folder)
     {
         var released = await ReleasesTests.Build(release, "Tickets");
         await Task.WhenAll(shop.Nodes.Select(node => shop.Deploy(node, released)));
@@ -36,7 +50,7 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         await Sell(shop);
         var first = await WhenArchived();
 
-        await Roll(release.Format, TicketShop.ThisBuild, $"--Raft:MaxFormat={release.Format}");
+        await Roll(release.Format, WithNewPackages(released, folder), $"--Raft:MaxFormat={release.Format}");
         await Roll(release.Format, released);
         await Roll(Release.NewestFormat, TicketShop.ThisBuild);
 
@@ -54,15 +68,15 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
                 // So each build leads followers of the other, and continues the other's archive.
                 await Patiently.Do("a transfer", () => shop.Client.TransferLeadership(NodeId.Parse($"{node}")));
                 await Sell(shop);
+                // Today's sample declares other tables than the released one, and such builds are not compared.
+                if (program != TicketShop.ThisBuild || node == 3)
+                    await Patiently.ReplicasAreEqual(shop.Client, Patience);
             }
 
-            // The two samples declare different tables, so the replicas can be compared only once all have one build.
-            await Patiently.ReplicasAreEqual(shop.Client, Patience);
             await Eventually.Holds($"format {format}", () => shop.StatusOf(3),
                 status => status.Upgrade?.Format == format);
             await Sell(shop);
-            // The released sample lists bookings from a table of its own, which this build does not write.
-            await HasAllSales(shop, listsBookings: program != released);
+            await HasAllSales(shop);
         }
 
         async Task<RaftArchiveRange> WhenArchived()
@@ -88,14 +102,13 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         await shop.Send(HttpMethod.Post, $"bookings/{IdOf(_bookings[^1])}/payment");
     }
 
-    async Task HasAllSales(TicketShop shop, bool listsBookings = true)
+    async Task HasAllSales(TicketShop shop)
     {
         await Eventually.Holds($"{_bookings.Count} paid seats", () => shop.Send(HttpMethod.Get, "sales"),
             sales => sales.Body == $$"""{"hamlet":{{_bookings.Count}}}""");
         for (var seat = 1; seat <= _bookings.Count; seat++)
         {
             (await Book(shop, seat)).ShouldBe(_bookings[seat - 1], "a retry gets the result that any build has stored");
-            if (!listsBookings) continue;
             (await shop.Send(HttpMethod.Get, $"bookings?buyer={seat}")).Body.ShouldContain(IdOf(_bookings[seat - 1]));
         }
     }
