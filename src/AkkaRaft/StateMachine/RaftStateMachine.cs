@@ -258,6 +258,11 @@ public abstract partial class RaftStateMachine : UntypedActor
         {
             Handle(message);
         }
+        catch (Exception cause) when (cause is not TablesUnreadableException && _replica?.Disk?.Fault is { } fault)
+        {
+            // Whichever code has met the failed read, this is the exception at which the node repairs its tables.
+            throw new TablesUnreadableException(fault);
+        }
         finally
         {
             // A restore continues as a task.
@@ -293,7 +298,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 ended.Node.Tell(new QueriesAnswered([ended.Answer]) { IsLong = true });
                 break;
             case ReportIndexes request:
-                using (Replica.Renames.Use()) Sender.Tell(Replica.ReportIndexes(request.Leadership));
+                using (Replica.Renames.Use()) Reply(Replica.ReportIndexes(request.Leadership));
                 break;
             case StartMachine start:
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);

@@ -78,31 +78,14 @@ internal sealed class Replica
         if (Disk?.Fault is { } fault) throw new TablesUnreadableException(fault);
     }
 
-    public IndexReport ReportIndexes(long leadership)
-    {
-        try
-        {
-            return new IndexReporter(_machine.Tables!.Indexes, _start.Time).Report(leadership);
-        }
-        finally
-        {
-            EndReads();
-        }
-    }
+    public IndexReport ReportIndexes(long leadership) =>
+        new IndexReporter(_machine.Tables!.Indexes, _start.Time).Report(leadership);
 
     /// <summary>Collects the audit's next rows, and leaves their decoding to the thread pool.</summary>
     public void BeginRound(RowAudit audit)
     {
-        try
-        {
-            audit.Collect(_machine.Tables!);
-        }
-        finally
-        {
-            // It turns a failed read into the exception at which the node repairs its tables.
-            EndReads();
-        }
-
+        audit.Collect(_machine.Tables!);
+        EndReads();
         ThreadPool.UnsafeQueueUserWorkItem(audit, preferLocal: false);
     }
 

@@ -28,6 +28,23 @@ public sealed class IndexDeploymentTests
     }
 
     [Fact]
+    public void OnMessage_loses_only_its_message_to_an_unfinished_index()
+    {
+        using var group = new PeopleCluster(null, WithMail, Rows);
+        group.DeployUntilBuilding();
+        var (leader, machine, runs, found) = (group.Leader, group.Leader.MachineActor!, 0, 0);
+        var message = new Ask(group.Script(people => (runs++, found += people.ByMail["m1"].Id)));
+
+        for (var sent = 1; sent <= 2; sent++)
+        {
+            group.Cluster.World.Kernel.RunAs(leader.Host!, () => machine.Tell(message, ActorRefs.NoSender));
+            group.Settle();
+        }
+
+        (runs, found).ShouldBe((2, 1));
+    }
+
+    [Fact]
     public void A_caller_without_time_for_a_retry_learns_why_and_that_nothing_was_done()
     {
         using var group = new PeopleCluster(null, WithMail, 4 * Rows);

@@ -121,6 +121,23 @@ public sealed class IndexLookupTests
     }
 
     [Fact]
+    public void Another_thread_may_use_the_clock_while_a_selector_runs()
+    {
+        List<Exception?> errors = [];
+        using var app = new PeopleTester(people => people.Rows.Index("mail", one =>
+        {
+            var other = new Thread(() => errors.Add(Record.Exception(() => people.NodeClock)));
+            other.Start();
+            other.Join();
+            return one.Mail;
+        }));
+
+        app.Do(people => people.Fill(1));
+
+        errors.Distinct().ShouldBe([null]);
+    }
+
+    [Fact]
     public void A_typed_id_may_be_optional_and_no_other_type_can_take_its_place()
     {
         TableIndex<(Team? Team, DayOfWeek Day), Person> byTeam = null!;

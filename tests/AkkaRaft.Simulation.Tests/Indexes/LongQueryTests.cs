@@ -38,6 +38,31 @@ public sealed class LongQueryTests
     }
 
     [Fact]
+    public void A_corrupt_row_that_is_met_while_freezing_starts_a_repair()
+    {
+        using var group = new PeopleCluster(WithMail, rows: 1,
+            settings: all => all.WithTableStore(RaftTableStore.Disk).WithSnapshotBytes(2000));
+        group.Settle();
+        var (node, process) = (group.Leader, group.Leader.Host);
+        var disk = node.Machine!.Replica.Disk!;
+        // Only the first read after a flush goes to the file.
+        for (var flush = 0; flush < 3; flush++)
+        {
+            for (var before = disk.Version; disk.Version == before;) group.Do(people => people.Counter.Value++);
+        }
+
+        // One of these rows is the catalog of indexes.
+        for (var row = 0; row < 30; row++) node.Corruption.TryTables(Corruption.FlippedBit, row);
+
+        var report = group.Cluster.Query(new Report(group.Script(people => people.ByMail["m1"].Id)));
+
+        group.End(report).Output.ShouldBe("1");
+        group.Settle();
+        group.Cluster.Counters.Repairs.ShouldBe(1);
+        node.Host.ShouldBeSameAs(process);
+    }
+
+    [Fact]
     public void A_slow_ordinary_query_gets_one_warning()
     {
         using var app = new PeopleTester();

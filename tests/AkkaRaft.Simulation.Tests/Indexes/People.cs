@@ -30,8 +30,11 @@ public sealed record Report(int Script);
 /// <summary>A machine with the test's declarations, whose handlers run the test's scripts.</summary>
 internal sealed class People : TransactionalStateMachine
 {
+    readonly List<Func<People, object?>> _scripts;
+
     public People(List<Func<People, object?>> scripts, Action<People>? declare, string table = "people")
     {
+        _scripts = scripts;
         Rows = Table(table, (Person person) => person.Id);
         (Sales, Counter) = (Table<(int Buyer, int Year, int Number), decimal>("sales"), Cell<int>("counter"));
         Command((Change change) => $"{scripts[change.Script](this)}");
@@ -51,6 +54,8 @@ internal sealed class People : TransactionalStateMachine
     public (int Version, ChangePosition Position) Seen => (MachineVersion, FeedPosition);
 
     public DateTimeOffset Now => Entry.Time;
+
+    public TimeProvider NodeClock => Clock;
 
     public static void WithMail(People people) => people.ByMail = people.Rows.UniqueIndex("mail", one => one.Mail);
 
@@ -75,6 +80,8 @@ internal sealed class People : TransactionalStateMachine
         After(delay, "later", change);
         return true;
     }
+
+    protected override void OnMessage(object message) => _scripts[((Ask)message).Script](this);
 }
 
 /// <summary>A <see cref="MachineTester{T}"/> of <see cref="People"/> whose build can be replaced.</summary>

@@ -12,6 +12,7 @@ internal sealed class ApplyScope
     ReplicatedState? _state;
     EntryRandom? _random;
     Exception? _queryFault;
+    int _selectingThread;
 
     // It flows to other threads, on which AsParallel reads. Null unless the machine has long queries.
     AsyncLocal<FrozenView?>? _views;
@@ -30,8 +31,12 @@ internal sealed class ApplyScope
     /// <summary>During an upgrade, the version whose step is running.</summary>
     public int Step { get; set; }
 
-    /// <summary>Whether the selector of an index or an expiry is running.</summary>
-    public bool IsSelecting { get; set; }
+    /// <summary>Whether the calling thread is in the selector of an index or an expiry.</summary>
+    public bool IsSelecting
+    {
+        get => _selectingThread != 0 && _selectingThread == Environment.CurrentManagedThreadId;
+        set => _selectingThread = value ? Environment.CurrentManagedThreadId : 0;
+    }
 
     /// <summary>Whether the caller is the handler, and not a task that an earlier one has left behind.</summary>
     public bool IsRunning => _running == this;
@@ -71,7 +76,7 @@ internal sealed class ApplyScope
     }
 
     /// <summary>Returns the value, unless a selector asks for it: a change of it would not update the index.</summary>
-    public T OutsideSelector<T>(T value, string name) => !IsSelecting || View is not null ? value
+    public T OutsideSelector<T>(T value, string name) => !IsSelecting ? value
         : throw Misuse.Error($"The selector uses \"{name}\". Compute the key from the row alone.");
 
     public void AllowViews() => _views ??= new();
