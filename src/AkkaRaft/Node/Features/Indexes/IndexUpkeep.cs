@@ -137,11 +137,13 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
             _slice = appended is { } entry && _slice is { } slice ? slice with { Index = entry.Index } : null);
     }
 
-    // If there are commands, they have the group to themselves for as long as the slice has taken.
+    // If there are commands, they have the group to themselves for three times as long as the slice has taken. Expiry
+    // gets half of the time instead, because it must keep up with the commands that add rows.
     void OnSliceApplied(TimeSpan proposedAt, LogIndex index)
     {
         var pause = index == _last.Index.Next ? TimeSpan.Zero
             : Now - proposedAt < LongestPause ? Now - proposedAt : LongestPause;
+        if (!_wasExpiry) pause *= 3;
         (_last, _slice, _isOutdated) = ((index, Now, pause), null, true);
         if (pause > TimeSpan.Zero) context.Timers.SetTimer(WakeTimer, Wake.Instance, pause);
     }
