@@ -227,6 +227,7 @@ public sealed class Raft : IExtension
             var (activity, hooks) = (new NodeActivity(), NodeSetup.Of(_system));
             AccessControl.Of(_system)?.AddNode(settings.GroupId, settings.NodeId);
             var liveness = new MachineLiveness(settings);
+            var replica = new Client.OwnReplica(new RaftMember(settings.NodeId, Address));
             var node = RaftNode.Props(new RaftNodeOptions
             {
                 Settings = settings,
@@ -251,6 +252,7 @@ public sealed class Raft : IExtension
                 Activity = activity,
                 Marker = marker,
                 Liveness = liveness,
+                Replica = replica,
                 OtherGroups = () => _groups.WithAutoJoin(except: settings.GroupId),
                 Discovery = ContactDiscovery.Of(_system, settings.Discovery, settings.PathOf(SettingKeys.Discovery)),
                 Claim = stores.Claim,
@@ -263,7 +265,7 @@ public sealed class Raft : IExtension
                 HighestFormat = hooks.HighestFormat,
                 ArchiveBytes = archiveBytes,
             });
-            var group = new RaftGroup(_system, settings, Address, RaftDispatcher.Run(node), activity,
+            var group = new RaftGroup(_system, settings, replica, RaftDispatcher.Run(node), activity,
                 new NodeFiles(trace, marker, stores), liveness);
             GroupShutdown.Register(_system, group);
             return group;

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Client;
 using AkkaRaft.Dispatch;
 using AkkaRaft.Metrics;
 using AkkaRaft.Node;
@@ -11,7 +12,7 @@ public sealed class RaftGroup
 {
     readonly IActorRef _group;
 
-    internal RaftGroup(ExtendedActorSystem system, RaftSettings settings, string address, Props node,
+    internal RaftGroup(ExtendedActorSystem system, RaftSettings settings, OwnReplica replica, Props node,
         NodeActivity activity, IDisposable? storage, MachineLiveness liveness)
     {
         System = system;
@@ -32,8 +33,8 @@ public sealed class RaftGroup
             .WithMaxPayloadSize(settings.MaxPayloadSize)
             .WithMaxBatchBytes(Math.Max(client.MaxBatchBytes, settings.MaxCommandSize + RaftSettings.EntryOverhead))
             .WithMaxPendingBytes(Math.Max(client.MaxPendingBytes, settings.MaxCommandSize + RaftSettings.EntryOverhead))
-            .WithContactPoints([new RaftMember(settings.NodeId, address),
-                .. settings.Members.Where(member => member.Id != settings.NodeId)]));
+            .WithContactPoints([new RaftMember(settings.NodeId, replica.Address),
+                .. settings.Members.Where(member => member.Id != settings.NodeId)]), replica);
         _group = system.SystemActorOf(
             RaftDispatcher.Run(GroupActor.Props(settings, node, activity, storage, ready, stopped)),
             NodePath.GroupName(settings.GroupId));
@@ -73,13 +74,13 @@ public sealed class RaftGroup
         Query<T>(query, new ReadOptions { Consistency = consistency }, timeout, cancellationToken);
 
     /// <inheritdoc cref="RaftClient.Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
-    /// <remarks>This process's node answers local reads, unless <see cref="ReadOptions.From"/> names another.</remarks>
+    /// <remarks><see cref="ReadOptions.From"/> says when this process's node answers.</remarks>
     public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         (await QueryDetailed<T>(query, options, timeout, cancellationToken).NoContext()).Value;
 
     /// <inheritdoc cref="RaftClient.QueryDetailed{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
-    /// <remarks>This process's node answers local reads, unless <see cref="ReadOptions.From"/> names another.</remarks>
+    /// <remarks><see cref="ReadOptions.From"/> says when this process's node answers.</remarks>
     public Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {

@@ -9,7 +9,7 @@ internal static class BarCommands
         new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
-            Archive(), Overload(),
+            Archive(), Overload(), Embedded(),
             Transactions(), Tracking(), Indexes(), FailOver(), Process() };
 
     static Command Recovery()
@@ -37,6 +37,9 @@ internal static class BarCommands
     static Option<string> Settings() =>
         new("--settings") { DefaultValueFactory = _ => "", Description = "HOCON over the defaults, for all nodes." };
 
+    static Option<FileInfo> OtherBuild() => new Option<FileInfo>("--other")
+        { Description = "AkkaRaft.Benchmarks.dll of the other build." }.AcceptExistingOnly();
+
     static Command Sizes() =>
         New(OwnBar.Sizes, "Clusters of three, five and seven nodes: the cost of each additional node.", [],
         (run, _) => SizesBar.Measure(run));
@@ -46,6 +49,15 @@ internal static class BarCommands
 
     static Command Roles() => New(OwnBar.Roles, "A cluster that enforces roles beside one with TLS alone.", [],
         (run, _) => TlsBar.MeasureRoles(run));
+
+    static Command Embedded()
+    {
+        var other = OtherBuild();
+        var mutable = new Option<bool>("--mutable") { Description = "Reads rows of which each caller needs a copy." };
+        return New(OwnBar.Embedded, "Typed reads in a node's own process, beside dotNext or another build.",
+            [other, mutable],
+            (run, parsed) => EmbeddedBar.Measure(run, parsed.GetValue(other), parsed.GetValue(mutable)));
+    }
 
     static Command Tables() => New(OwnBar.Tables, "A machine with tables beside one with fields; a million rows.", [],
         (run, _) => TablesBar.Measure(run));
@@ -129,7 +141,7 @@ internal static class BarCommands
 
     static Command Builds()
     {
-        var other = new Option<FileInfo>("--other") { Description = "AkkaRaft.Benchmarks.dll of the other build." };
+        var other = OtherBuild();
         var settings = Settings();
         var parts = new Option<BuildsPart[]>("--part")
         {
@@ -137,7 +149,7 @@ internal static class BarCommands
             Description = "The parts to run.",
         };
         return New(OwnBar.Builds, "Writes and reads of this build beside another one.",
-            [other.AcceptExistingOnly(), settings, parts], (run, parsed) =>
+            [other, settings, parts], (run, parsed) =>
                 BuildsBar.Measure(run, parsed.GetValue(other), parsed.GetValue(settings)!, parsed.GetValue(parts)!));
     }
 

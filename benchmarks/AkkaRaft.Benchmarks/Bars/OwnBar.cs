@@ -23,6 +23,9 @@ internal sealed record OwnBar(
 
     public static OwnBar Roles { get; } = new("roles", "Roles", 9, 1, TlsBar.MeasureRoles);
 
+    public static OwnBar Embedded { get; } =
+        new("embedded", "Reads in a node's process", 7, 1, run => EmbeddedBar.Measure(run, null, areMutable: false));
+
     public static OwnBar Tables { get; } = new("tables", "Tables", 7, 3, TablesBar.Measure);
 
     public static OwnBar Transactions { get; } =
@@ -78,7 +81,7 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive, Overload, Tracking, Indexes];
+        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

@@ -48,11 +48,11 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
             : Of(at, $"{method}({node})", cluster => fault(cluster)(node), node);
     }
 
-    // Mostly to the leader: only there do commands stay within the process.
+    // At the leader, commands stay within the process. At a follower, the queries of a transactional machine do.
     PlannedAction MoveClient(TimeSpan at)
     {
         var (client, node) = (Random.Between(1, clients), Random.Between(0, Nodes));
-        return Random.Chance(0.7)
+        return Random.Chance(0.4)
             ? new PlannedAction(at, $"cluster.MoveClientToLeader({client});",
                 cluster => cluster.MoveClientToLeader(client)) { MovedClient = client }
             : new PlannedAction(at, $"cluster.MoveClient({client}, node: {node});",

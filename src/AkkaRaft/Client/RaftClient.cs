@@ -79,16 +79,17 @@ public sealed class RaftClient : IAsyncDisposable
         Create(system, settings, isShared: false);
 
     /// <summary>A client that outlives the application's actors, which may use it while they stop.</summary>
-    internal static RaftClient CreateShared(ActorSystem system, RaftClientSettings settings) =>
-        Create(system, settings, isShared: true);
+    internal static RaftClient CreateShared(ActorSystem system, RaftClientSettings settings,
+        OwnReplica? replica = null) => Create(system, settings, isShared: true, replica);
 
-    static RaftClient Create(ActorSystem system, RaftClientSettings settings, bool isShared)
+    static RaftClient Create(ActorSystem system, RaftClientSettings settings, bool isShared, OwnReplica? replica = null)
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
         ClientStartChecks.Check(system, settings);
         RegisteredSerializers.Ensure(system);
-        var client = new RaftClient(PayloadCodec.Get(system), new RequestChannel(system, settings, isShared));
+        var client = new RaftClient(PayloadCodec.Get(system),
+            new RequestChannel(system, settings, isShared, replica: replica));
         if (!RaftSetup.Of(system).IsSimulated) Created.Add(client, null);
         return client;
     }

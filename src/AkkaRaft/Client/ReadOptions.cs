@@ -3,15 +3,17 @@ namespace AkkaRaft;
 /// <summary>How fresh a query's answer must be, and which node gives it.</summary>
 public sealed record ReadOptions
 {
-    /// <summary>Linearizable, at the leader.</summary>
+    /// <summary>Linearizable, at the default node of <see cref="From"/>.</summary>
     public static readonly ReadOptions Default = new();
 
     /// <summary>Default <see cref="ReadConsistency.Linearizable"/>.</summary>
     public ReadConsistency Consistency { get; init; }
 
     /// <summary>
-    /// The node that answers. Null, the default, is the leader. For <see cref="ReadConsistency.Local"/> it is this
-    /// process's own node if a <see cref="RaftGroup"/> is asked, and any node if a <see cref="RaftClient"/> is.
+    /// The node that answers. With null, the default, a <see cref="TransactionalStateMachine"/> answers the callers of
+    /// a <see cref="RaftGroup"/> in their own node while it can; the leader answers all others. For
+    /// <see cref="ReadConsistency.Local"/>, null is this process's own node if a <see cref="RaftGroup"/> is asked, and
+    /// any node if a <see cref="RaftClient"/> is.
     /// </summary>
     public ReadFrom? From { get; init; }
 

@@ -160,7 +160,14 @@ internal sealed record InstallSnapshot(
 /// A node that does not lead asks for the commit index, for its reads (thesis 6.4). It never uses a request's number
 /// again, not even after a restart (B76).
 /// </summary>
-internal sealed record ReadIndexRequest(NodeId From, Term Term, long Request, bool ByLease) : RaftMessage(From, Term);
+internal sealed record ReadIndexRequest(NodeId From, Term Term, long Request, bool ByLease) : RaftMessage(From, Term)
+{
+    /// <summary>
+    /// The leader's last round that the sender has seen, so that the request can count as its confirmation. It is 0 if
+    /// the sender needs heartbeats, as a node of release 0.4 does to learn the commit index.
+    /// </summary>
+    public long Round { get; init; }
+}
 
 /// <summary>
 /// Answers <see cref="ReadIndexRequest"/> with the commit index at the time of the request. A majority confirmed the

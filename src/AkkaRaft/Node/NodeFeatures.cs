@@ -77,6 +77,7 @@ internal sealed class NodeFeatures
             upgrades,
             writes,
             reads,
+            new DirectQueries(context, node, agreement, peers, reads),
             large,
             admission,
             new ApplyDriver(context, node, writes, lookahead, deterministic),

@@ -25,6 +25,9 @@ internal sealed record RaftNodeOptions
 
     public MachineLiveness? Liveness { get; init; }
 
+    /// <inheritdoc cref="Client.OwnReplica" />
+    public Client.OwnReplica? Replica { get; init; }
+
     public bool HasSnapshotFiles { get; init; }
 
     public string SnapshotPath { get; init; } = "";

@@ -81,6 +81,9 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     /// <summary>The members of the registered types, now and in older versions.</summary>
     internal TypeContracts Contracts => _registered.Contracts;
 
+    /// <inheritdoc cref="SharedValues" />
+    internal SharedValues Shared => _registered.Shared;
+
     PayloadTypeSet IAdmittedTypes.Compatible => Compatible;
 
     /// <summary>Registers a type and the declared types of its fields. Registering it again changes nothing.</summary>

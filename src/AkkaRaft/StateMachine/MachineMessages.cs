@@ -178,7 +178,11 @@ internal sealed record RunQueries(IReadOnlyList<RunQuery> Queries) : INoSerializ
 }
 
 /// <summary>One query, which the node has decoded to validate it. The object now belongs to the machine.</summary>
-internal readonly record struct RunQuery(long ReadId, object Query, WorkClaim? Claim = null);
+internal readonly record struct RunQuery(long ReadId, object Query, WorkClaim? Claim = null)
+{
+    /// <summary>Whether the caller is in this process, and may get the answer as an object.</summary>
+    public bool MayShare { get; init; }
+}
 
 /// <summary>Machine to node: the answers, in the order of the queries. A withdrawn query has none.</summary>
 internal sealed record QueriesAnswered(IReadOnlyList<QueryAnswered> Answers) : INoSerializationVerificationNeeded
@@ -201,6 +205,12 @@ internal sealed record QueriesAnswered(IReadOnlyList<QueryAnswered> Answers) : I
 /// </summary>
 internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Payload? Value, string? Error)
 {
+    /// <inheritdoc cref="ClientReply.Shared" />
+    public object? Shared { get; init; }
+
+    /// <summary>Whether the error is that this node's state was replaced, so that another node could answer.</summary>
+    public bool IsInterrupted { get; init; }
+
     /// <summary>Whether the error is the message of a <see cref="RequestRefusedException"/>.</summary>
     public bool IsRefusal { get; init; }
 

@@ -140,7 +140,8 @@ internal static class MessageGen
             bytes)),
         Gen.Select(Node, Term, Term, Round, Gen.Enum<InstallOutcome>(), Round, Index, (n, t, of, number, o, next, m) =>
             (RaftMessage)new InstallSnapshotReply(n, t, new TransferId(of, number), o, next, m)),
-        Gen.Select(Node, Term, Round, Gen.Bool, (n, t, r, lease) => (RaftMessage)new ReadIndexRequest(n, t, r, lease)),
+        Gen.Select(Node, Term, Round, Gen.Bool, (n, t, r, lease) => (RaftMessage)new ReadIndexRequest(n, t, r, lease)
+            { Round = r / 2 }),
         Gen.Select(Node, Term, Round, Index, (n, t, r, i) => (RaftMessage)new ReadIndexReply(n, t, r, i)));
 
     static readonly Gen<TimeSpan> Micros =

@@ -45,10 +45,11 @@ internal static class DotNextNodeProgram
         initial.Build();
 
         using var node = new RaftCluster(configuration) { AuditTrail = log };
-        using var server = new ValueServer(own.ClientPort, new DotNextReplica(node, machine.Values));
+        var replica = new DotNextReplica(node, machine.Values);
+        using var server = new ValueServer(own.ClientPort, replica);
         await node.StartAsync();
         await node.Readiness;
-        await WorkerProgram.Serve(null);
+        await WorkerProgram.Serve(new ReplicaReader(replica));
         await node.StopAsync();
         return 0;
     }

@@ -23,12 +23,15 @@ internal static class RaftNodeProgram
                 .Start(system, machine, own.WithGroupId(group), config.GetString("bench.archive", null)).WhenReady));
         await using var client = RaftClient.Create(system,
             RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithContactPoints(members));
-        await WorkerProgram.Serve(new RaftStoreClient(client));
+        await WorkerProgram.Serve(machine.Type == typeof(Articles)
+            ? new ArticleReader(AkkaRaft.Raft.Get(system).Group())
+            : new RaftStoreClient(client));
         return 0;
     }
 
     public static Props MachineOf(string? name) => name switch
     {
+        Articles.Immutable or Articles.Mutable => Props.Create<Articles>(name == Articles.Mutable),
         BulkMachine.Name => Props.Create(() => new BulkMachine()),
         TableMachine.Name => Props.Create(() => new TableMachine(false)),
         TableMachine.Throwing => Props.Create(() => new TableMachine(true)),

@@ -24,7 +24,8 @@ internal sealed class ClientOverload(RaftClientSettings settings, OperationTable
     // Calls that are canceled during a failover show no overload.
     public void OnCanceled(CommandOrQuery call, TimeSpan now)
     {
-        if (call.From != ReadFrom.Leader || HasLiveLeader(now)) PatienceOf(call)?.OnCanceled(now - call.BeganAt, now);
+        if (call.From != ReadFrom.Leader || call.IsDirect || HasLiveLeader(now))
+            PatienceOf(call)?.OnCanceled(now - call.BeganAt, now);
     }
 
     /// <summary>The call was refused because too much waits before it.</summary>

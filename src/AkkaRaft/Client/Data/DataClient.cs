@@ -118,6 +118,7 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         {
             Options = isDefault ? QueryOptions.AtLeader : options.ToQueryOptions(limit.Timeout),
             From = options.FromOrDefault,
+            MayBeDirect = options.From is null && payload.Large is null,
             Span = OperationMetrics.Trace(Settings, isCommand: false, query),
         }, cancellation);
     }
@@ -145,7 +146,7 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
 
     RaftResult<T> Decode<T>(StateAnswer answer)
     {
-        object? value = null;
+        var value = answer.Shared;
         if (answer.Value is { } payload)
         {
             try

@@ -78,7 +78,8 @@ internal static class ClientErrors
     {
         var within = $"within {In(operation.Timeout)}";
         if (operation.Attempt is { } attempt)
-            return new OutcomeUnknownException($"Node {attempt}, leader of term {attempt.Term}, did not answer "
+            return new OutcomeUnknownException($"Node {attempt}, "
+                + $"{(operation.IsDirect ? "in this process" : $"leader of term {attempt.Term}")}, did not answer "
                 + (operation.IsCommand
                     ? $"{within}. The command was sent. {MayBeApplied}"
                     : $"the query {within}. {Query}")) { IsQuery = !operation.IsCommand };

@@ -84,6 +84,9 @@ internal readonly record struct StateAnswer(Payload? Value, LogIndex Index, Node
 {
     /// <summary>Fetches the result, if the value is only a <see cref="PayloadReference"/> to it.</summary>
     public LargeAnswer? Large { get; init; }
+
+    /// <inheritdoc cref="ClientReply.Shared" />
+    public object? Shared { get; init; }
 }
 
 /// <summary>One transmission of a request, to the leader of a term.</summary>
@@ -113,6 +116,12 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     public QueryOptions Options { get; set; } = QueryOptions.AtLeader;
 
     public ReadFrom From { get; set; } = ReadFrom.Leader;
+
+    /// <summary>Whether the node in this process may answer in place of the leader.</summary>
+    public bool MayBeDirect { get; init; }
+
+    /// <summary>Whether it is with <see cref="DirectReads"/>, and not in the <see cref="OperationTable"/>.</summary>
+    public bool IsDirect { get; set; }
 
     public override int Size => Body.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField);
 

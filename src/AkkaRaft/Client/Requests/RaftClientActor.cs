@@ -22,6 +22,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     readonly ClientRouter _router;
     readonly ClientSession _session;
     readonly NodeReads _nodeReads;
+    readonly DirectReads _direct;
     readonly ClientOverload _overload;
     readonly OperationMetrics _metrics;
     readonly RefusalDetails _details;
@@ -37,12 +38,13 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     bool _isCountedBusy;
 
     public RaftClientActor(RaftClientSettings settings, OpenOperations open, Func<NodeAddress, ICanTell> resolve,
-        ContactDiscovery? discovery)
+        ContactDiscovery? discovery, OwnReplica? replica)
     {
         (_settings, _open, _discovery) = (settings, open, discovery);
         _router = new ClientRouter(settings, open, resolve, Bundler.Of(Context.System), Self);
         _session = new ClientSession(settings, open, _table, _router, Fail, ScheduleFlush);
         _nodeReads = new NodeReads(settings, _table, _router);
+        _direct = new DirectReads(settings, _table, replica, Self);
         _overload = new ClientOverload(settings, _table, _router);
         _metrics = new OperationMetrics(settings, open);
         _details = new RefusalDetails(Serialization.PayloadCodec.Get(Context.System),
@@ -201,7 +203,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
                 ScheduleFlush();
                 break;
             case CommandOrQuery state:
-                _table.Wait(state);
+                if (!_direct.TryBegin(state)) _table.Wait(state);
                 ScheduleFlush();
                 break;
             case RequestOperation request:
@@ -217,6 +219,9 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         {
             case CommandOrQuery state when state.From != ReadFrom.Leader:
                 _nodeReads.End(state);
+                break;
+            case CommandOrQuery { IsDirect: true } state:
+                _direct.End(state);
                 break;
             case CommandOrQuery state:
                 _table.Remove(state);
@@ -259,6 +264,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         BeginArrived();
         _flushing = false;
         var now = _open.Now;
+        _direct.Send(now, _open.Format);
         _nodeReads.Send(now, _open.Format);
         if (!_router.MaySendToLeader(now)) return;
         if (_requests.Count > 0) SendRequests(now);
@@ -310,7 +316,8 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         if (_router.AddressOf(request) is { } node) _router.Send(node, request.NextMessage(_settings));
     }
 
-    CommandOrQuery? InFlight(long requestId) => _nodeReads.InFlight(requestId) ?? _table.InFlight(requestId);
+    CommandOrQuery? InFlight(long requestId) =>
+        _direct.InFlight(requestId) ?? _nodeReads.InFlight(requestId) ?? _table.InFlight(requestId);
 
     void OnReplies(ClientReplyBatch batch)
     {
@@ -322,7 +329,9 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
             if (_session.OnSessionReply(reply, batch.From, ref refused)) continue;
             if (InFlight(reply.RequestId) is not { } operation) continue;
             if (operation.From != ReadFrom.Leader) OnNodeReply(operation, reply, batch.From);
-            else OnLeaderReply(operation, reply, batch.From, ref refused);
+            else if (!operation.IsDirect) OnLeaderReply(operation, reply, batch.From, ref refused);
+            else if (_direct.TryRedirect(operation, reply, batch.Leader.Leader == batch.From)) ScheduleFlush();
+            else Complete(operation, reply, batch.From);
         }
 
         if (refused) View.Lose();
@@ -385,7 +394,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         var large = PayloadReference.In(reply.Value) is { } reference
             ? new LargeAnswer(operation, reference, from, _router.AddressOf(from))
             : null;
-        Answer(operation, new StateAnswer(reply.Value, reply.Index, from) { Large = large });
+        Answer(operation, new StateAnswer(reply.Value, reply.Index, from) { Large = large, Shared = reply.Shared });
     }
 
     void OnHint(NodeId from, LeaderHint hint)
@@ -444,7 +453,12 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
             _session.AbandonOpening();
         }
 
-        if (message is QueryBatch queries) _nodeReads.OnUndelivered(queries, _open.Now);
+        if (message is QueryBatch queries)
+        {
+            if (!queries.Options.IsDirect) _nodeReads.OnUndelivered(queries, _open.Now);
+            else if (_direct.OnUndelivered(queries)) ScheduleFlush();
+        }
+
         foreach (var operation in _table.InFlight(f => ReferenceEquals(f.Message, message)))
         {
             if (operation.Attempt!.Node == View.Leader) View.Lose();

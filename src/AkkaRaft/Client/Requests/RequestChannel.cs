@@ -20,7 +20,7 @@ internal sealed class RequestChannel
 
     /// <summary>Starts the actor, as a system actor if shared. Tests pass <paramref name="resolve"/>.</summary>
     public RequestChannel(ActorSystem system, RaftClientSettings settings, bool isShared,
-        Func<NodeAddress, ICanTell>? resolve = null)
+        Func<NodeAddress, ICanTell>? resolve = null, OwnReplica? replica = null)
     {
         (System, Settings, Time) = (system, settings, RaftSetup.Of(system).TimeProvider);
         Open = new OpenOperations(settings, Time);
@@ -28,7 +28,8 @@ internal sealed class RequestChannel
         var nodes = resolve ?? Resolver(system, settings);
         try
         {
-            var props = RaftDispatcher.Run(Props.Create(() => new RaftClientActor(settings, Open, nodes, discovery)));
+            var props = RaftDispatcher.Run(
+                Props.Create(() => new RaftClientActor(settings, Open, nodes, discovery, replica)));
             var name = SystemClients.Of(system).NextName();
             _actor = isShared
                 ? ((ExtendedActorSystem)system).SystemActorOf(props, $"shared-{name}")

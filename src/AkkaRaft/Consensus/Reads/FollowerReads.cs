@@ -42,7 +42,7 @@ internal static class FollowerReads
             reads.Confirmed.Enqueue(new ConfirmedRead(read.ReadId, reply.Index));
         }
 
-        // A leader with a lease has sent no heartbeat that carries this index.
+        // A leader that has answered without a round has sent no heartbeat that carries this index.
         FollowerReplication.OnLeaderCommit(node, reply.Index, effects);
         ReadAnswers.Give(node, effects);
         if (reply.Request != reads.LastRequest) return;
@@ -95,6 +95,7 @@ internal static class FollowerReads
         reads.IsAsked = true;
         reads.AskedAt = node.Now.Monotonic;
         effects.Send(leader, new ReadIndexRequest(node.Self, node.Term, reads.LastRequest,
-            !needsHeartbeat && reads.Forwarded.All(read => read.ByLease)));
+            !needsHeartbeat && reads.Forwarded.All(read => read.ByLease))
+            { Round = needsHeartbeat ? 0 : node.LastRound });
     }
 }

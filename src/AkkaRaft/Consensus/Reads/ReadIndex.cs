@@ -16,7 +16,8 @@ internal static class ReadIndex
             return;
         }
 
-        var began = false;
+        // A client paces its batches to the leader. Other reads come one by one, and share the round after this one.
+        var (began, waits) = (false, read.Anywhere && leader.Reads.Count > 0);
         foreach (var id in read.ReadIds)
         {
             if (node.PendingReads >= node.Options.MaxPendingReads)
@@ -26,7 +27,7 @@ internal static class ReadIndex
             else began |= Enqueue(node, leader, new Reader(null, id));
         }
 
-        if (began) BeginRound(node, effects);
+        if (began && !waits) BeginRound(node, effects);
         else ReadAnswers.Give(node, effects);
     }
 
@@ -34,7 +35,7 @@ internal static class ReadIndex
     {
         // Only the leader of the asker's term can answer; the asker retries, and limits its reads itself.
         if (node.Leadership is not { } leader || request.Term != node.Term) return;
-        if (request.ByLease && HasLease(node, leader))
+        if ((request.ByLease && HasLease(node, leader)) || IsConfirmedBy(request, node, leader))
             Answer(node, request.From, request.Request, node.CommitIndex, effects);
         else if (Enqueue(node, leader, new Reader(request.From, request.Request))) BeginRound(node, effects);
     }
@@ -65,6 +66,7 @@ internal static class ReadIndex
         }
 
         ReadAnswers.Give(node, effects);
+        if (leader.Reads.TryPeek(out var next) && next.Round > leader.Round) BeginRound(node, effects);
     }
 
     /// <summary>Refuses local reads when leadership ends. Other nodes ask the next leader by themselves.</summary>
@@ -101,6 +103,21 @@ internal static class ReadIndex
     static bool HasLease(NodeState node, LeaderState leader) =>
         node.Options.LeaseReads && node.Quorum.Contains(node.Self) && node.CommitIndex >= leader.FirstIndex
         && leader.Lease.Holds(node.Now.Monotonic, node.Options.LeaseDuration);
+
+    /// <summary>Whether the asker and this leader are a majority, so that no round of heartbeats is needed.</summary>
+    /// <remarks>
+    /// A round proves that a majority was still in this term after the read began. The request proves the same of its
+    /// sender: it has this term, and left after its reads began. This node is in this term now. So if the two are a
+    /// majority of each set of voters, no later leader was elected before those reads began, and this leader's commit
+    /// index covers every write that was acknowledged by then, once it has committed in its own term (B75). The sender
+    /// must be the voter, and not a former node of its id, so it passes the same checks as an answer to a round (B93).
+    /// </remarks>
+    static bool IsConfirmedBy(ReadIndexRequest request, NodeState node, LeaderState leader) =>
+        request.Round > 0
+        && leader.FirstIndex <= node.CommitIndex
+        && leader.Peers.TryGetValue(request.From, out var peer) && request.Round >= peer.FirstRound
+        && !MemberStorages.IsOfAnother(leader, request)
+        && node.Quorum.Holds(voter => voter == node.Self || voter == request.From);
 
     static void Answer(NodeState node, NodeId asker, long request, LogIndex index, Effects effects) =>
         effects.Send(asker, new ReadIndexReply(node.Self, node.Term, request, index));

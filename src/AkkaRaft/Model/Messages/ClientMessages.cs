@@ -87,6 +87,11 @@ internal sealed record QueryOptions(ReadConsistency Consistency)
     /// <summary>The node may answer though it does not lead.</summary>
     public bool AnyNode { get; init; }
 
+    /// <summary>
+    /// Not on the wire: the client is in the node's process, and asks the leader if this node cannot answer soon.
+    /// </summary>
+    public bool IsDirect { get; init; }
+
     public bool AcceptsAnyState =>
         Consistency == ReadConsistency.Local && MinIndex == LogIndex.Zero && MaxStaleness is null;
 
@@ -155,6 +160,9 @@ internal sealed record LeaderHint(Term Term, NodeId? Leader, string? Address)
 /// </summary>
 internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogIndex Index, Payload? Value, string? Error)
 {
+    /// <summary>Not on the wire: the immutable answer of a direct query, in place of its serialized value.</summary>
+    public object? Shared { get; init; }
+
     /// <summary>Set if a session was opened; <see cref="Index"/> is then the session's id.</summary>
     public SessionGrant? Session { get; init; }
 

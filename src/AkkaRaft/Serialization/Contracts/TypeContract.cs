@@ -39,6 +39,8 @@ internal sealed class TypeContract
     /// <summary>The serialized fields, in the order in which they are written.</summary>
     public IReadOnlyList<ContractMember> Members { get; }
 
+    public bool StoresAllFields => _unstored.Length == 0;
+
     public IReadOnlyCollection<string> Removed => _removed;
 
     public IReadOnlyList<string> Warnings => _warnings.Value;

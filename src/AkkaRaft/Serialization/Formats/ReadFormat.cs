@@ -4,13 +4,14 @@ namespace AkkaRaft.Serialization;
 internal static class ReadFormat
 {
     public static Proto.ReadIndexRequest Write(ReadIndexRequest m) =>
-        new() { Request = WireChecks.Round(m.Request), ByLease = m.ByLease };
+        new() { Request = WireChecks.Round(m.Request), ByLease = m.ByLease, Round = WireChecks.Round(m.Round) };
 
     public static Proto.ReadIndexReply Write(ReadIndexReply m) =>
         new() { Request = WireChecks.Round(m.Request), Index = WireChecks.Index(m.Index.Value, "index").Value };
 
     public static ReadIndexRequest Read(Proto.ReadIndexRequest m, NodeId from) =>
-        new(from, WireChecks.Term(m.Term), WireChecks.Round(m.Request), m.ByLease);
+        new(from, WireChecks.Term(m.Term), WireChecks.Round(m.Request), m.ByLease)
+            { Round = WireChecks.Round(m.Round) };
 
     public static ReadIndexReply Read(Proto.ReadIndexReply m, NodeId from) =>
         new(from, WireChecks.Term(m.Term), WireChecks.Round(m.Request), WireChecks.Index(m.Index, "index"));

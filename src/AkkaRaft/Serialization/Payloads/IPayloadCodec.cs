@@ -67,6 +67,9 @@ internal interface IPayloadCodec
     /// <summary>Whether everything reachable from a value of this declared type is immutable.</summary>
     bool IsImmutable(Type type) => false;
 
+    /// <summary>Whether the object can stand for its serialized copy (see <see cref="SharedValues"/>).</summary>
+    bool MayShare(object value, int maxBytes) => false;
+
     /// <summary>Whether these nodes have this node's version of a type, and of all types nested in it.</summary>
     bool AreAlike(Type type, Capabilities readers, int format) => true;
 

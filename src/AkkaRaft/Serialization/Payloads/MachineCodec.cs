@@ -104,6 +104,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public bool IsImmutable(Type type) => _process.IsImmutable(type);
 
+    public bool MayShare(object value, int maxBytes) => _process.MayShare(value, maxBytes);
+
     public Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue) =>
         _process.Rewrite(payload, format, maxSize);
 

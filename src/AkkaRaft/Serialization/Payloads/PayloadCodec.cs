@@ -147,6 +147,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     public bool IsImmutable(Type type) => types.All.Mutability.IsImmutable(type);
 
+    public bool MayShare(object value, int maxBytes) => types.Shared.SizeBound(value) <= maxBytes;
+
     public bool AreAlike(Type type, Capabilities readers, int format)
     {
         if (BoundTo(type) is not { } own) return Of(readers).AreAlike(type, new PayloadFormat(format).IsExtended, this);

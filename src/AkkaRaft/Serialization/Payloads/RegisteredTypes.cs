@@ -50,6 +50,8 @@ internal sealed class RegisteredTypes
     /// <summary>The union of <see cref="Data"/> and <see cref="Bound"/>.</summary>
     public PayloadTypeSet All { get; }
 
+    public SharedValues Shared => field ??= new SharedValues(this);
+
     /// <inheritdoc cref="RoundTripProof" path="/summary" />
     public bool AlwaysReadsBack(Type type) =>
         _proven.GetOrAdd(type, static (type, self) => new RoundTripProof(self).HoldsFor(type), this);

@@ -66,6 +66,8 @@ internal sealed class QueryRunner(
 
         try
         {
+            if (request.MayShare && codec.MayShare(answer, maxBytes))
+                return new QueryAnswered(request.ReadId, State.Applied, null, null) { Shared = answer };
             using var limit = PayloadLimit.ForMessage(maxBytes);
             var encoded = codec.EncodeAnswer(answer, State.Format);
             // An oversized answer is dropped here, because the node gets the answers of a whole batch at once.

@@ -36,7 +36,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     {
         _pending.Add(query.Id, query);
         _batch.Add(query.Id, query.Options!);
-        if (query.Options!.AnyNode) replies.Batches.Retried.Add(query);
+        if (query.Options is { AnyNode: true, IsDirect: false }) replies.Batches.Retried.Add(query);
     }
 
     /// <summary>The shedder of the queue that a query of this type would join.</summary>
@@ -55,6 +55,20 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         foreach (var shedder in _busyShedders) shedder.Shed(now);
         _busyShedders.RemoveAll(shedder => shedder.IsIdle);
         Dispatch(now);
+    }
+
+    /// <summary>Sends the direct queries that have not begun in time back to their client.</summary>
+    /// <returns>Whether there were any.</returns>
+    public bool ReturnDirect(Func<Deadline, bool> isLate)
+    {
+        var before = _pending.Count;
+        foreach (var query in _pending.Values)
+        {
+            if (query.Options!.IsDirect && isLate(query.Deadline) && query.TryWithdraw() && Remove(query))
+                replies.Refuse(query, RequestRefusal.NotLeader);
+        }
+
+        return _pending.Count < before;
     }
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();
@@ -111,6 +125,10 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             replies.Fail(query, ClientOutcome.NotLeader, $"The state of node {context.Id} may lack acknowledged "
                 + "writes. The query was not answered. Ask another node; akkaraft explain says what is wrong.");
         else if (answered.Gap is { } gap) OnGap(query, gap, answered.Error!);
+        else if (answered.IsInterrupted && query.Options!.IsDirect) replies.Refuse(query, RequestRefusal.NotLeader);
+        else if (answered.Shared is { } shared)
+            replies.Batches.Add(query.Client,
+                new ClientReply(query.RequestId, ClientOutcome.Ok, answered.Index, null, null) { Shared = shared });
         else if (answered.IsTooLarge)
             replies.Fail(query, ClientOutcome.ResultUnavailable, answered.Error!, answered.Index);
         else if (answered.IsRefusal)
@@ -189,7 +207,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (!_pending.TryGetValue(id, out var query)) return;
         var run = new RunQuery(id, query.Options!.Inspects
             ? Inspection.Of((Serialization.Proto.Inspection)query.Decoded.Value, node.State)
-            : query.Decoded.Value, query);
+            : query.Decoded.Value, query) { MayShare = query.Options.IsDirect };
         var now = node.State.Now.Monotonic;
         if (!query.HasReservation)
         {

@@ -55,7 +55,8 @@ internal sealed class LongQueryScheduler(NodeContext context, ActiveNode node, M
         if (_waiting.Count > 0) _waiting.RemoveAll(query => query.Claim is { IsWithdrawn: true });
         foreach (var (run, activity) in _running)
         {
-            var why = now > run.Query.Claim?.ExpiresAt
+            var isLate = now > run.Query.Claim?.ExpiresAt;
+            var why = isLate
                 ? "it did not end within its caller's timeout. Nothing was changed. Pass a longer timeout"
                 : node.State.IsMachineRestoring || activity != context.Machine.Activity
                 ? "the node has replaced its state by a snapshot. Nothing was changed. Ask again"
@@ -65,7 +66,8 @@ internal sealed class LongQueryScheduler(NodeContext context, ActiveNode node, M
             _canceled.Add((run, now));
             OnAnswered(run.Query.ReadId);
             return new QueryAnswered(run.Query.ReadId, node.State.Applied, null,
-                $"The long query {run.Query.Query.GetType()} was stopped, because {why}.");
+                $"The long query {run.Query.Query.GetType()} was stopped, because {why}.")
+                { IsInterrupted = !isLate };
         }
 
         return null;
