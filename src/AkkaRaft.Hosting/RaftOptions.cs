@@ -66,6 +66,12 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.RestAfter" />
     public TimeSpan? RestAfter { get; set; }
 
+    /// <inheritdoc cref="RaftSettings.Rebalance" />
+    public bool? Rebalance { get; set; }
+
+    /// <inheritdoc cref="RaftSettings.RebalanceAfter" />
+    public TimeSpan? RebalanceAfter { get; set; }
+
     /// <inheritdoc cref="RaftSettings.ScrubInterval" />
     public TimeSpan? ScrubInterval { get; set; }
 

@@ -22,6 +22,7 @@ public sealed class Raft : IExtension
     readonly ILoggingAdapter _log;
     readonly Lock _starting = new();
     readonly RunningGroups _groups;
+    readonly LeaderCensus _census = new();
     readonly Lazy<GroupId> _configured;
     readonly Lazy<HeartbeatCoalescer> _heartbeats;
     readonly Lazy<ProcessWatch> _processes;
@@ -255,6 +256,7 @@ public sealed class Raft : IExtension
                 Replica = replica,
                 OtherGroups = () => _groups.WithAutoJoin(except: settings.GroupId),
                 Discovery = ContactDiscovery.Of(_system, settings.Discovery, settings.PathOf(SettingKeys.Discovery)),
+                Census = _census,
                 Claim = stores.Claim,
                 BeginScrub = stores.BeginScrub,
                 FoundAtOpen = stores.FoundAtOpen,

@@ -122,8 +122,16 @@ internal static class BarCommands
     static Command Kommander() => New(OwnBar.Kommander, "Writes and lease reads, beside Kommander.", [],
         (run, _) => PeerBars.Kommander(run));
 
-    static Command FailOver() => New(OwnBar.FailOver, "Kills leaders: with TLS, five nodes, leases or 100 groups.", [],
-        (run, _) => FailOverBar.Measure(run));
+    static Command FailOver()
+    {
+        var other = OtherBuild();
+        var groups = new Option<int>("--groups")
+            { DefaultValueFactory = _ => 1, Description = "With --other: the groups in each process." };
+        return New(OwnBar.FailOver, "Kills leaders: with TLS, five nodes, leases or 100 groups.", [other, groups],
+            (run, parsed) => parsed.GetValue(other) is { } build
+                ? FailOverBar.Compare(run, build, parsed.GetValue(groups))
+                : FailOverBar.Measure(run));
+    }
 
     static Command Delay() => New(OwnBar.Delay, "2 ms of round-trip delay, beside etcd, dotNext and Kommander.", [],
         (run, _) => PeerBars.Delay(run));

@@ -30,4 +30,26 @@ internal static class FailOverBar
 
         return results;
     }
+
+    /// <summary>
+    /// Alternates with another build; the goals are those beside release 0.4. Each leader is killed, so with one group
+    /// no follower has led since its start.
+    /// </summary>
+    public static async Task<IReadOnlyList<BarResult>> Compare(BarRun run, FileInfo other, int groups)
+    {
+        var settings = $"bench.groups = {groups}";
+        IContender[] builds =
+        [
+            new RaftContender("this", $"{settings}\nakka.raft.rebalance-after = 100ms"),
+            new RaftContender("other", settings) { Build = other.FullName, Title = "the other build" },
+        ];
+        // The restarted node needs time to get its share of the groups.
+        var kills = new FailOver(builds, Path.Combine(run.Folder, "nodes"), FailOver.DefaultTimeout, run.Tell)
+            { InFlight = groups, HasTimeline = false, Recovery = TimeSpan.FromSeconds(groups == 1 ? 2 : 10) };
+        var seen = await kills.Run(run.Rounds, run.Measured);
+        var work = $"median ms from kill -9 to the next write{(groups == 1 ? "" : $" in the last of {groups} groups")}";
+        return [(seen[0].Failure ?? seen[1].Failure) is { } failure ? BarResult.Missing(builds[1].Title, work, failure)
+            : BarResult.Beside(builds[1].Title, work, groups == 1 ? 0.6 : 0.4, [(seen[0].Median, seen[1].Median)],
+                isLatency: true)];
+    }
 }

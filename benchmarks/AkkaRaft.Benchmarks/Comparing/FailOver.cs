@@ -30,6 +30,9 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
 
     public bool HasTimeline { get; init; } = true;
 
+    /// <summary>How long writes go on after the killed node is back.</summary>
+    public TimeSpan Recovery { get; init; } = s_before;
+
     /// <summary>The upper timeout is twice the lower one.</summary>
     public static IContender WithTimeout(IContender contender, int lower) => contender switch
     {
@@ -109,7 +112,7 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
         }
     }
 
-    static async Task<IReadOnlyList<TimelinePoint>> Timeline(RunningContender contender)
+    async Task<IReadOnlyList<TimelinePoint>> Timeline(RunningContender contender)
     {
         var (killed, report) = await KillUnderLoad(contender, inFlight: 100, s_before, s_after);
         var slice = (long)s_slice.TotalMicroseconds;
@@ -126,7 +129,7 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
     }
 
     // In microseconds of the machine's clock, which the client reads too.
-    static async Task<(long Killed, LoadReport Report)> KillUnderLoad(RunningContender contender, int inFlight,
+    async Task<(long Killed, LoadReport Report)> KillUnderLoad(RunningContender contender, int inFlight,
         TimeSpan before, TimeSpan after)
     {
         var writes = contender.Client.Run(
@@ -137,8 +140,9 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
         var killed = LoadRunner.Microseconds(Stopwatch.GetTimestamp());
         contender.Cluster.Kill(leader);
         var report = await writes;
+        Workers.ThisProgram.OtherBuild.Value = (contender.Contender as RaftContender)?.Build;
         await contender.Cluster.Restart(leader);
-        await contender.Client.Run(new LoadRequest(LoadKind.Write, 1, 0, s_before, TimeSpan.Zero));
+        await contender.Client.Run(new LoadRequest(LoadKind.Write, 1, 0, Recovery, TimeSpan.Zero));
         return (killed, report);
     }
 

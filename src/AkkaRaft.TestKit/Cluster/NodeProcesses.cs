@@ -21,7 +21,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         var settings = world.Settings.WithNodeId(started.Id);
         if (settings.TableStore == RaftTableStore.Disk && started.SwitchesToMemory())
             settings = settings.WithTableStore(RaftTableStore.Memory);
-        if (started.HasNoLeases) settings = settings.WithLeaseReads(false);
+        settings = started.OwnSettings.Aggregate(settings, (all, change) => change(all));
         var machine = started.RunsNext ? world.Options.NextStateMachine! : world.Options.StateMachine;
         if (started.Joins && !world.Options.AutoJoin) settings = settings.WithMembers().WithJoin(true);
         started.Boot(settings, machine, actions.SenderOf(started));
@@ -56,12 +56,13 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         return true;
     }
 
-    public void DisableLeaseReads(int node)
+    /// <summary>Changes the settings of one node, and restarts it if it runs.</summary>
+    public void Reconfigure(int node, string what, Func<RaftSettings, RaftSettings> change)
     {
         world.RequireUsable();
-        world.NodeAt(node).HasNoLeases = true;
+        world.NodeAt(node).OwnSettings.Add(change);
         if (world.NodeAt(node).Host is null) return;
-        Crash(node, "ends, to start with lease reads off");
+        Crash(node, $"ends, to start with {what}");
         Restart(node);
     }
 

@@ -223,7 +223,18 @@ public sealed class SimulatedCluster : IDisposable
 
     /// <summary>Restarts a node with lease reads off, as in a rolling change of that setting.</summary>
     /// <param name="node">Its number. If it is down, the change applies from its next start.</param>
-    public void DisableLeaseReads(int node) => _processes.DisableLeaseReads(node);
+    public void DisableLeaseReads(int node) =>
+        _processes.Reconfigure(node, "lease reads off", settings => settings.WithLeaseReads(false));
+
+    /// <summary>Restarts a node with another <see cref="RaftSettings.ElectionPriority"/>.</summary>
+    /// <param name="node">Its number. If it is down, the change applies from its next start.</param>
+    /// <param name="priority">From 0 to 100.</param>
+    public void SetElectionPriority(int node, int priority)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(priority, ElectionPriority.Lowest);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(priority, ElectionPriority.Highest);
+        _processes.Reconfigure(node, $"priority {priority}", settings => settings.WithElectionPriority(priority));
+    }
 
     /// <summary>Heals all partitions and cut links.</summary>
     public void Heal() => _faults.Heal();

@@ -65,8 +65,8 @@ internal sealed class SimulatedNode : INodeObserver
     /// <summary>Whether it runs the application's next release, now or from its next start.</summary>
     public bool RunsNext { get; set; }
 
-    /// <summary>Whether it starts with lease reads off, whatever the cluster's settings say.</summary>
-    public bool HasNoLeases { get; set; }
+    /// <summary>How its settings differ from those of the cluster.</summary>
+    public List<Func<RaftSettings, RaftSettings>> OwnSettings { get; } = [];
 
     /// <summary>Whether it starts without a configuration, to be added.</summary>
     public bool Joins { get; set; }

@@ -39,7 +39,17 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
             AddEpisodes(fault.Plan(new ApplicationPlanner(own, Nodes, clients, Duration)).Select(one => new[] { one }));
         }
 
+        if (Has(FaultKinds.Transfers) && Has(FaultKinds.Crash)) PlanPriority(Random.For("priority"));
         return _actions;
+    }
+
+    // The leadership then moves by itself, in the middle of the other faults.
+    void PlanPriority(SimulationRandom random)
+    {
+        _episodes++;
+        var (node, priority) = (random.Between(1, Nodes), random.Pick(40, 90));
+        Add(TimeSpan.Zero, $"SetElectionPriority({node}, {priority})",
+            cluster => cluster.SetElectionPriority(node, priority), node);
     }
 
     /// <summary>Swarm testing: enables a random subset of the kinds, with at least one.</summary>

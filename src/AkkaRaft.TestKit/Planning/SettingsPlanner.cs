@@ -22,6 +22,9 @@ internal static class SettingsPlanner
         // A group is rarely idle for as long as the default requires.
         var quiescence = new SimulationRandom(seed, "rest settings");
         if (quiescence.Chance(0.7)) AddQuiescence(quiescence.Pick(1, 50, 200));
+        if (new SimulationRandom(seed, "rebalance settings").Chance(0.5))
+            settings.Add(new PlannedSetting("WithRebalanceAfter(200.Milliseconds())",
+                s => s.WithRebalanceAfter(200.Milliseconds())));
         if (random.Chance(0.3)) return settings;
 
         if (random.Chance(0.3))

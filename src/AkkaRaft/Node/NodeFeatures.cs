@@ -24,7 +24,7 @@ internal sealed class NodeFeatures
             { Agreed = ready.Agreed, IsTransactional = ready.IsTransactional };
         var peerAdmission = new PeerAdmission(ready.Identity, context.Options.DataPath) { History = ready.History };
         var fatal = retained.FatalHandlers;
-        var peers = Peers = CreatePeerLinks(context, ready.Identity, peerAdmission, types.Capabilities, fatal);
+        var peers = Peers = CreatePeerLinks(context, ready.Identity, peerAdmission, types, fatal);
         var history = new HistoryTracker(context, node, peers, peerAdmission, ready);
         var hints = LeaderHints = new LeaderHints(context, node, peers, agreement, retained.LeaderSubscribers);
         var members = new MembershipRequests(context, node, peers, hints);
@@ -103,6 +103,7 @@ internal sealed class NodeFeatures
             Snapshots,
             handover,
             migration,
+            new LeaderBalancing(context, node, peers, agreement, Transfers, migration),
             new LeaderEvaluation(context, node, waiting, handover, fatal, migration, indexes),
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
                 deterministic, replies, retained.Connections, Quiescence));
@@ -153,13 +154,14 @@ internal sealed class NodeFeatures
     }
 
     static PeerLinks CreatePeerLinks(NodeContext context, NodeIdentity identity, PeerAdmission admission,
-        Capabilities capabilities, FatalHandlers fatal) =>
+        MachineTypes types, FatalHandlers fatal) =>
         new(identity, admission, context.Address, context.Incarnation, context.Settings, context.Options.NodeAt,
             context.Log, context.Publish)
         {
             Bundler = context.Bundler,
             Hints = context.Hints,
-            Capabilities = capabilities,
+            Capabilities = types.Capabilities,
+            Build = types.Machine.Build,
             Deaths = () => fatal.Own,
             HighestFormat = context.Options.HighestFormat,
             IsFirstNotice = Notices.Of(context.System).IsNew,

@@ -75,6 +75,8 @@ internal sealed record RaftNodeOptions
 
     public ContactDiscovery? Discovery { get; init; }
 
+    public LeaderCensus Census { get; init; } = new();
+
     public JournalClaim Claim { get; init; } = new();
 
     /// <summary>Sends heartbeats for the process's idle groups; null if this node is never quiescent.</summary>

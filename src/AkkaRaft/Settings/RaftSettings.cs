@@ -123,6 +123,21 @@ public sealed class RaftSettings
     /// <inheritdoc cref="RestAfter" />
     public RaftSettings WithRestAfter(TimeSpan value) => With(SettingKeys.RestAfter, value);
 
+    /// <summary>
+    /// Whether a leader hands over to a voter with a higher <see cref="ElectionPriority"/>, or to one whose process
+    /// leads fewer groups. Default true.
+    /// </summary>
+    public bool Rebalance => Get(SettingKeys.Rebalance);
+
+    /// <inheritdoc cref="Rebalance" />
+    public RaftSettings WithRebalance(bool value) => With(SettingKeys.Rebalance, value);
+
+    /// <summary>How long a voter must be healthy before <see cref="Rebalance"/> lets it lead. Default 30 s.</summary>
+    public TimeSpan RebalanceAfter => Get(SettingKeys.RebalanceAfter);
+
+    /// <inheritdoc cref="RebalanceAfter" />
+    public RaftSettings WithRebalanceAfter(TimeSpan value) => With(SettingKeys.RebalanceAfter, value);
+
     /// <summary>How often the node verifies the checksums of its data in the data folder. Default 1 h.</summary>
     public TimeSpan ScrubInterval => Get(SettingKeys.ScrubInterval);
 

@@ -35,6 +35,8 @@ internal static class SettingKeys
     public static readonly SettingKey<TimeSpan> TickInterval = Duration("tick-interval",
         min: TimeSpan.FromMilliseconds(10), why: "because Akka's scheduler has no finer resolution");
     public static readonly SettingKey<TimeSpan> RestAfter = Duration("rest-after");
+    public static readonly SettingKey<bool> Rebalance = Switch("rebalance");
+    public static readonly SettingKey<TimeSpan> RebalanceAfter = Duration("rebalance-after");
     public static readonly SettingKey<TimeSpan> ScrubInterval = Duration("scrub-interval");
 
     public static readonly SettingKey<RaftHandlerError> OnHandlerError = Choice<RaftHandlerError>("on-handler-error");

@@ -45,6 +45,9 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     /// <summary>The keys of the declared tables and cells.</summary>
     public IReadOnlyList<DeclaredKeys> Tables { get; init; } = [];
 
+    /// <inheritdoc cref="Handshake.Build" />
+    public ulong Build { get; init; }
+
     public bool HasTrackedTables { get; init; }
 
     /// <inheritdoc cref="Capabilities.Indexes" />

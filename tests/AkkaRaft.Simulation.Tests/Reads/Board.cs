@@ -30,7 +30,7 @@ public sealed record Checked(int Number)
 }
 
 /// <summary>One text, and queries that return the same object at each call.</summary>
-internal sealed class Board : TransactionalStateMachine
+internal class Board : TransactionalStateMachine
 {
     public static readonly IReadOnlyDictionary<string, object> Samples = new Dictionary<string, object>
     {

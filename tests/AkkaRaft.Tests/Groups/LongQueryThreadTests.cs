@@ -43,6 +43,32 @@ public sealed class LongQueryThreadTests : IDisposable
     }
 
     [Fact]
+    public async Task A_query_in_its_callers_node_goes_to_the_leader_when_that_node_stops()
+    {
+        await using var group = new DeployedGroup(3);
+        var waits = false;
+        for (var node = 1; node <= 3; node++) await group.Deploy(node, () => new Books(Report, null));
+        var own = group.Cluster.Groups[1];
+        await Eventually.Holds("an answer of node 1", () => own.QueryDetailed(new Total(), ReadOptions.Default),
+            answer => answer.Answerer == own.Settings.NodeId, Patience);
+        Volatile.Write(ref waits, true);
+        var report = own.Query(new Total());
+        (await _entered.WaitAsync(Patience)).ShouldBeTrue();
+
+        Volatile.Write(ref waits, false);
+        await own.Stop();
+        _gate.Release();
+
+        (await report).ShouldBe(7);
+
+        long Report(Table<int, Account> accounts)
+        {
+            if (Volatile.Read(ref waits)) Wait();
+            return 7;
+        }
+    }
+
+    [Fact]
     public async Task A_long_query_does_not_see_the_objects_of_a_running_command()
     {
         using var hasRead = new SemaphoreSlim(0);

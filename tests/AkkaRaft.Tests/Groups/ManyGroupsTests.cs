@@ -26,6 +26,21 @@ public sealed class ManyGroupsTests
         foreach (var group in groups[1]) (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(2);
     }
 
+    [Fact]
+    public async Task Leaders_spread_evenly_over_the_processes()
+    {
+        await using var cluster = new LocalCluster(3, more: "akka.raft.rebalance-after = 100ms");
+        var groups = StartAll(cluster, null)[0];
+
+        // On a busy machine, a transfer may lose against an election.
+        await Task.WhenAll(groups.Select(group =>
+            Record.ExceptionAsync(() => group.TransferLeadership(group.Settings.NodeId, Patience))));
+
+        await Eventually.Holds("an even spread",
+            () => Task.WhenAll(groups.Select(one => one.Client.FindLeader(Patience))),
+            leaders => leaders.CountBy(leader => leader.Node).Max(node => node.Value) == 3, Patience);
+    }
+
     /// <summary>A busy process bundles messages and skips ticks. Whether these do depends on timing.</summary>
     [Fact]
     public async Task Busy_groups_apply_each_command_once_while_a_process_stops()

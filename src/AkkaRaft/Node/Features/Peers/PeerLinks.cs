@@ -37,6 +37,9 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
     public Capabilities? Capabilities { get; init; }
 
+    /// <inheritdoc cref="Handshake.Build" />
+    public ulong Build { get; init; }
+
     public Func<IReadOnlyList<HandlerDeath>> Deaths { get; init; } = () => [];
 
     public int HighestFormat { get; init; } = Formats.Newest;
@@ -149,7 +152,12 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
     /// <summary>The last known address and incarnation of these peers.</summary>
     public IEnumerable<PeerStart> IncarnationsOf(IEnumerable<NodeId> peers) =>
-        peers.Select(id => _peers.GetValueOrDefault(id)?.Start).OfType<PeerStart>();
+        peers.Select(StartOf).OfType<PeerStart>();
+
+    public PeerStart? StartOf(NodeId peer) => _peers.GetValueOrDefault(peer)?.Start;
+
+    public bool RunsThisBuild(NodeId node) => _peers.TryGetValue(node, out var peer)
+        && (peer.Build, peer.Release, peer.HighestFormat) == (Build, RaftReleaseStatus.Current, HighestFormat);
 
     /// <summary>A coalesced heartbeat has listed the peer as quiescent.</summary>
     public void OnHeartbeat(NodeId id, TimeSpan at)
@@ -201,7 +209,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     public void OnHandshake(Handshake handshake, Confirmed? confirmed, IActorRef self)
     {
         if (_peers.TryGetValue(handshake.Header.From, out var peer))
-            (peer.Release, peer.WhyStopped) = (handshake.Release, handshake.WhyStopped);
+            (peer.Release, peer.WhyStopped, peer.Build) = (handshake.Release, handshake.WhyStopped, handshake.Build);
         if (handshake.IsReply) return;
         NodeAt(handshake.Header.FromAddress)
             .Tell(HandshakeOf(HeaderTo(handshake.Header.From, handshake.Header.FromStorage),
@@ -333,8 +341,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         peer.HeardAt = now;
     }
 
-    Handshake HandshakeOf(PeerHeader header, bool isReply) =>
-        new(header, isReply) { Capabilities = Capabilities, Release = RaftReleaseStatus.Current, Deaths = Deaths() };
+    Handshake HandshakeOf(PeerHeader header, bool isReply) => new(header, isReply)
+        { Capabilities = Capabilities, Release = RaftReleaseStatus.Current, Build = Build, Deaths = Deaths() };
 
     void SendHandshake(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {
@@ -389,6 +397,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         public int HighestFormat { get; set; }
 
         public string? Release { get; set; }
+
+        public ulong Build { get; set; }
 
         public string? WhyStopped { get; set; }
 

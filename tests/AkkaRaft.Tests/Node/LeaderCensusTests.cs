@@ -1,0 +1,42 @@
+using AkkaRaft.Node;
+
+namespace AkkaRaft.Tests.Node;
+
+public sealed class LeaderCensusTests
+{
+    readonly LeaderCensus _census = new();
+
+    [Theory, InlineData("aaaaaaa", "bcbc"), InlineData("aab", "c"), InlineData("aabc", ""), InlineData("a", "")]
+    public void Groups_move_until_no_process_leads_two_more_than_another(string leaders, string targets)
+    {
+        foreach (var (group, leader) in leaders.Index()) Report(group, $"{leader}");
+
+        string.Concat(leaders.Index().Where(each => each.Item == 'a').Select(each => Move(each.Index, each.Index)))
+            .ShouldBe(targets);
+    }
+
+    [Fact]
+    public void A_process_moves_one_group_at_a_time()
+    {
+        for (var group = 0; group < 6; group++) Report(group, "a");
+
+        (Move(0, second: 0), Move(1, second: 0), Move(1, second: 1)).ShouldBe(("b", null, "c"));
+    }
+
+    [Fact]
+    public void Groups_that_the_other_voters_cannot_see_do_not_count()
+    {
+        Report(0, "a");
+        Report(1, "a", voters: "a x y");
+        Report(2, "a");
+        _census.Report(new GroupId("2"), null);
+
+        Move(0, second: 0).ShouldBeNull();
+    }
+
+    void Report(int group, string leader, string voters = "a b c") =>
+        _census.Report(new GroupId($"{group}"), new(leader, voters));
+
+    string? Move(int group, int second) =>
+        _census.TryMove(new GroupId($"{group}"), ["b", "c"], TimeSpan.FromSeconds(second), TimeSpan.FromSeconds(1));
+}
