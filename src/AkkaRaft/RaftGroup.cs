@@ -70,8 +70,9 @@ public sealed class RaftGroup
     /// <inheritdoc cref="RaftClient.Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" />
     public Task<T> Query<T>(
         object query, ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        Query<T>(query, new ReadOptions { Consistency = consistency }, timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => consistency == ReadConsistency.Linearizable
+        ? Client.Query<T>(query, consistency, timeout, cancellationToken)
+        : Query<T>(query, new ReadOptions { Consistency = consistency }, timeout, cancellationToken);
 
     /// <inheritdoc cref="RaftClient.Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
     /// <remarks><see cref="ReadOptions.From"/> says when this process's node answers.</remarks>

@@ -33,8 +33,9 @@ internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
     }
 
     public Task<TResult> Query<TResult>(object query, ReadConsistency consistency, TimeSpan? timeout,
-        CancellationToken cancellationToken) =>
-        Query<TResult>(query, new ReadOptions { Consistency = consistency }, timeout, cancellationToken);
+        CancellationToken cancellationToken) => _known is { } group && consistency == ReadConsistency.Linearizable
+        ? group.Client.Query<TResult>(query, consistency, timeout, cancellationToken)
+        : Query<TResult>(query, new ReadOptions { Consistency = consistency }, timeout, cancellationToken);
 
     public async Task<TResult> Query<TResult>(object query, ReadOptions options, TimeSpan? timeout,
         CancellationToken cancellationToken) =>
