@@ -40,12 +40,12 @@ internal static class FailOverBar
         var settings = $"bench.groups = {groups}";
         IContender[] builds =
         [
-            new RaftContender("this", $"{settings}\nakka.raft.rebalance-after = 100ms"),
+            new RaftContender("this", $"{settings}\nakka.raft.rebalance-after = 100ms\nakka.raft.rehearse-after = 1ms"),
             new RaftContender("other", settings) { Build = other.FullName, Title = "the other build" },
         ];
-        // The restarted node needs time to get its share of the groups.
+        // The restarted node needs time to rehearse a failover, and to get its share of the groups.
         var kills = new FailOver(builds, Path.Combine(run.Folder, "nodes"), FailOver.DefaultTimeout, run.Tell)
-            { InFlight = groups, HasTimeline = false, Recovery = TimeSpan.FromSeconds(groups == 1 ? 2 : 10) };
+            { InFlight = groups, HasTimeline = false, Recovery = TimeSpan.FromSeconds(groups == 1 ? 3 : 10) };
         var seen = await kills.Run(run.Rounds, run.Measured);
         var work = $"median ms from kill -9 to the next write{(groups == 1 ? "" : $" in the last of {groups} groups")}";
         return [(seen[0].Failure ?? seen[1].Failure) is { } failure ? BarResult.Missing(builds[1].Title, work, failure)

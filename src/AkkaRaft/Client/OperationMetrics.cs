@@ -15,6 +15,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
     /// <summary>Starts the span. Call it on the caller's thread, which has the parent span.</summary>
     public static Activity? Trace(RaftClientSettings settings, bool isCommand, object body)
     {
+        if (settings.ClusterId == RaftMeter.Unreported) return null;
         if (RaftSpans.Begin(isCommand ? "akkaraft.command" : "akkaraft.query", ActivityKind.Client) is not { } span)
             return null;
         span.SetTag("akkaraft.cluster", settings.ClusterId.Value);
@@ -53,7 +54,9 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
         RaftSpans.End(span);
     }
 
-    static void Record(RaftClientSettings settings, bool isCommand, Exception? error, TimeSpan took) =>
+    static void Record(RaftClientSettings settings, bool isCommand, Exception? error, TimeSpan took)
+    {
+        if (settings.ClusterId == RaftMeter.Unreported) return;
         RaftMeter.Operations.Record(took.TotalSeconds,
         [
             new("akkaraft.cluster", settings.ClusterId.Value),
@@ -61,6 +64,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
             new("akkaraft.operation", isCommand ? "command" : "query"),
             new("akkaraft.outcome", OutcomeOf(error)),
         ]);
+    }
 
     static string OutcomeOf(Exception? error) => error switch
     {

@@ -32,6 +32,8 @@ internal sealed class NodeMetrics(RaftSettings settings)
     /// <summary>The node's activity log, which counts commands with or without a listener.</summary>
     public NodeActivity Activity { get; init; } = new();
 
+    public bool IsReported { get; } = settings.ClusterId != RaftMeter.Unreported;
+
     public Func<long> CorruptionsFound { get; init; } = () => 0;
 
     public IEnumerable<Measurement<long>> FailedCommands => [new(Interlocked.Read(ref _failed), _node)];
@@ -122,18 +124,18 @@ internal sealed class NodeMetrics(RaftSettings settings)
             _uncommitted.Dequeue();
             var took = state.Now.Monotonic - append.Since;
             if (append.Commands > 0) Activity.Committed(append.Commands, took);
-            if (RaftMeter.Commits.Enabled) RaftMeter.Commits.Record(took.TotalSeconds, _node);
+            if (RaftMeter.Commits.Enabled && IsReported) RaftMeter.Commits.Record(took.TotalSeconds, _node);
         }
     }
 
     public void Stored(TimeSpan took)
     {
-        if (RaftMeter.JournalWrites.Enabled) RaftMeter.JournalWrites.Record(took.TotalSeconds, _node);
+        if (RaftMeter.JournalWrites.Enabled && IsReported) RaftMeter.JournalWrites.Record(took.TotalSeconds, _node);
     }
 
     public void Applied(long entries)
     {
-        if (RaftMeter.Applied.Enabled) RaftMeter.Applied.Add(entries, _node);
+        if (RaftMeter.Applied.Enabled && IsReported) RaftMeter.Applied.Add(entries, _node);
     }
 
     public void Failed(int commands) => Interlocked.Add(ref _failed, commands);
@@ -143,13 +145,13 @@ internal sealed class NodeMetrics(RaftSettings settings)
     {
         if (term <= _led) return;
         _led = term;
-        if (RaftMeter.LeaderChanges.Enabled) RaftMeter.LeaderChanges.Add(1, _node);
+        if (RaftMeter.LeaderChanges.Enabled && IsReported) RaftMeter.LeaderChanges.Add(1, _node);
     }
 
     public void Refused(ClientOutcome outcome)
     {
         Activity.Ended(outcome, 1);
-        if (RaftMeter.Refused.Enabled)
+        if (RaftMeter.Refused.Enabled && IsReported)
             RaftMeter.Refused.Add(1, [.. _node, new("akkaraft.outcome", NameOf(outcome))]);
     }
 

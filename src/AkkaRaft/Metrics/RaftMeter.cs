@@ -9,6 +9,9 @@ namespace AkkaRaft.Metrics;
 /// </summary>
 internal static class RaftMeter
 {
+    /// <summary>The cluster of the library's own rehearsal of a failover, which has no metrics and no spans.</summary>
+    public static readonly ClusterId Unreported = new("akkaraft-rehearsal");
+
     static readonly Meter Meter = new("AkkaRaft", RaftReleaseStatus.Current);
 
     // Weak: a simulated crash drops a node without removing it.

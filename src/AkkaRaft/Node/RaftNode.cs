@@ -70,7 +70,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
     protected override void PreStart()
     {
         base.PreStart();
-        RaftMeter.Add(_context.Metrics);
+        if (_context.Metrics.IsReported) RaftMeter.Add(_context.Metrics);
         if (_options.Marker is { LastCrash: { } crash } marker)
             _log.Log(marker.IsRepeated ? LogLevel.ErrorLevel : LogLevel.WarningLevel, null, "node {0}: {1}",
                 _settings.NodeId, crash);

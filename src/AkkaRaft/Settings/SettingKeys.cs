@@ -37,6 +37,7 @@ internal static class SettingKeys
     public static readonly SettingKey<TimeSpan> RestAfter = Duration("rest-after");
     public static readonly SettingKey<bool> Rebalance = Switch("rebalance");
     public static readonly SettingKey<TimeSpan> RebalanceAfter = Duration("rebalance-after");
+    public static readonly SettingKey<TimeSpan> RehearseAfter = Duration("rehearse-after");
     public static readonly SettingKey<TimeSpan> ScrubInterval = Duration("scrub-interval");
 
     public static readonly SettingKey<RaftHandlerError> OnHandlerError = Choice<RaftHandlerError>("on-handler-error");

@@ -180,7 +180,7 @@ public sealed class ManualExamples
 
     static async Task<long> Read(RaftGroup group)
     {
-        await group.Query(new Get());                                                  // linearizable, at the leader
+        await group.Query(new Get());                                                  // linearizable
         await group.Query(new Get(), new ReadOptions { From = ReadFrom.LocalNode });   // linearizable, at this node
         await group.Query(new Get(), ReadConsistency.Lease);                           // under the leader's lease
 
