@@ -21,10 +21,15 @@ internal sealed class NodeFeatures
         var proposals = new ProposalQueue(node, waiting);
         var requests = new OwnRequests(node);
         var agreement = new Agreement(context.Id, types)
-            { Agreed = ready.Agreed, IsTransactional = ready.IsTransactional };
+        {
+            Agreed = ready.Agreed,
+            IsTransactional = ready.IsTransactional,
+            // In a simulation, only the format tells two releases apart.
+            Build = MachineBuild.IdentifyForPeers(types.Machine.Type) ^ (ulong)context.Options.HighestFormat,
+        };
         var peerAdmission = new PeerAdmission(ready.Identity, context.Options.DataPath) { History = ready.History };
         var fatal = retained.FatalHandlers;
-        var peers = Peers = CreatePeerLinks(context, ready.Identity, peerAdmission, types, fatal);
+        var peers = Peers = CreatePeerLinks(context, ready.Identity, peerAdmission, agreement, fatal);
         var history = new HistoryTracker(context, node, peers, peerAdmission, ready);
         var hints = LeaderHints = new LeaderHints(context, node, peers, agreement, retained.LeaderSubscribers);
         var members = new MembershipRequests(context, node, peers, hints);
@@ -77,7 +82,7 @@ internal sealed class NodeFeatures
             upgrades,
             writes,
             reads,
-            new DirectQueries(context, node, agreement, peers, reads),
+            new DirectQueries(context, node, agreement, peers, reads, types.Machine),
             large,
             admission,
             new ApplyDriver(context, node, writes, lookahead, deterministic),
@@ -154,14 +159,14 @@ internal sealed class NodeFeatures
     }
 
     static PeerLinks CreatePeerLinks(NodeContext context, NodeIdentity identity, PeerAdmission admission,
-        MachineTypes types, FatalHandlers fatal) =>
+        Agreement agreement, FatalHandlers fatal) =>
         new(identity, admission, context.Address, context.Incarnation, context.Settings, context.Options.NodeAt,
             context.Log, context.Publish)
         {
             Bundler = context.Bundler,
             Hints = context.Hints,
-            Capabilities = types.Capabilities,
-            Build = types.Machine.Build,
+            Capabilities = agreement.Mine,
+            Build = agreement.Build,
             Deaths = () => fatal.Own,
             HighestFormat = context.Options.HighestFormat,
             IsFirstNotice = Notices.Of(context.System).IsNew,

@@ -45,8 +45,7 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     /// <summary>The keys of the declared tables and cells.</summary>
     public IReadOnlyList<DeclaredKeys> Tables { get; init; } = [];
 
-    /// <inheritdoc cref="Handshake.Build" />
-    public ulong Build { get; init; }
+    public Type Type { get; init; } = typeof(RaftStateMachine);
 
     public bool HasTrackedTables { get; init; }
 

@@ -121,6 +121,4 @@ public sealed class RebalancingTests
         cluster.RunUntil(Leads(1), 1000.Seconds());
         return (cluster.Now - began).TotalSeconds;
     }
-
-    sealed class FixedBoard : Board;
 }

@@ -56,3 +56,6 @@ internal class Board : TransactionalStateMachine
         if (isNext) Command((Note note) => { text.Value = note.Text; });
     }
 }
+
+/// <summary>Another build with the same types.</summary>
+internal sealed class FixedBoard : Board;

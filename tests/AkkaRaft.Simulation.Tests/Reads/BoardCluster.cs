@@ -8,7 +8,6 @@ internal sealed class BoardCluster : ClusterDriver
         var standard = new ClusterOptions
         {
             StateMachine = () => new Board(),
-            NextStateMachine = () => new Board(isNext: true),
             PayloadTypes = [typeof(Note), typeof(Framed), typeof(Cached), typeof(Checked)],
             Clients = 2,
         };

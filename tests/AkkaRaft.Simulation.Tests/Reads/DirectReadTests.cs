@@ -71,10 +71,52 @@ public sealed class DirectReadTests
         group.Ask(2).ShouldBe(("new", "2"));
     }
 
-    [Theory, InlineData(1), InlineData(2)]
-    public void The_leader_answers_for_a_node_of_another_build(int upgraded)
+    [Theory, InlineData(1), InlineData(1000)]
+    public void A_stall_is_noticed_although_only_reads_wake_the_follower(int restAfter)
+    {
+        using var group = new BoardCluster(
+            all => all with { Settings = one => one.WithRestAfter(restAfter.Milliseconds()) });
+        group.Cluster.StallStateMachine(2, 4.Seconds());
+        var first = group.Begin(2, new Look());
+
+        for (var query = 0; query < 50; query++)
+        {
+            group.Cluster.RunFor(5.Milliseconds());
+            _ = group.Begin(2, new Look());
+        }
+
+        first.IsCompletedSuccessfully.ShouldBeTrue();
+    }
+
+    [Fact]
+    public void An_answer_that_is_stuck_in_a_stalled_machine_comes_from_the_leader()
     {
         using var group = new BoardCluster();
+        var begun = group.Begin(2, new Study(), timeout: 30.Seconds());
+        group.Cluster.RunFor(20.Milliseconds());
+
+        group.Cluster.StallStateMachine(2, 20.Seconds());
+        group.Cluster.SendUntilDone(new Pin("new"));
+
+        group.End(begun).ShouldBe(("new", "1"));
+    }
+
+    [Fact]
+    public void Long_queries_that_overflow_to_the_leader_take_no_other_with_them()
+    {
+        using var group = new BoardCluster();
+
+        var reports = Enumerable.Range(0, 10).Select(_ => group.Begin(2, new Study())).ToList();
+
+        reports.Select(report => group.End(report).Node).Distinct().ShouldBe(["2", "1"]);
+        group.Ask(2).Node.ShouldBe("2");
+    }
+
+    [Theory, InlineData(1, true), InlineData(2, true), InlineData(1, false)]
+    public void The_leader_answers_for_a_node_of_another_build(int upgraded, bool hasNewType)
+    {
+        using var group = new BoardCluster(
+            all => all with { NextStateMachine = () => hasNewType ? new Board(isNext: true) : new FixedBoard() });
         group.Cluster.Upgrade(upgraded);
         group.Lead(1);
         group.Settle();

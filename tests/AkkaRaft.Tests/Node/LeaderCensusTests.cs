@@ -29,14 +29,24 @@ public sealed class LeaderCensusTests
         Report(0, "a");
         Report(1, "a", voters: "a x y");
         Report(2, "a");
-        _census.Report(new GroupId("2"), null);
+        _census.Report(new GroupId("2"), null, TimeSpan.Zero);
 
         Move(0, second: 0).ShouldBeNull();
     }
 
-    void Report(int group, string leader, string voters = "a b c") =>
-        _census.Report(new GroupId($"{group}"), new(leader, voters));
+    [Fact]
+    public void A_drained_process_gets_no_other_group_until_it_has_restarted()
+    {
+        foreach (var (group, leader) in "abc".Index()) Report(group, $"{leader}");
 
-    string? Move(int group, int second) =>
-        _census.TryMove(new GroupId($"{group}"), ["b", "c"], TimeSpan.FromSeconds(second), TimeSpan.FromSeconds(1));
+        Report(2, "a");
+
+        (Move(0, second: 9), Move(0, second: 9, fitSince: TimeSpan.FromSeconds(2))).ShouldBe((null, "c"));
+    }
+
+    void Report(int group, string leader, string voters = "a b c") =>
+        _census.Report(new GroupId($"{group}"), new(leader, voters), TimeSpan.FromSeconds(1));
+
+    string? Move(int group, int second, TimeSpan fitSince = default) => _census.TryMove(new GroupId($"{group}"),
+        [("b", fitSince), ("c", fitSince)], TimeSpan.FromSeconds(second), TimeSpan.FromSeconds(1));
 }

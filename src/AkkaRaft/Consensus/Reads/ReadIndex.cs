@@ -35,6 +35,8 @@ internal static class ReadIndex
     {
         // Only the leader of the asker's term can answer; the asker retries, and limits its reads itself.
         if (node.Leadership is not { } leader || request.Term != node.Term) return;
+        // Otherwise the asker would wake and quiesce again for each read.
+        node.Quiescence.BusyAt = node.Now.Monotonic;
         if ((request.ByLease && HasLease(node, leader)) || IsConfirmedBy(request, node, leader))
             Answer(node, request.From, request.Request, node.CommitIndex, effects);
         else if (Enqueue(node, leader, new Reader(request.From, request.Request))) BeginRound(node, effects);

@@ -65,7 +65,7 @@ internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMes
     /// <summary>The sender's release of AkkaRaft; null if not reported.</summary>
     public string? Release { get; init; }
 
-    /// <summary>A hash of the compilation that has the sender's state machine; 0 if not reported.</summary>
+    /// <summary>A hash of the sender's state machine and its libraries; 0 if not reported.</summary>
     public ulong Build { get; init; }
 
     /// <summary>Why the sender has failed, in its last message. For status reports only.</summary>

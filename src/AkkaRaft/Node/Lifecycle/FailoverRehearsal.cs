@@ -41,14 +41,16 @@ internal sealed class FailoverRehearsal(ExtendedActorSystem system)
     readonly ConcurrentDictionary<string, IActorRef> _nodes = new();
 
     /// <summary>Runs it after a delay, unless it has run in this process by then.</summary>
-    public static void Schedule(ActorSystem application, TimeSpan delay, ILoggingAdapter log) =>
+    public static void Schedule(ActorSystem application, TimeSpan delay, ILoggingAdapter log)
+    {
+        var began = TimeProvider.System.GetTimestamp();
         application.Scheduler.Advanced.ScheduleOnce(delay, () =>
         {
             // A scheduler that shuts down runs its actions early.
-            if (CoordinatedShutdown.Get(application).ShutdownReason is null
-                && Interlocked.Exchange(ref _hasBegun, 1) == 0)
+            if (TimeProvider.System.GetElapsedTime(began) >= delay * 0.9 && Interlocked.Exchange(ref _hasBegun, 1) == 0)
                 ThreadPool.UnsafeQueueUserWorkItem(state => _ = TryRun(log), null);
         });
+    }
 
     /// <returns>The first leader and its successor.</returns>
     public static async Task<(NodeId First, NodeId Next)> Run()

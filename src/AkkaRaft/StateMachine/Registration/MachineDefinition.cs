@@ -70,8 +70,7 @@ internal sealed class MachineDefinition(Type type)
         _isClosed = true;
         var started = new MachineStarted(Commands.Types, Queries.Types, ResultTypes)
         {
-            Build = System.IO.Hashing.XxHash3.HashToUInt64(
-                Encoding.UTF8.GetBytes($"{Type} {Type.Module.ModuleVersionId}")),
+            Type = Type,
             TakesSnapshots = _states.Count > 0,
             TablesSince = _states.Where(state => state.Value.Form == Proto.SnapshotForm.Tables)
                 .Select(state => (int?)state.Key).FirstOrDefault(),

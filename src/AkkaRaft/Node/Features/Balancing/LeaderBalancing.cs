@@ -79,7 +79,7 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
         && peer is { State: ProgressState.Replicate, Machine: RaftMachineCondition.Healthy }
             and { IsFull: false, IsRepairing: false }
         && Now - peer.LastContact <= context.Settings.ElectionTimeoutMin
-        && peers.RunsThisBuild(peer.Node) && ReferenceEquals(agreement.AnnouncedBy(peer.Node), agreement.Mine);
+        && agreement.RunsThisBuild(peer.Node);
 
     void MoveIfDue(LeaderState leader)
     {
@@ -91,7 +91,7 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
         if (ready.Count == 0) return;
 
         var leastBusy = context.Options.Census.TryMove(context.Settings.GroupId,
-            ready.Select(peer => AddressOf(peer.Node)!), Now, 2 * context.Settings.HeartbeatInterval);
+            ready.Select(CandidateOf), Now, 2 * context.Settings.HeartbeatInterval);
         var target = ready.Find(peer => AddressOf(peer.Node) == leastBusy) ?? (highest > own ? ready[0] : null);
         if (target is null) return;
         context.Log.Info("node {0}: node {1} should lead, because it {2}", context.Id, target.Node,
@@ -101,13 +101,17 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
         transfers.BeginTransfer(TransferLeadership.ByItself, target.Node);
     }
 
+    // The groups that a process gave up before its restart do not count against it.
+    (string, TimeSpan) CandidateOf(Progress peer) => (AddressOf(peer.Node)!,
+        new(Math.Max(_fit[peer.Node].Since.Ticks, (Now - (HoldAfterTransfer * Wait)).Ticks)));
+
     void Report(NodeId? leader)
     {
         if (!ReferenceEquals(_voters.Of, node.State.Configuration))
             _voters = (node.State.Configuration,
                 string.Join(' ', node.State.Quorum.Voters.Select(AddressOf).Order(StringComparer.Ordinal)));
         context.Options.Census.Report(context.Settings.GroupId,
-            leader is { } id && AddressOf(id) is { } address ? new(address, _voters.Addresses) : null);
+            leader is { } id && AddressOf(id) is { } address ? new(address, _voters.Addresses) : null, Now);
     }
 
     string? AddressOf(NodeId member) => node.State.Configuration.Find(member)?.Address;

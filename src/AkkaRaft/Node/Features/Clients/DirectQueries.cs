@@ -1,3 +1,5 @@
+using AkkaRaft.StateMachine;
+
 namespace AkkaRaft.Node;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace AkkaRaft.Node;
 /// linearizable, so the choice affects only how soon they come, and which build's handler runs.
 /// </summary>
 internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
-    PendingReads reads) : INodeFeature
+    PendingReads reads, MachineStarted machine) : INodeFeature
 {
     TimeSpan _pausedUntil;
 
@@ -16,8 +18,7 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
     {
         if (context.Options.Replica is not { } replica || !agreement.IsTransactional) return;
         var now = node.State.Now.Monotonic;
-        if (node.State.Role != RaftRole.Leader && reads.Count > 0 && ReturnLate(now))
-            _pausedUntil = now + (5 * Patience);
+        if (node.State.Role != RaftRole.Leader && reads.Count > 0) ReturnLate(now);
         if (node.State.Leader is { } leader && agreement.AnnouncedBy(leader) is null)
             peers.RequestHandshake(leader, now, context.Self);
         replica.Serving = now >= _pausedUntil && CanAnswer(now) ? context.Self : null;
@@ -25,13 +26,31 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
 
     public void Close(string why) => context.Options.Replica?.Serving = null;
 
-    // A caller with a short timeout must have most of it left for the leader.
-    bool ReturnLate(TimeSpan now) => reads.ReturnDirect(deadline => now - deadline.ArrivedAt is var waited
-        && (waited >= Patience || (deadline.IsSet && waited >= deadline.Within / 4)));
+    void ReturnLate(TimeSpan now)
+    {
+        if (reads.TakeDirect(query => (IsLate(query.Deadline, now) && query.TryWithdraw()) || IsStuck(query))
+            is not [var first, ..] late) return;
+        // Long queries wait for their own threads, which says nothing about the other queries.
+        if (late.Exists(query => !machine.LongQueries.Contains(query.Decoded.Value.GetType())))
+            _pausedUntil = now + (5 * Patience);
+        // They all have the same client. Ordinary replies are held back while the claim on the journal is in doubt.
+        first.Client.Tell(new ClientReplyBatch(context.Id, LeaderHint.Nobody(),
+            late.ConvertAll(query => new ClientReply(query.RequestId, ClientOutcome.NotLeader, default, null, null))),
+            context.Self);
+    }
 
-    // A build with other types or indexes than the leader's would miss members of rows, or wait for an index.
+    // A caller with a short timeout must have most of it left for the leader.
+    bool IsLate(Deadline deadline, TimeSpan now) => now - deadline.ArrivedAt is var waited
+        && (waited >= Patience || (deadline.IsSet && waited >= deadline.Within / 4));
+
+    // It has begun, but its answer cannot leave the machine. The query that hangs stays, or the leader would hang too.
+    bool IsStuck(PendingRequest query) => context.Machine.Status.Condition == RaftMachineCondition.Stalled
+        && query.BeganAt is not null
+        && !(context.Machine.Activity is { Work: MachineWork.Query } running && running.Number == query.Id);
+
+    // Another build than the leader's could misread its rows, for example if only one of them normalizes keys.
     bool CanAnswer(TimeSpan now) =>
         node.State is { Machine: RaftMachineCondition.Healthy, IsInstalling: false, Leader: { } leader }
-        && ReferenceEquals(agreement.AnnouncedBy(leader), agreement.Mine)
+        && agreement.RunsThisBuild(leader) && context.Options.Claim.IsCurrent
         && now - LocalReads.FreshAt(node.State) <= context.Settings.ElectionTimeoutMin;
 }

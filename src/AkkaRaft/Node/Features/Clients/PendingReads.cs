@@ -57,18 +57,17 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         Dispatch(now);
     }
 
-    /// <summary>Sends the direct queries that have not begun in time back to their client.</summary>
-    /// <returns>Whether there were any.</returns>
-    public bool ReturnDirect(Func<Deadline, bool> isLate)
+    /// <summary>Removes the direct queries that are chosen. The caller must reply to them.</summary>
+    public List<PendingRequest> TakeDirect(Func<PendingRequest, bool> isChosen)
     {
-        var before = _pending.Count;
-        foreach (var query in _pending.Values)
+        List<PendingRequest> taken = [.. _pending.Values.Where(query => query.Options!.IsDirect && isChosen(query))];
+        foreach (var query in taken)
         {
-            if (query.Options!.IsDirect && isLate(query.Deadline) && query.TryWithdraw() && Remove(query))
-                replies.Refuse(query, RequestRefusal.NotLeader);
+            query.HasFailed = true;
+            Remove(query);
         }
 
-        return _pending.Count < before;
+        return taken;
     }
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();

@@ -156,9 +156,6 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
     public PeerStart? StartOf(NodeId peer) => _peers.GetValueOrDefault(peer)?.Start;
 
-    public bool RunsThisBuild(NodeId node) => _peers.TryGetValue(node, out var peer)
-        && (peer.Build, peer.Release, peer.HighestFormat) == (Build, RaftReleaseStatus.Current, HighestFormat);
-
     /// <summary>A coalesced heartbeat has listed the peer as quiescent.</summary>
     public void OnHeartbeat(NodeId id, TimeSpan at)
     {
@@ -209,7 +206,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     public void OnHandshake(Handshake handshake, Confirmed? confirmed, IActorRef self)
     {
         if (_peers.TryGetValue(handshake.Header.From, out var peer))
-            (peer.Release, peer.WhyStopped, peer.Build) = (handshake.Release, handshake.WhyStopped, handshake.Build);
+            (peer.Release, peer.WhyStopped) = (handshake.Release, handshake.WhyStopped);
         if (handshake.IsReply) return;
         NodeAt(handshake.Header.FromAddress)
             .Tell(HandshakeOf(HeaderTo(handshake.Header.From, handshake.Header.FromStorage),
@@ -397,8 +394,6 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         public int HighestFormat { get; set; }
 
         public string? Release { get; set; }
-
-        public ulong Build { get; set; }
 
         public string? WhyStopped { get; set; }
 

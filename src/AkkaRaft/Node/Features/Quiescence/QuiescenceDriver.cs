@@ -12,7 +12,7 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
 
     QuiescentNode? _quiescent;
     bool _isAdvertised;
-    bool _isTickRequested;
+    bool _isTicking;
 
     public bool IsQuiescent { get; private set; }
 
@@ -27,7 +27,7 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
     {
         _quiescent = context.Options.Heartbeats?.Enter(context.Self, context.Incarnation,
             context.Settings.HeartbeatInterval, node.State.Options.CoalescedTimeout);
-        StartTicks();
+        RequestTick();
     }
 
     /// <summary>Runs before a message is handled, so that all rules see when the peers were last heard.</summary>
@@ -49,27 +49,29 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
         context.Options.Heartbeats!.Advertise(_quiescent,
             peers.IncarnationsOf(Quiescence.AnnouncedTo(state)).Select(peer => peer.Address),
             state.Quiescence.IsQuiescent, context.Now.Monotonic);
-        if (IsQuiescent == state.Quiescence.IsQuiescent) return;
-        (IsQuiescent, _isTickRequested) = (!IsQuiescent, false);
-        if (IsQuiescent) context.Timers.CancelTimer(TickTimer);
-        else StartTicks();
+        IsQuiescent = state.Quiescence.IsQuiescent;
+        if (!IsQuiescent) RequestTick();
     }
 
     /// <summary>Makes the next tick come after the normal interval, even if the node is quiescent.</summary>
     public void RequestTick()
     {
-        if (!IsQuiescent || _isTickRequested) return;
-        _isTickRequested = true;
-        context.Timers.SetTimer(TickTimer, Tick.Instance, context.Settings.TickInterval, repeat: false);
+        if (_isTicking) return;
+        _isTicking = true;
+        context.Timers.SetTimer(TickTimer, Tick.Instance, context.Settings.TickInterval, repeat: true);
     }
 
-    public void OnTick() => _isTickRequested = false;
+    /// <summary>Only a tick stops the timer. Otherwise a node that each read wakes briefly would get none.</summary>
+    public void OnTick()
+    {
+        if (!IsQuiescent || !_isTicking) return;
+        _isTicking = false;
+        context.Timers.CancelTimer(TickTimer);
+    }
 
     public void Close(string why)
     {
         context.Timers.CancelTimer(TickTimer);
         if (_quiescent is not null) context.Options.Heartbeats!.Leave(_quiescent);
     }
-
-    void StartTicks() => context.Timers.SetTimer(TickTimer, Tick.Instance, context.Settings.TickInterval, repeat: true);
 }

@@ -10,7 +10,7 @@ namespace AkkaRaft.Node;
 internal sealed class Agreement(NodeId me, MachineTypes mine)
 {
     // From each peer's handshake. Null for a release that announces none.
-    readonly Dictionary<NodeId, (ulong Incarnation, Capabilities? Capabilities)> _announced = [];
+    readonly Dictionary<NodeId, (ulong Incarnation, Capabilities? Capabilities, ulong Build)> _announced = [];
 
     // A cache for Accepts.
     readonly HashSet<Type> _accepted = [];
@@ -25,6 +25,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     (Term Term, Capabilities Gained) _proposed = (Term.Zero, Capabilities.None);
 
     public Capabilities Mine => mine.Capabilities;
+
+    /// <inheritdoc cref="Handshake.Build" />
+    public ulong Build { get; init; }
 
     public IReadOnlyList<StateMachine.DeclaredKeys> Tables => mine.Machine.Tables;
 
@@ -64,13 +67,13 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         _translatesNames = true;
         _agreed = InOwnNames(Agreed);
         foreach (var (node, known) in _announced.ToList())
-            _announced[node] = (known.Incarnation, InOwnNames(known.Capabilities));
+            _announced[node] = known with { Capabilities = InOwnNames(known.Capabilities) };
         ClearCaches();
     }
 
-    public void OnHandshake(PeerHeader from, Capabilities? capabilities)
+    public void OnHandshake(PeerHeader from, Capabilities? capabilities, ulong build = 0)
     {
-        _announced[from.From] = (from.Incarnation, InOwnNames(capabilities));
+        _announced[from.From] = (from.Incarnation, InOwnNames(capabilities), build);
         ClearCaches();
     }
 
@@ -84,6 +87,10 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     public Capabilities? AnnouncedBy(NodeId node) =>
         node == me ? Mine : _announced.GetValueOrDefault(node).Capabilities;
+
+    /// <summary>Whether a member has announced the same code, types and indexes as this node has.</summary>
+    public bool RunsThisBuild(NodeId node) => node == me || (_announced.TryGetValue(node, out var known)
+        && known.Build == Build && ReferenceEquals(known.Capabilities, Mine));
 
     /// <summary>Members whose handshake has not arrived since they started.</summary>
     public IEnumerable<NodeId> Unannounced(Configuration members) =>
