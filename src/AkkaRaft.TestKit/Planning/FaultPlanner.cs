@@ -24,6 +24,7 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
         PlanClocks();
         PlanDisks(healthyDisks);
         PlanTransfers();
+        if (Has(FaultKinds.Transfers) && Has(FaultKinds.Crash)) PlanPriority(Random.For("priority"));
         if (Has(FaultKinds.LongAbsence)) AddEpisodes(new AbsencePlanner(_absences, Nodes, Duration).Plan());
         AddEpisodes(new MembershipPlanner(_members, Nodes, Duration, Has(FaultKinds.Membership),
             Has(FaultKinds.WipedDisk)).Plan());
@@ -39,7 +40,6 @@ internal sealed class FaultPlanner(ulong seed, Faults faults, int nodes, int cli
             AddEpisodes(fault.Plan(new ApplicationPlanner(own, Nodes, clients, Duration)).Select(one => new[] { one }));
         }
 
-        if (Has(FaultKinds.Transfers) && Has(FaultKinds.Crash)) PlanPriority(Random.For("priority"));
         return _actions;
     }
 
