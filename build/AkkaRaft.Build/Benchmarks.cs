@@ -36,7 +36,7 @@ internal sealed class Benchmarks(Shell shell, Installer installer)
             | (arguments.Contains("--full") ? Needs.PostgreSql : Needs.None),
         _ => Needs.IpRoute
             | (arguments.Intersect(["etcd", "coordination", "delay", "large-values"]).Any() ? Needs.Etcd : Needs.None)
-            | (arguments.Contains("persistence") ? Needs.PostgreSql : Needs.None)
+            | (arguments.Intersect(["persistence", "workloads"]).Any() ? Needs.PostgreSql : Needs.None)
             | (arguments.Contains("nats") ? Needs.Nats : Needs.None),
     };
 }

@@ -9,7 +9,7 @@ internal static class BarCommands
         new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
-            Archive(), Overload(), Embedded(),
+            Archive(), Overload(), Embedded(), Workloads(),
             Transactions(), Tracking(), Indexes(), FailOver(), Process() };
 
     static Command Recovery()
@@ -83,6 +83,10 @@ internal static class BarCommands
         return New(OwnBar.Indexes, "What indexes, their build, expiry and long queries cost the writes.", [parts],
             (run, parsed) => IndexesBar.Measure(run, parsed.GetValue(parts) ?? []));
     }
+
+    static Command Workloads() => New(OwnBar.Workloads,
+        "Workloads after TPC-B and TPC-C, beside PostgreSQL or another build.", WorkloadsOptions.All,
+        (run, parsed) => new WorkloadsBar(run, parsed).Measure());
 
     static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
         [], (run, _) => ActionsBar.Measure(run));

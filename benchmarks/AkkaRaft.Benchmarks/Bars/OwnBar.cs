@@ -36,6 +36,10 @@ internal sealed record OwnBar(
     public static OwnBar Indexes { get; } =
         new("indexes", "Indexes, expiry and long queries", 5, 3, run => IndexesBar.Measure(run, []));
 
+    /// <summary>It needs 10 GB of memory and 20 GB of disk.</summary>
+    public static OwnBar Workloads { get; } = new("workloads", "Workloads after TPC-B and TPC-C", 5, 4,
+        run => new WorkloadsBar(run, WorkloadsOptions.Defaults).Measure());
+
     /// <summary>Not in <see cref="All"/>: it needs another build.</summary>
     public static OwnBar Builds { get; } =
         new("builds", "Two builds", 5, 3, run => BuildsBar.Measure(run, null, "", Enum.GetValues<BuildsPart>()));
@@ -81,7 +85,7 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded];
+        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Workloads];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

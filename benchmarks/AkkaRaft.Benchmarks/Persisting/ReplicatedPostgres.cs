@@ -18,6 +18,8 @@ internal sealed class ReplicatedPostgres(string binaries, string folder) : IAsyn
 
     public string Title => $"PostgreSQL {Ask("SHOW server_version")?.ToString()?.Split(' ')[0]}";
 
+    public IEnumerable<int> ProcessIds => _servers.Select(server => server.Id);
+
     // PostgreSQL refuses to run as root.
     static bool IsRoot => Environment.UserName == "root";
 
@@ -44,6 +46,10 @@ internal sealed class ReplicatedPostgres(string binaries, string folder) : IAsyn
                 $"SELECT count(*) = {standby} FROM pg_stat_replication WHERE sync_state = 'quorum'");
         }
     }
+
+    /// <summary>Runs psql against the primary, in the servers' folder.</summary>
+    public Task Psql(params string[] arguments) => Finish(Program("psql",
+        ["-qX", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", $"{_port}", "-U", User, .. arguments]));
 
     public async ValueTask DisposeAsync()
     {

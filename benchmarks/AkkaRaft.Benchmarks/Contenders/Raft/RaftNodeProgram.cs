@@ -41,6 +41,8 @@ internal static class RaftNodeProgram
         TransactionalLedger.Name => Props.Create(() => new TransactionalLedger()),
         TransactionalValues.Name => Props.Create(() => new TransactionalValues()),
         SlowMachine.Name => Props.Create(() => new SlowMachine()),
+        Workloads.Bank.Name => Props.Create(() => new Workloads.Bank()),
+        Workloads.Wholesale.Name => Props.Create(() => new Workloads.Wholesale()),
         not null when name.StartsWith(Customers.Name, StringComparison.Ordinal) =>
             Props.Create<Customers>(Enum.Parse<Indexing>(name.AsSpan(Customers.Name.Length))),
         _ => Props.Create(() => new ValueMachine()),

@@ -1,0 +1,46 @@
+using System.CommandLine;
+
+namespace AkkaRaft.Benchmarks.Bars;
+
+internal enum WorkloadsPart
+{
+    TpcB,
+    TpcC,
+    Disk,
+    Memory,
+    Restart,
+    StateCheck,
+}
+
+/// <summary>The command line of <see cref="WorkloadsBar"/>.</summary>
+internal static class WorkloadsOptions
+{
+    public static readonly Option<WorkloadsPart[]> Parts = new("--part")
+    {
+        DefaultValueFactory = _ => Enum.GetValues<WorkloadsPart>(), AllowMultipleArgumentsPerToken = true,
+        Description = "The parts to run.",
+    };
+
+    public static readonly Option<int?> Accounts = new("--accounts")
+        { Description = "In steps of 100,000. By default ten million for Disk and Memory, else one million." };
+
+    public static readonly Option<int> Warehouses = new("--warehouses")
+        { DefaultValueFactory = _ => 4, Description = "The scale of TPC-C." };
+
+    public static readonly Option<int[]> InFlight = new("--in-flight")
+    {
+        DefaultValueFactory = _ => [16, 100], AllowMultipleArgumentsPerToken = true,
+        Description = "The numbers of concurrent callers.",
+    };
+
+    public static readonly Option<FileInfo> Other = new Option<FileInfo>("--other")
+        { Description = "AkkaRaft.Benchmarks.dll of a build that takes PostgreSQL's place." }.AcceptExistingOnly();
+
+    public static readonly Option<string> Settings = new("--settings")
+        { DefaultValueFactory = _ => "", Description = "HOCON over the defaults, for all nodes." };
+
+    public static Option[] All => [Parts, Accounts, Warehouses, InFlight, Other, Settings];
+
+    public static ParseResult Defaults =>
+        new Command("workloads") { Parts, Accounts, Warehouses, InFlight, Other, Settings }.Parse("");
+}
