@@ -20,6 +20,9 @@ internal readonly record struct DigestRange(EntryId Check, long First, long Step
 {
     public const int MaxParts = 256;
 
+    /// <summary>Whether the rows of tables are hashed as they are stored, without decoding; from format 7 on.</summary>
+    public bool IsOfBytes { get; init; }
+
     public static DigestRange All(EntryId check) => new(check, 0, long.MaxValue, 1);
 }
 

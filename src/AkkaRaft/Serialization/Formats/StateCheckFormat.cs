@@ -54,12 +54,16 @@ internal static class StateCheckFormat
         },
     };
 
-    public static Proto.DigestRange Write(DigestRange range) =>
-        new() { Check = EntryFormat.Write(range.Check), First = range.First, Step = range.Step, Parts = range.Parts };
+    public static Proto.DigestRange Write(DigestRange range) => new()
+    {
+        Check = EntryFormat.Write(range.Check), First = range.First, Step = range.Step, Parts = range.Parts,
+        IsOfBytes = range.IsOfBytes,
+    };
 
     public static DigestRange Read(Proto.DigestRange? range) =>
         range is { First: >= 0, Step: > 0, Parts: > 0 and <= DigestRange.MaxParts }
             ? new DigestRange(EntryFormat.Read(range.Check, "check"), range.First, range.Step, range.Parts)
+                { IsOfBytes = range.IsOfBytes }
             : throw WireChecks.Bad("it has no valid range of rows");
 
     static LogIndex Index(long value) => WireChecks.Index(value, "index of a check");

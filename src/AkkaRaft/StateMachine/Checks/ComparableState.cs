@@ -1,5 +1,7 @@
 using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
 
@@ -20,6 +22,9 @@ internal readonly record struct ComparableState(ulong Contracts, long Count, IEn
 /// <summary>One row of a comparable state. Its value is decoded lazily: a search skips most rows.</summary>
 internal readonly record struct ComparedRow(string Table, ReadOnlyMemory<byte> Key, Func<object?> Value)
 {
+    /// <summary>The value as its table stores it; null for a null value, and for state outside tables.</summary>
+    public (ValueForm Form, ReadOnlyMemory<byte> Bytes)? Stored { get; init; }
+
     /// <summary>
     /// A value of a transactional group, which may be of another build. If this one cannot read it, or fills a member
     /// that it lacks with a new value each time, its bytes are compared: a transaction gave every replica the same.
@@ -43,10 +48,18 @@ internal readonly record struct ComparedRow(string Table, ReadOnlyMemory<byte> K
     }
 
     /// <summary>Hashes the decoded value, so that it does not matter which build wrote the bytes.</summary>
-    public ulong Hash(IPayloadCodec codec)
+    /// <param name="codec">The machine's codec.</param>
+    /// <param name="isOfBytes">Whether to hash <see cref="Stored"/> instead, if there is one.</param>
+    public ulong Hash(IPayloadCodec codec, bool isOfBytes = false)
     {
-        var hash = XxHash3.HashToUInt64(System.Runtime.InteropServices.MemoryMarshal.AsBytes(Table.AsSpan()));
+        var hash = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(Table.AsSpan()));
         hash = XxHash3.HashToUInt64(Key.Span, (long)hash);
+        if (isOfBytes && Stored is var ((serializer, manifest), bytes))
+        {
+            hash = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(manifest.AsSpan()), (long)hash ^ serializer);
+            return XxHash3.HashToUInt64(bytes.Span, (long)hash);
+        }
+
         return Value() switch
         {
             null => hash,

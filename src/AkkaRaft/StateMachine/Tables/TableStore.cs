@@ -328,7 +328,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             images.SelectMany(image => image.Rows.Scan().Select(row => new ComparedRow(image.Name, row.KeyMemory,
                 () => TableImage.ValueOf(row, image.Forms) is var stored && isTransactional && IsSerialized(stored)
                     ? ComparedRow.OfTransactional(stored, codec)
-                    : Decode(stored, codec, typeOf[image.Name])))));
+                    : Decode(stored, codec, typeOf[image.Name]))
+                { Stored = row.Form == Row.NoValue ? null : (image.Forms[row.Form - 1], row.Value) })));
     }
 
     // A cell's initial value is not stored, but handlers and queries see it, so it is compared too. Not in a

@@ -6,7 +6,11 @@ namespace AkkaRaft.Node;
 /// One comparison of the replicas (a "check"), at the leader. All members hash their state. If two differ, it narrows
 /// the range of rows with those two until one row is left. It uses no actor and no clock.
 /// </summary>
-internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, LogIndex equalAt)
+/// <remarks>
+/// Transactions give all replicas the same bytes, which are much cheaper to hash than decoded values. But different
+/// bytes prove nothing: the rows may be from a time when each node's own build wrote them. So they are then decoded.
+/// </remarks>
+internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, LogIndex equalAt, bool beginsWithBytes)
 {
     public const string NotComparable = "has another version of the state's types, and is not comparable";
 
@@ -18,7 +22,7 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
     // The result of the first round, in which all members hash all rows; null before.
     RaftStateCheck? _found;
 
-    public DigestRange Range { get; private set; } = DigestRange.All(check);
+    public DigestRange Range { get; private set; } = DigestRange.All(check) with { IsOfBytes = beginsWithBytes };
 
     /// <summary>The members whose digest of <see cref="Range"/> is missing.</summary>
     public IReadOnlyList<NodeId> Awaited =>
@@ -53,6 +57,13 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
             .Select(alike => alike.GroupBy(digest => (digest.Rows, digest.Hashes[0]))
                 .OrderByDescending(equal => equal.Count()).Select(equal => equal.ToList()).ToList())
             .OrderByDescending(sets => (sets.Count > 1, sets.Sum(equal => equal.Count))).FirstOrDefault() ?? [];
+        if (Range.IsOfBytes && compared.Count > 1)
+        {
+            Range = DigestRange.All(check);
+            foreach (var digest in digests.Where(digest => digest.WhyNone is null)) _round[digest.From] = null;
+            return;
+        }
+
         List<NodeId> nodes = [.. compared.SelectMany(equal => equal).Select(digest => digest.From).Order()];
         _found = new RaftStateCheck(check.Index, nodes,
             [.. digests.Where(digest => !nodes.Contains(digest.From)).Select(digest => new RaftSkippedReplica(

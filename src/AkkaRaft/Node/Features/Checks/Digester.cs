@@ -58,7 +58,7 @@ internal sealed class Digester(IPayloadCodec codec, TimeProvider time) : Untyped
             if (part >= parts) break;
             if (position == first) digest = digest with { Table = row.Table, Key = row.Key.ToArray() };
             // Each row's hash covers its table and key, so a sum is enough.
-            hashes[part] = unchecked(hashes[part] + row.Hash(codec));
+            hashes[part] = unchecked(hashes[part] + row.Hash(codec, empty.Range.IsOfBytes));
         }
 
         yield return digest with { Contracts = state.Contracts, Rows = state.Count, Hashes = hashes };

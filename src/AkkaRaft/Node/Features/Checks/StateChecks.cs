@@ -184,8 +184,9 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
 
         // Decided now: a version that moves the state to tables may be agreed before the check ends.
         _storesDigest = StoresDigests;
+        var bytes = _isTransactional && node.State.LastMoment.Format >= Formats.Integrity;
         Append(CheckBegun.Instance,
-            check => (_running, _lastBegun) = (new Comparison(check, members, Status.EqualAt), check.Index));
+            check => (_running, _lastBegun) = (new Comparison(check, members, Status.EqualAt, bytes), check.Index));
     }
 
     void Append(MachineNote note, Action<EntryId> onAppended)
