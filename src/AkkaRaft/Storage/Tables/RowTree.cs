@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.Storage;
 
@@ -9,6 +10,9 @@ namespace AkkaRaft.Storage;
 internal sealed class RowTree
 {
     const int Width = 64;
+
+    /// <summary>The rows that a node keeps when ascending keys split it.</summary>
+    const int NearlyFull = Width - 2;
 
     // A token that Freeze replaces. Only nodes with the current token may be changed in place.
     object _owner = new();
@@ -27,7 +31,7 @@ internal sealed class RowTree
     static Row Find(Node node, ReadOnlySpan<byte> key)
     {
         while (node.Children is { } children) node = children[node.ChildFor(key)];
-        return node.Search(key) is var index and >= 0 ? node.Rows[index] : default;
+        return node.Search(key) is var index and >= 0 ? node[index] : default;
     }
 
     /// <returns>The row with this key or the next higher one, or the default.</returns>
@@ -36,7 +40,7 @@ internal sealed class RowTree
     static Row FirstFrom(Node node, ReadOnlySpan<byte> key)
     {
         if (node.Children is not { } children)
-            return node.FirstNotBelow(key) is var index && index < node.Count ? node.Rows[index] : default;
+            return node.FirstNotBelow(key) is var index && index < node.Count ? node[index] : default;
         for (var child = node.ChildFor(key); child < node.Count; child++)
         {
             if (FirstFrom(children[child], key) is { Exists: true } row) return row;
@@ -45,8 +49,11 @@ internal sealed class RowTree
         return default;
     }
 
+    /// <param name="row">The new row.</param>
+    /// <param name="packs">Whether a leaf that ascending keys have filled becomes <see cref="PackedRows"/>.</param>
     /// <returns>The row that it replaces, or the default.</returns>
-    public Row Put(Row row)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public Row Put(Row row, bool packs = false)
     {
         if (_root.Count == Width)
         {
@@ -72,9 +79,10 @@ internal sealed class RowTree
         }
 
         var index = node.Search(key);
-        var old = index >= 0 ? node.Rows[index] : default;
-        if (old.Exists) node.Rows[index] = row;
+        var old = index >= 0 ? node[index] : default;
+        if (old.Exists) node.Replace(index, row);
         else node.Insert(~index, row, null);
+        if (packs && ~index == NearlyFull - 1 && node.Count == NearlyFull) node.Pack();
         Account(row, 1);
         Account(old, -1);
         return old;
@@ -125,8 +133,10 @@ internal sealed class RowTree
         node.Merge(left);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     Node Writable(Node node) => node.Owner == _owner ? node : node.CopyFor(_owner);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     void Account(Row row, int sign)
     {
         if (!row.Exists) return;
@@ -153,7 +163,7 @@ internal sealed class RowTree
             {
                 var first = from is null ? 0 : leaf.FirstNotBelow(from);
                 var end = to is null ? leaf.Count : leaf.FirstNotBelow(to);
-                for (var i = first; i < end; i++) yield return leaf.Rows[isDescending ? first + end - 1 - i : i];
+                for (var i = first; i < end; i++) yield return leaf[isDescending ? first + end - 1 - i : i];
             }
         }
 
@@ -171,17 +181,25 @@ internal sealed class RowTree
     internal sealed class Node(object owner, bool isLeaf)
     {
         // The first eight bytes of each key. Most comparisons end here, without a cache miss on the row.
-        readonly ulong[] _prefixes = new ulong[Width];
+        // Both arrays are inline, which saves two more cache misses for each node.
+        Slots<ulong> _prefixes;
+
+        // The slot of a packed row is empty until that row is replaced.
+        Slots<Row> _rows;
+        PackedRows _packed;
+        int _replaced;
+        bool _wasPacked;
 
         public object Owner => owner;
-
-        public Row[] Rows { get; } = new Row[Width];
 
         public Node[]? Children { get; } = isLeaf ? null : new Node[Width];
 
         public int Count { get; private set; }
 
+        public Row this[int index] => _rows[index].Exists ? _rows[index] : _packed.CopyAt(index);
+
         /// <returns>The index of the key, or the complement of its insertion point.</returns>
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
         public int Search(ReadOnlySpan<byte> key)
         {
             var (low, high) = (Children is null ? 0 : 1, Count - 1);
@@ -190,7 +208,7 @@ internal sealed class RowTree
             while (low <= high)
             {
                 var middle = (low + high) >>> 1;
-                var order = _prefixes[middle] == prefix ? Rows[middle].Key.SequenceCompareTo(key)
+                var order = _prefixes[middle] == prefix ? KeyAt(middle).SequenceCompareTo(key)
                     : _prefixes[middle].CompareTo(prefix);
                 if (order == 0) return middle;
                 if (order < 0) low = middle + 1;
@@ -202,18 +220,41 @@ internal sealed class RowTree
 
         public int FirstNotBelow(ReadOnlySpan<byte> key) => Search(key) is var index && index >= 0 ? index : ~index;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public int ChildFor(ReadOnlySpan<byte> key) => Search(key) is var index && index >= 0 ? index : ~index - 1;
 
         public Node CopyFor(object next)
         {
-            var copy = new Node(next, Children is null);
-            copy.Append(this, 0);
+            var copy = new Node(next, Children is null)
+                { Count = Count, _packed = _packed, _replaced = _replaced, _wasPacked = _wasPacked };
+            copy.Copy(this, 0, 0, Count);
             return copy;
         }
 
+        /// <summary>Packs a leaf at most once, so that one whose rows come and go is not copied each time.</summary>
+        public void Pack()
+        {
+            if (_wasPacked) return;
+            (_packed, _wasPacked) = (PackedRows.Of(_rows[..Count]), true);
+            _rows[.._packed.Count].Clear();
+        }
+
+        public void Replace(int index, Row row)
+        {
+            // The packed copies of replaced rows are garbage, which must not outweigh what packing saves.
+            if (!_rows[index].Exists && ++_replaced > Width / 4) UnpackToMove(0);
+            _rows[index] = row;
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
         public void Insert(int index, Row row, Node? child)
         {
-            Copy(this, index, index + 1, Count - index);
+            if (index < Count)
+            {
+                UnpackToMove(index);
+                Copy(this, index, index + 1, Count - index);
+            }
+
             Set(index, row);
             Children?[index] = child!;
             Count++;
@@ -221,6 +262,7 @@ internal sealed class RowTree
 
         public void RemoveAt(int index)
         {
+            UnpackToMove(index);
             Copy(this, index + 1, index, Count - index - 1);
             Truncate(Count - 1);
         }
@@ -230,21 +272,24 @@ internal sealed class RowTree
             var left = Children![child];
             var right = new Node(owner, left.Children is null);
             // With ascending keys the left node gets no more rows, so it is left nearly full.
-            var kept = child == Count - 1 && left.FirstNotBelow(next) == Width ? Width - 2 : Width / 2;
+            var kept = child == Count - 1 && left.FirstNotBelow(next) == Width ? NearlyFull : Width / 2;
+            left.UnpackToMove(kept);
             right.Append(left, kept);
             left.Truncate(kept);
             // Only the key: the value would stay in memory after its row is gone.
-            Insert(child + 1, Row.Of(right.Rows[0].Key, Row.NoValue, []), right);
+            Insert(child + 1, Row.Of(right.KeyAt(0), Row.NoValue, []), right);
         }
 
+        // Neither node is packed: a packed one has too many rows to be merged.
         public void Merge(int child)
         {
             var (left, seam) = (Children![child], Children[child].Count);
             left.Append(Children[child + 1], 0);
-            if (left.Children is not null) left.Set(seam, Rows[child + 1]);
+            if (left.Children is not null) left.Set(seam, _rows[child + 1]);
             RemoveAt(child + 1);
         }
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         static ulong PrefixOf(ReadOnlySpan<byte> key)
         {
             if (key.Length >= sizeof(ulong)) return BinaryPrimitives.ReadUInt64BigEndian(key);
@@ -253,7 +298,18 @@ internal sealed class RowTree
             return prefix;
         }
 
-        void Set(int index, Row row) => (Rows[index], _prefixes[index]) = (row, row.Exists ? PrefixOf(row.Key) : 0);
+        ReadOnlySpan<byte> KeyAt(int index) => _rows[index].Exists ? _rows[index].Key : _packed.KeyAt(index);
+
+        /// <summary>Packed rows have fixed places, so all are unpacked before one from this index on moves.</summary>
+        void UnpackToMove(int index)
+        {
+            if (index >= _packed.Count) return;
+            for (var i = 0; i < Count; i++) _rows[i] = this[i];
+            _packed = default;
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        void Set(int index, Row row) => (_rows[index], _prefixes[index]) = (row, row.Exists ? PrefixOf(row.Key) : 0);
 
         void Append(Node other, int from)
         {
@@ -263,16 +319,22 @@ internal sealed class RowTree
 
         void Copy(Node source, int from, int to, int count)
         {
-            Array.Copy(source.Rows, from, Rows, to, count);
-            Array.Copy(source._prefixes, from, _prefixes, to, count);
+            source._rows[from..(from + count)].CopyTo(_rows[to..]);
+            source._prefixes[from..(from + count)].CopyTo(_prefixes[to..]);
             if (Children is not null) Array.Copy(source.Children!, from, Children, to, count);
         }
 
         void Truncate(int count)
         {
-            Array.Clear(Rows, count, Count - count);
+            _rows[count..Count].Clear();
             if (Children is not null) Array.Clear(Children, count, Count - count);
             Count = count;
         }
+    }
+
+    [InlineArray(Width)]
+    struct Slots<T>
+    {
+        T _first;
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
@@ -65,10 +66,14 @@ internal sealed class TableRows
     /// <returns>The key's row, or the default if it has none.</returns>
     public Row Find(ReadOnlySpan<byte> key) => Visible(_recent.Find(key), key);
 
+    /// <param name="row">The new row.</param>
+    /// <param name="lasts">Whether it is unlikely to be rolled back, and so is worth packing.</param>
     /// <returns>The row that it replaces, or the default.</returns>
-    public Row Put(Row row)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public Row Put(Row row, bool lasts = false)
     {
-        var old = Overlay(LastPut = row);
+        // A write buffer is dropped too soon to be worth packing.
+        var old = Overlay(LastPut = row, packs: lasts && Id == 0);
         if (!old.Exists) _empty?.Fill(row.Key);
         Account(row, 1);
         Account(old, -1);
@@ -189,14 +194,16 @@ internal sealed class TableRows
 
     bool MayBeBelow(ReadOnlySpan<byte> key) => key.SequenceCompareTo(_end) < 0;
 
-    Row Overlay(Row row)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    Row Overlay(Row row, bool packs = false)
     {
-        var buffered = _recent.Put(row);
+        var buffered = _recent.Put(row, packs);
         var old = Visible(buffered, row.Key);
         if (old.Exists && !buffered.Exists) _replacedBytes += old.Bytes.Length;
         return old;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     Row Visible(Row recent, ReadOnlySpan<byte> key)
     {
         var row = recent.Exists || !MayBeBelow(key) ? recent : Below(key);
@@ -214,6 +221,7 @@ internal sealed class TableRows
         return _lastRead = row.Exists ? row : Row.Of(key, Row.Removed, []);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     void Account(Row row, int sign)
     {
         if (!row.Exists) return;
