@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using AkkaRaft.Storage;
@@ -70,6 +71,17 @@ internal sealed class SnapshotReader(
         }
 
         return bytes;
+    }
+
+    /// <summary>Reads a framed message that is entirely in the current piece; else it reads nothing.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public byte[]? TryReadMessage()
+    {
+        var piece = _piece.Span;
+        if (!BinaryPrimitives.TryReadUInt32LittleEndian(piece, out var length)
+            || length > piece.Length - SnapshotFrames.LengthBytes) return null;
+        _piece = _piece[(SnapshotFrames.LengthBytes + (int)length)..];
+        return piece.Slice(SnapshotFrames.LengthBytes, (int)length).ToArray();
     }
 
     // Fetches the next piece if the current one is used up. False at the end.

@@ -14,6 +14,9 @@ internal sealed class TransactionReader(TableStore? tables)
     readonly List<Target> _targets = [];
     readonly List<StateWrite> _writes = [];
 
+    // Valid within one transaction, because tables can be dropped or renamed between two.
+    (Target? Target, StoredTable Table) _last;
+
     /// <returns>A transaction whose list of writes is valid until the next call.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public Transaction Read(Payload payload)
@@ -21,6 +24,7 @@ internal sealed class TransactionReader(TableStore? tables)
         if (!payload.IsIntact) throw WireChecks.Bad("the checksum of its transaction does not match");
         _targets.Clear();
         _writes.Clear();
+        _last = default;
         (MachineNote? cause, Payload? result, CommandFailure? failure, var isSkipped) = (null, null, null, false);
         RepeatedCommand? repeats = null;
         var fields = new MessageFields(payload.Bytes);
@@ -99,7 +103,9 @@ internal sealed class TransactionReader(TableStore? tables)
         if (kind > Proto.WriteKind.Clear)
             return new StateWrite(kind, Row.Of(key, Row.NoValue, value)) { Feed = target?.Name };
 
-        var table = tables!.Named(WireChecks.Present(target, "table").Name, target.KeyShape);
+        if (!ReferenceEquals(WireChecks.Present(target, "table"), _last.Target))
+            _last = (target, tables!.Named(target.Name, target.KeyShape));
+        var table = _last.Table;
         return new StateWrite(kind, target.Form is { } form ? table.RowOf(key, form, value) : table.RowOf(key, null))
             { Table = table };
     }

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.Storage;
 
@@ -18,6 +19,7 @@ internal sealed class SnapshotChecksum
     // The state of the current message. It is not buffered, because a corrupt length may claim gigabytes.
     int _lengthBytes;
     long _missing;
+    bool _isSplit;
 
     public ulong Value => _hasTables != true ? _allBytes.GetCurrentHashAsUInt64()
         : _sum + (_lengthBytes == 0 ? 0 : ~_message.GetCurrentHashAsUInt64());
@@ -44,6 +46,7 @@ internal sealed class SnapshotChecksum
         if (_hasTables != false) AddMessages(bytes);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     void AddMessages(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
@@ -52,9 +55,18 @@ internal sealed class SnapshotChecksum
                 _missing |= (long)bytes[0] << (8 * _lengthBytes++);
             if (_lengthBytes < SnapshotFrames.LengthBytes) return;
             var part = bytes[..(int)Math.Min(bytes.Length, _missing)];
-            _message.Append(part);
             bytes = bytes[part.Length..];
-            if ((_missing -= part.Length) > 0) return;
+            _missing -= part.Length;
+            // Most messages are small and in one piece. Hashing those incrementally would take much longer.
+            if (_missing == 0 && !_isSplit)
+            {
+                (_sum, _lengthBytes) = (_sum + OfMessage(part), 0);
+                continue;
+            }
+
+            _message.Append(part);
+            _isSplit = _missing > 0;
+            if (_isSplit) return;
             (_sum, _lengthBytes) = (_sum + _message.GetCurrentHashAsUInt64(), 0);
             _message.Reset();
         }

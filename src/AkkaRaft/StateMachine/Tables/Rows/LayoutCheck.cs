@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
@@ -13,6 +14,7 @@ internal sealed class LayoutCheck
 
     readonly List<Row> _layouts = [];
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool IsNew(Row row)
     {
         if (_layouts.Count == MaxRows) return false;
