@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using AkkaRaft.Serialization;
+using AkkaRaft.StateMachine;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.TestKit.Invariants;
@@ -66,7 +67,7 @@ internal sealed record EvaluatedTransaction
     /// <summary>Parses it with the generated code, and so independently of the reader that replicas use.</summary>
     public static EvaluatedTransaction Of(Proposal proposal, Payload payload)
     {
-        var read = Proto.Transaction.Parser.ParseFrom(payload.Bytes.Span);
+        var read = Proto.Transaction.Parser.ParseFrom(CompressedTransaction.Expand(payload).Span);
         return new EvaluatedTransaction
         {
             Command = proposal.Command,

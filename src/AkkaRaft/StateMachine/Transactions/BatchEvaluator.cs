@@ -124,7 +124,8 @@ internal sealed class BatchEvaluator
         {
             var id = output.Basis.IdAt(output.Entries.Count + fragments);
             if (Decide(candidate, id, rules, output) is not var (transaction, type, failed)) return 0;
-            var payload = _writer.Write(transaction, type);
+            var payload = _writer.Write(transaction, type,
+                compressUpTo: _state.Format >= Formats.Integrity ? rules.MaxEntryBytes : 0);
             var large = payload.Bytes.Length > rules.MaxEntryBytes ? payload.Bytes : default;
             var needed = (large.Length + rules.FragmentBytes - 1) / rules.FragmentBytes;
             if (needed > fragments)

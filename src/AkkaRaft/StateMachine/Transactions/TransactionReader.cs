@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using AkkaRaft.Serialization;
@@ -13,6 +14,7 @@ internal sealed class TransactionReader(TableStore? tables)
     readonly Dictionary<ulong, Target> _known = [];
     readonly List<Target> _targets = [];
     readonly List<StateWrite> _writes = [];
+    readonly ArrayBufferWriter<byte> _expanded = new();
 
     // Valid within one transaction, because tables can be dropped or renamed between two.
     (Target? Target, StoredTable Table) _last;
@@ -27,7 +29,7 @@ internal sealed class TransactionReader(TableStore? tables)
         _last = default;
         (MachineNote? cause, Payload? result, CommandFailure? failure, var isSkipped) = (null, null, null, false);
         RepeatedCommand? repeats = null;
-        var fields = new MessageFields(payload.Bytes);
+        var fields = new MessageFields(CompressedTransaction.Expand(payload, _expanded));
         while (fields.MoveNext())
         {
             switch (fields.Tag)
@@ -67,7 +69,7 @@ internal sealed class TransactionReader(TableStore? tables)
     /// <summary>Adds the tables that a transaction writes to the set, without reading the writes.</summary>
     public void CollectTables(Payload payload, HashSet<(string Name, string KeyShape)> written)
     {
-        var fields = new MessageFields(payload.Bytes);
+        var fields = new MessageFields(CompressedTransaction.Expand(payload, _expanded));
         while (fields.MoveNext() && fields.Tag != TransactionTags.Write)
         {
             if (fields.Tag == TransactionTags.Target && ReadTarget(fields.Bytes().Span) is { KeyShape: not "" } table)

@@ -1,0 +1,47 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>
+/// A transaction as an LZ4 block, from format 7 on (docs/formats.md). Its rows repeat the names of types and members.
+/// </summary>
+internal static class CompressedTransaction
+{
+    const int MaxBytes = 32 * 1024;
+    const int MinBytes = 256;
+
+    /// <summary>Limits on the log's bytes also bound write buffers and replays, so entries must hide little.</summary>
+    const int MaxRatio = 4;
+
+    /// <summary>No Protobuf message begins with this byte, so no reader can mistake one form for the other.</summary>
+    const byte Mark = 0;
+
+    const int HeadBytes = 1 + sizeof(ushort);
+
+    /// <returns>Null if the transaction is to be stored as it is.</returns>
+    public static byte[]? Of(ReadOnlySpan<byte> plain)
+    {
+        if (plain.Length is < MinBytes or > MaxBytes) return null;
+        var buffer = ArrayPool<byte>.Shared.Rent(HeadBytes + Lz4Block.MaxLength(plain.Length));
+        buffer[0] = Mark;
+        BinaryPrimitives.WriteUInt16LittleEndian(buffer.AsSpan(1), (ushort)plain.Length);
+        var length = HeadBytes + Lz4Block.Compress(plain, buffer.AsSpan(HeadBytes));
+        var compressed = length <= plain.Length * 7 / 8 && length * MaxRatio >= plain.Length ? buffer[..length] : null;
+        ArrayPool<byte>.Shared.Return(buffer);
+        return compressed;
+    }
+
+    /// <summary>The <c>Transaction</c> message in a payload, whether that is compressed or not.</summary>
+    /// <param name="payload">The payload of a transaction.</param>
+    /// <param name="buffer">Reused for the result, if given.</param>
+    public static ReadOnlyMemory<byte> Expand(Payload payload, ArrayBufferWriter<byte>? buffer = null)
+    {
+        if (payload.Bytes.Span is not [Mark, var low, var high, .. var block]) return payload.Bytes;
+        var length = low | (high << 8);
+        var plain = buffer?.GetMemory(length)[..length] ?? new byte[length];
+        return Lz4Block.TryExpand(block, plain.Span) ? plain
+            : throw WireChecks.Bad("its compressed transaction is malformed");
+    }
+}
