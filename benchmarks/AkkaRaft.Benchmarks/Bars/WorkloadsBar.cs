@@ -13,6 +13,8 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
     const int LoggedTransactions = 3000;
     const int TransactionsBeforeRestart = 100_000;
 
+    static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(8);
+
     readonly FileInfo? _other = options.GetValue(WorkloadsOptions.Other);
     readonly int[] _inFlight = options.GetRequiredValue(WorkloadsOptions.InFlight);
     readonly List<BarResult> _results = [];
@@ -51,18 +53,18 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
         if (peer is null) _results.Add(BarResult.Missing("PostgreSQL", title, "initdb was not found"));
         WorkloadStore[] stores = peer is null ? [ours] : [ours, peer];
         var most = _inFlight.Max();
-        await Prepare(stores, store => store.Run(most, () => Task.Delay(3 * run.Measured)));
+        await Prepare(stores, store => store.Run(most, () => Task.Delay(WarmUp)));
         foreach (var callers in _inFlight)
         {
             var rounds =
                 await Alternate(stores, run.Rounds, store => store.Run(callers, () => Task.Delay(run.Measured)));
             var work = $"{title}, {callers} in flight";
-            Add($"{work}: transactions/s", peer, rounds, turn => turn.Rate);
-            Add($"{work}: transactions per CPU second", peer, rounds, turn => turn.PerCpuSecond);
+            // Totals, because a median would hide the turns that have a flush or a snapshot.
+            Turn[] totals = [.. stores.Select((_, i) => Turn.Total([.. rounds.Select(round => round[i])]))];
+            Add($"{work}: transactions/s", peer, [totals], turn => turn.Rate);
+            Add($"{work}: transactions per CPU second", peer, [totals], turn => turn.PerCpuSecond);
+            Add($"{work}: the same by round", peer, rounds, turn => turn.PerCpuSecond);
             Add($"{work}: p99 ms", peer, rounds, turn => turn.P99Milliseconds);
-            // A median hides the turns that have a flush or a snapshot.
-            Add($"{work}: transactions/s over all rounds", peer, [[.. Enumerable.Range(0, stores.Length)]],
-                (int i) => rounds.Sum(round => round[i].Done) / rounds.Sum(round => round[i].Seconds));
         }
 
         Add($"{title}: log bytes of a transaction", peer,

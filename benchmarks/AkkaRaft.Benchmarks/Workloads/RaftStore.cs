@@ -10,6 +10,7 @@ namespace AkkaRaft.Benchmarks.Workloads;
 internal sealed class RaftStore(IWorkload workload, string folder, string settings, FileInfo? build) : WorkloadStore
 {
     RaftCluster? _cluster;
+    NodeId _firstLeader;
 
     public override string Title => build is null ? "this build" : "the other build";
 
@@ -29,6 +30,7 @@ internal sealed class RaftStore(IWorkload workload, string folder, string settin
             .Start(Directory.CreateDirectory(folder).FullName, 3);
         await Parallel.ForEachAsync(workload.Population(), new ParallelOptions { MaxDegreeOfParallelism = 8 },
             async (command, end) => await Cluster.Client.Propose(command, Patience, end));
+        _firstLeader = (await Cluster.Client.FindLeader(Patience)).Node;
     }
 
     /// <summary>Kills the leader under load, and restarts it.</summary>
@@ -66,11 +68,22 @@ internal sealed class RaftStore(IWorkload workload, string folder, string settin
 
     public override void Pause() => Cluster.Pause();
 
-    // The pause may cause an election, which is not measured.
-    public override Task Resume()
+    // The pause may cause an election, and another leader would first have to compile its code.
+    public override async Task Resume()
     {
         Cluster.Resume();
-        return Transact();
+        await Transact();
+        if ((await Cluster.Client.FindLeader(Patience)).Node == _firstLeader) return;
+        try
+        {
+            await Cluster.Client.TransferLeadership(_firstLeader, Patience);
+        }
+        catch (RaftException)
+        {
+            // That node is behind, and the next turn tries again.
+        }
+
+        await Transact();
     }
 
     public override async ValueTask DisposeAsync()

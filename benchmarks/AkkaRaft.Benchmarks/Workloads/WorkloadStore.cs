@@ -9,6 +9,10 @@ internal sealed record Turn(int Done, double Seconds, double CpuSeconds, double 
 
     public double PerCpuSecond => Done / CpuSeconds;
 
+    /// <summary>Its p99 is the worst of the turns.</summary>
+    public static Turn Total(Turn[] turns) => new(turns.Sum(turn => turn.Done), turns.Sum(turn => turn.Seconds),
+        turns.Sum(turn => turn.CpuSeconds), turns.Max(turn => turn.P99Milliseconds));
+
     public override string ToString() =>
         FormattableString.Invariant($"{Rate:0}/s, {PerCpuSecond:0} per CPU second, p99 {P99Milliseconds:0} ms");
 }
