@@ -1,0 +1,40 @@
+using System.Runtime.Serialization;
+using AkkaRaft.Client;
+using AkkaRaft.Serialization;
+using AkkaRaft.Tests.Serialization;
+
+namespace AkkaRaft.Tests.StateMachine.Transactions;
+
+public sealed class CompressedTransactionTests : CodecTest
+{
+    [Theory]
+    [InlineData(Formats.Integrity, 10, 0, true)]
+    [InlineData(Formats.Containment, 10, 0, false)]   // release 0.4 must read it
+    [InlineData(Formats.Integrity, 1, 200, false)]
+    [InlineData(Formats.Integrity, 2, 1500, false)]   // it would shrink too much
+    public void Either_form_is_staged_applied_and_shown(int format, int rows, int filler, bool isCompressed)
+    {
+        var leader = new BareLeader(new PayloadTypes(ActorSystem), format: format);
+        leader.Evaluate(leader.Command(() =>
+        {
+            for (var i = 1; i <= rows; i++) leader.Purses[i] = new() { Coins = i, Filler = new string('x', filler) };
+            return "stored";
+        }));
+        var entry = (CommandEntry)leader.Unapplied.Single();
+        leader.Evaluate(leader.Command(() => leader.Purses[rows].Coins));
+
+        (CompressedTransaction.Expand(entry.Command).Length > entry.Command.Bytes.Length).ShouldBe(isCompressed);
+        leader.Commit().Select(leader.Decode).ShouldBe(["stored", rows]);
+        leader.Purses.Values.Select(purse => purse.Coins).ShouldBe(Enumerable.Range(1, rows));
+        StoredEntries.Of([entry], raw: false).Single().Json!.ShouldContain($"{leader.Purses[rows].Id}");
+    }
+
+    [Fact]
+    public void The_stored_form_is_a_zero_a_length_and_a_block() => Read("000200203001").IsSkipped.ShouldBeTrue();
+
+    [Theory, InlineData("00"), InlineData("000200"), InlineData("000300203001")]
+    public void A_malformed_one_is_refused(string hex) => Should.Throw<SerializationException>(() => Read(hex));
+
+    static Transaction Read(string hex) =>
+        new TransactionReader(tables: null).Read(new Payload(Payload.TransactionId, "", Convert.FromHexString(hex)));
+}
