@@ -13,7 +13,7 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
     const int LoggedTransactions = 3000;
     const int TransactionsBeforeRestart = 100_000;
 
-    static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(8);
+    static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
 
     readonly FileInfo? _other = options.GetValue(WorkloadsOptions.Other);
     readonly int[] _inFlight = options.GetRequiredValue(WorkloadsOptions.InFlight);
@@ -54,6 +54,8 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
         WorkloadStore[] stores = peer is null ? [ours] : [ours, peer];
         var most = _inFlight.Max();
         await Prepare(stores, store => store.Run(most, () => Task.Delay(WarmUp)));
+        // After its long pause, the first store catches up on background work.
+        await Alternate(stores, 1, store => store.Run(most, () => Task.Delay(WarmUp)));
         foreach (var callers in _inFlight)
         {
             var rounds =
