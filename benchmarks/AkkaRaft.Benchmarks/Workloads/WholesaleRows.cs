@@ -22,4 +22,5 @@ internal sealed record OrderLine(int ItemId, int SupplyWarehouseId, DateTimeOffs
 
 internal sealed record Item(int ImageId, string Name, decimal Price, string Data);
 
-internal sealed record Stock(int Quantity, string[] DistrictInfo, int Ytd, int OrderCount, int RemoteCount, string Data);
+internal sealed record Stock(int Quantity, string[] DistrictInfo, int Ytd, int OrderCount, int RemoteCount,
+    string Data);
