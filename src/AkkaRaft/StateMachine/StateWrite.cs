@@ -42,7 +42,9 @@ internal readonly record struct StateWrite(WriteKind Kind, Row Row)
             return default;
         }
 
-        var old = Kind == WriteKind.Put ? table.Rows.Put(Row, lasts: undo is null) : table.Rows.Remove(Key);
+        var old = Kind == WriteKind.Put
+            ? table.Rows.Put(Row, packs: undo is null && table.MayPack)
+            : table.Rows.Remove(Key);
         undo?.Add(table, Row, old);
         return old;
     }

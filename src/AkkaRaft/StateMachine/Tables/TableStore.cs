@@ -308,7 +308,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             table.Replace(new TableRows(), saved.Forms);
             await foreach (var row in saved.Rows)
             {
-                table.Rows.Put(row, lasts: true);
+                table.Rows.Put(row, table.MayPack);
                 if (layouts.IsNew(row)) RequireReadable(table, row);
             }
         }

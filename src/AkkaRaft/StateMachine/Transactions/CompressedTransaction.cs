@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using AkkaRaft.Serialization;
+using K4os.Compression.LZ4;
 
 namespace AkkaRaft.StateMachine;
 
@@ -24,10 +25,10 @@ internal static class CompressedTransaction
     public static byte[]? Of(ReadOnlySpan<byte> plain)
     {
         if (plain.Length is < MinBytes or > MaxBytes) return null;
-        var buffer = ArrayPool<byte>.Shared.Rent(HeadBytes + Lz4Block.MaxLength(plain.Length));
+        var buffer = ArrayPool<byte>.Shared.Rent(HeadBytes + LZ4Codec.MaximumOutputSize(plain.Length));
         buffer[0] = Mark;
         BinaryPrimitives.WriteUInt16LittleEndian(buffer.AsSpan(1), (ushort)plain.Length);
-        var length = HeadBytes + Lz4Block.Compress(plain, buffer.AsSpan(HeadBytes));
+        var length = HeadBytes + LZ4Codec.Encode(plain, buffer.AsSpan(HeadBytes));
         var compressed = length <= plain.Length * 7 / 8 && length * MaxRatio >= plain.Length ? buffer[..length] : null;
         ArrayPool<byte>.Shared.Return(buffer);
         return compressed;
@@ -41,7 +42,7 @@ internal static class CompressedTransaction
         if (payload.Bytes.Span is not [Mark, var low, var high, .. var block]) return payload.Bytes;
         var length = low | (high << 8);
         var plain = buffer?.GetMemory(length)[..length] ?? new byte[length];
-        return Lz4Block.TryExpand(block, plain.Span) ? plain
+        return LZ4Codec.Decode(block, plain.Span) == length ? plain
             : throw WireChecks.Bad("its compressed transaction is malformed");
     }
 }

@@ -35,6 +35,12 @@ internal sealed class StoredTable(string name, string keyShape)
 
     public bool IsTracked => KeyOf is not null;
 
+    /// <summary>
+    /// Whether its rows may be packed. Read-only bytes compare by reference, and a packed row is copied at each read,
+    /// so a handler could tell a replica that has packed the row from one that has not.
+    /// </summary>
+    public bool MayPack => ValueType != typeof(ReadOnlyMemory<byte>);
+
     /// <summary>Null unless this build declares an index or an expiry for it.</summary>
     public TableIndexes? Indexes { get; set; }
 

@@ -67,13 +67,13 @@ internal sealed class TableRows
     public Row Find(ReadOnlySpan<byte> key) => Visible(_recent.Find(key), key);
 
     /// <param name="row">The new row.</param>
-    /// <param name="lasts">Whether it is unlikely to be rolled back, and so is worth packing.</param>
+    /// <param name="packs">Whether it may be packed, which does not pay if it is likely to be rolled back.</param>
     /// <returns>The row that it replaces, or the default.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public Row Put(Row row, bool lasts = false)
+    public Row Put(Row row, bool packs = false)
     {
         // A write buffer is dropped too soon to be worth packing.
-        var old = Overlay(LastPut = row, packs: lasts && Id == 0);
+        var old = Overlay(LastPut = row, packs && Id == 0);
         if (!old.Exists) _empty?.Fill(row.Key);
         Account(row, 1);
         Account(old, -1);
