@@ -42,6 +42,22 @@ public sealed class ClosedClientTests(ITestOutputHelper output) : ClientTestKit(
     }
 
     [Fact]
+    public void A_query_whose_download_is_cut_short_ends_like_any_query_in_flight()
+    {
+        var client = NewClientOf(leader: 1, term: 1);
+        var query = client.Query<long>(new Get());
+        var id = Node(1).ExpectMsg<QueryBatch>().Requests[0].RequestId;
+        var large = PayloadReference.To(new Payload(1, "", new byte[100_000]));
+        Tell(new ClientReplyBatch(Id(1), new LeaderHint(new Term(1), Id(1), AddressOf(1)),
+            [new ClientReply(id, ClientOutcome.Ok, new LogIndex(1), large, null)]), from: 1);
+        Node(1).ExpectMsg<PieceRequest>();
+
+        WaitFor(client.DisposeAsync().AsTask());
+
+        FailureOf<OutcomeUnknownException>(query).IsQuery.ShouldBeTrue();
+    }
+
+    [Fact]
     public void A_client_ends_with_its_actor_system_where_none_can_be_made_any_more()
     {
         var client = NewClient();

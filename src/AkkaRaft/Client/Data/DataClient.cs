@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Client;
@@ -86,9 +87,18 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
             var patience = (channel.StepDeadline(deadline) - channel.Now) / 2;
             return await Fetch(answer, patience, cancellation).NoContext();
         }
-        catch (OutcomeUnknownException) when (channel.Now < deadline)
+        catch (OutcomeUnknownException lost) when (channel.Now < deadline)
         {
-            answer = await SubmitQuery(query, options, channel.Left(deadline), cancellation).NoContext();
+            try
+            {
+                answer = await SubmitQuery(query, options, channel.Left(deadline), cancellation).NoContext();
+            }
+            catch (ClientClosedException)
+            {
+                // That error is for calls that begin too late. It says that nothing was sent, and is no RaftException.
+                ExceptionDispatchInfo.Throw(lost);
+            }
+
             return answer.Large is null ? answer : await Fetch(answer, patience: null, cancellation).NoContext();
         }
     }
