@@ -190,22 +190,15 @@ internal static class IndexesBar
 
     static async Task<double> CpuOfWrite(RaftCluster cluster, SteadyCommands load, TimeSpan time)
     {
-        var before = await CpuSeconds();
+        var before = await cluster.CpuSeconds();
         var done = (await load.During(() => Task.Delay(time))).Done;
-        return (await CpuSeconds() - before) * 1e6 / done;
-
-        async Task<double> CpuSeconds() =>
-            (await Task.WhenAll(cluster.Nodes.Select(node => node.Cost()))).Sum(cost => cost.CpuSeconds);
+        return (await cluster.CpuSeconds() - before) * 1e6 / done;
     }
 
     static async Task<RaftStatus> Status(RaftCluster cluster) =>
         await cluster.Client.GetStatus((await cluster.Client.FindLeader(Patience)).Node, Patience);
 
-    static double ResidentMegabytes(RaftCluster cluster) => cluster.ProcessIds.Max(id =>
-    {
-        using var process = Process.GetProcessById(id);
-        return process.WorkingSet64 / 1e6;
-    });
+    static double ResidentMegabytes(RaftCluster cluster) => cluster.ResidentBytes.Max() / 1e6;
 
     static async Task Until(Func<Task<bool>> holds)
     {

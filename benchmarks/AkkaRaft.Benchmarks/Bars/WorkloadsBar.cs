@@ -144,8 +144,10 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
                 [.. rounds.Select(round => (figure(round[0]), figure(round[1])))])
             : new(work, "none", $"{Spread.Of([.. rounds.Select(round => figure(round[0]))])}", null));
 
+    // A node takes its pauses for idle time, so its background check would fill far more than its usual 2 % of a run.
     RaftStore NewStore(IWorkload workload, FileInfo? build, string settings = "") =>
-        new(workload, NewFolder(), $"{settings}\n{options.GetValue(WorkloadsOptions.Settings)}", build);
+        new(workload, NewFolder(),
+            $"akka.raft.state-check = off\n{settings}\n{options.GetValue(WorkloadsOptions.Settings)}", build);
 
     string NewFolder() => Path.Combine(run.Folder, $"{Guid.NewGuid():n}");
 

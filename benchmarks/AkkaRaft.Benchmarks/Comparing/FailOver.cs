@@ -140,7 +140,6 @@ internal sealed class FailOver(IReadOnlyList<IContender> contenders, string fold
         var killed = LoadRunner.Microseconds(Stopwatch.GetTimestamp());
         contender.Cluster.Kill(leader);
         var report = await writes;
-        Workers.ThisProgram.OtherBuild.Value = (contender.Contender as RaftContender)?.Build;
         await contender.Cluster.Restart(leader);
         await contender.Client.Run(new LoadRequest(LoadKind.Write, 1, 0, Recovery, TimeSpan.Zero));
         return (killed, report);

@@ -1,7 +1,5 @@
-using System.Diagnostics;
 using AkkaRaft.Benchmarks.Comparing;
 using AkkaRaft.Benchmarks.Contenders.Raft;
-using AkkaRaft.Benchmarks.Workers;
 using static AkkaRaft.Benchmarks.Load.SteadyCommands;
 
 namespace AkkaRaft.Benchmarks.Workloads;
@@ -15,19 +13,14 @@ internal sealed class RaftStore(IWorkload workload, string folder, string settin
     public override string Title => build is null ? "this build" : "the other build";
 
     /// <summary>The mean of the nodes.</summary>
-    public double ResidentMebibytes => Cluster.ProcessIds.Average(id =>
-    {
-        using var process = Process.GetProcessById(id);
-        return process.WorkingSet64 / (1024.0 * 1024);
-    });
+    public double ResidentMebibytes => Cluster.ResidentBytes.Average() / (1024 * 1024);
 
     RaftCluster Cluster => _cluster ?? throw new InvalidOperationException("The store is not loaded.");
 
     public override async Task Load()
     {
-        ThisProgram.OtherBuild.Value = build?.FullName;
         _cluster = (RaftCluster)await new RaftContender(settings: $"bench.machine = {workload.Name}\n{settings}")
-            .Start(Directory.CreateDirectory(folder).FullName, 3);
+            { Build = build?.FullName }.Start(Directory.CreateDirectory(folder).FullName, 3);
         await Parallel.ForEachAsync(workload.Population(), new ParallelOptions { MaxDegreeOfParallelism = 8 },
             async (command, end) => await Cluster.Client.Propose(command, Patience, end));
         _firstLeader = (await Cluster.Client.FindLeader(Patience)).Node;
@@ -96,12 +89,10 @@ internal sealed class RaftStore(IWorkload workload, string folder, string settin
 
     protected override Task Transact() => workload.Transact(Cluster.Client);
 
-    protected override async Task<double> CpuSeconds() =>
-        (await Task.WhenAll(Cluster.Nodes.Select(node => node.Cost()))).Sum(cost => cost.CpuSeconds);
+    protected override Task<double> CpuSeconds() => Cluster.CpuSeconds();
 
     async Task KillAndRestart(params int[] nodes)
     {
-        ThisProgram.OtherBuild.Value = build?.FullName;
         foreach (var node in nodes) Cluster.Kill(node);
         await Task.WhenAll(nodes.Select(Cluster.Restart));
     }

@@ -3,33 +3,26 @@ using PutValue = AkkaRaft.Benchmarks.Contenders.Raft.PutValue;
 namespace AkkaRaft.Benchmarks.Workloads;
 
 /// <summary>The tables and the five transactions of TPC-C.</summary>
-internal sealed partial class Wholesale : TransactionalStateMachine
+internal sealed class Wholesale : TransactionalStateMachine
 {
     public const string Name = "wholesale";
 
-    readonly Table<int, Warehouse> _warehouses;
-    readonly Table<(int W, int D), District> _districts;
-    readonly Table<(int W, int D, int C), Customer> _customers;
     readonly TableIndex<(int W, int D, string Last, string First), Customer> _customersByName;
-    readonly Table<(int W, int D, int Id), History> _history;   // under the customer's district
-    readonly Table<(int W, int D, int O), Order> _orders;
     readonly TableIndex<(int W, int D, int C), Order> _ordersByCustomer;
-    readonly Table<(int W, int D, int O), bool> _newOrders;
-    readonly Table<(int W, int D, int O, int Number), OrderLine> _lines;
     readonly Table<int, Item> _items;
     readonly Table<(int W, int I), Stock> _stock;
 
     public Wholesale()
     {
-        _warehouses = Table<int, Warehouse>("warehouse");
-        _districts = Table<(int, int), District>("district");
-        _customers = Table<(int, int, int), Customer>("customer");
-        _customersByName = _customers.Index("name", c => (c.W, c.D, c.Last, c.First));
-        _history = Table<(int, int, int), History>("history");
-        _orders = Table<(int, int, int), Order>("order");
-        _ordersByCustomer = _orders.Index("customer", o => (o.W, o.D, o.CustomerId));
-        _newOrders = Table<(int, int, int), bool>("new-order");
-        _lines = Table<(int, int, int, int), OrderLine>("order-line");
+        Warehouses = Table<int, Warehouse>("warehouse");
+        Districts = Table<(int, int), District>("district");
+        Customers = Table<(int, int, int), Customer>("customer");
+        _customersByName = Customers.Index("name", c => (c.W, c.D, c.Last, c.First));
+        Payments = Table<(int, int, int), History>("history");
+        Orders = Table<(int, int, int), Order>("order");
+        _ordersByCustomer = Orders.Index("customer", o => (o.W, o.D, o.CustomerId));
+        NewOrders = Table<(int, int, int), bool>("new-order");
+        Lines = Table<(int, int, int, int), OrderLine>("order-line");
         _items = Table<int, Item>("item");
         _stock = Table<(int, int), Stock>("stock");
 
@@ -41,18 +34,32 @@ internal sealed partial class Wholesale : TransactionalStateMachine
 
         // The harness begins with this command.
         Command((PutValue _) => { });
-        Query((Audit q) => AuditOf(q.W, q.D));
+        Query((Audit q) => WholesaleAudit.Of(this, q.W, q.D));
 
-        Imports(_warehouses);
-        Imports(_districts);
-        Imports(_customers);
-        Imports(_history);
-        Imports(_orders);
-        Imports(_newOrders);
-        Imports(_lines);
+        Imports(Warehouses);
+        Imports(Districts);
+        Imports(Customers);
+        Imports(Payments);
+        Imports(Orders);
+        Imports(NewOrders);
+        Imports(Lines);
         Imports(_items);
         Imports(_stock);
     }
+
+    public Table<int, Warehouse> Warehouses { get; }
+
+    public Table<(int W, int D), District> Districts { get; }
+
+    public Table<(int W, int D, int C), Customer> Customers { get; }
+
+    public Table<(int W, int D, int Id), History> Payments { get; }   // under the customer's district
+
+    public Table<(int W, int D, int O), Order> Orders { get; }
+
+    public Table<(int W, int D, int O), bool> NewOrders { get; }
+
+    public Table<(int W, int D, int O, int Number), OrderLine> Lines { get; }
 
     void Imports<TKey, TValue>(Table<TKey, TValue> table) where TKey : notnull => Command((Import<TKey, TValue> c) =>
     {
@@ -61,12 +68,12 @@ internal sealed partial class Wholesale : TransactionalStateMachine
 
     Confirmation Place(NewOrder c)
     {
-        var (warehouse, district, customer) = (_warehouses[c.W], _districts[(c.W, c.D)], _customers[(c.W, c.D, c.C)]);
+        var (warehouse, district, customer) = (Warehouses[c.W], Districts[(c.W, c.D)], Customers[(c.W, c.D, c.C)]);
         var id = district.NextOrderId;
-        _districts[(c.W, c.D)] = district with { NextOrderId = id + 1 };
-        _orders[(c.W, c.D, id)] =
+        Districts[(c.W, c.D)] = district with { NextOrderId = id + 1 };
+        Orders[(c.W, c.D, id)] =
             new(c.W, c.D, id, c.C, Entry.Time, null, c.Lines.Length, c.Lines.All(line => line.SupplyW == c.W));
-        _newOrders[(c.W, c.D, id)] = true;
+        NewOrders[(c.W, c.D, id)] = true;
 
         var confirmed = new ConfirmedLine[c.Lines.Length];
         foreach (var (i, (itemId, supplier, quantity)) in c.Lines.Index())
@@ -80,7 +87,7 @@ internal sealed partial class Wholesale : TransactionalStateMachine
                 RemoteCount = s.RemoteCount + (supplier == c.W ? 0 : 1),
             });
             var amount = quantity * item.Price;
-            _lines[(c.W, c.D, id, i + 1)] = new(itemId, supplier, null, quantity, amount, stock.DistrictInfo[c.D - 1]);
+            Lines[(c.W, c.D, id, i + 1)] = new(itemId, supplier, null, quantity, amount, stock.DistrictInfo[c.D - 1]);
             confirmed[i] = new(item.Name, stock.Quantity,
                 IsBrand(item.Data) && IsBrand(stock.Data), item.Price, amount);
         }
@@ -92,10 +99,10 @@ internal sealed partial class Wholesale : TransactionalStateMachine
 
     Receipt Pay(Payment c)
     {
-        var warehouse = _warehouses.Update(c.W, w => w with { Ytd = w.Ytd + c.Amount });
-        var district = _districts.Update((c.W, c.D), d => d with { Ytd = d.Ytd + c.Amount });
+        var warehouse = Warehouses.Update(c.W, w => w with { Ytd = w.Ytd + c.Amount });
+        var district = Districts.Update((c.W, c.D), d => d with { Ytd = d.Ytd + c.Amount });
         var key = KeyOf(c.Payer);
-        var customer = _customers.Update(key, old => old with
+        var customer = Customers.Update(key, old => old with
         {
             Balance = old.Balance - c.Amount,
             YtdPayment = old.YtdPayment + c.Amount,
@@ -104,7 +111,7 @@ internal sealed partial class Wholesale : TransactionalStateMachine
                 ? Left($"{key.C} {key.D} {key.W} {c.D} {c.W} {c.Amount} {old.Data}", 500)
                 : old.Data,
         });
-        _history[(key.W, key.D, _history.Count + 1)] =
+        Payments[(key.W, key.D, Payments.Count + 1)] =
             new(key.C, c.W, c.D, Entry.Time, c.Amount, $"{warehouse.Name}    {district.Name}");
         return new(warehouse.Address, district.Address, key.C,
             customer with { Data = customer.Credit == "BC" ? Left(customer.Data, 200) : "" }, Entry.Time);
@@ -112,17 +119,17 @@ internal sealed partial class Wholesale : TransactionalStateMachine
 
     int? Deliver(int w, int d, int carrier)
     {
-        if (_newOrders.Prefix((w, d)).Keys.FirstOrDefault() is not { O: > 0 } oldest) return null;
-        _newOrders.Remove(oldest);
-        var order = _orders.Update(oldest, o => o with { CarrierId = carrier });
+        if (NewOrders.Prefix((w, d)).Keys.FirstOrDefault() is not { O: > 0 } oldest) return null;
+        NewOrders.Remove(oldest);
+        var order = Orders.Update(oldest, o => o with { CarrierId = carrier });
         var total = 0m;
-        foreach (var (key, line) in _lines.Prefix(oldest))
+        foreach (var (key, line) in Lines.Prefix(oldest))
         {
-            _lines[key] = line with { DeliveryDate = Entry.Time };
+            Lines[key] = line with { DeliveryDate = Entry.Time };
             total += line.Amount;
         }
 
-        _customers.Update((w, d, order.CustomerId),
+        Customers.Update((w, d, order.CustomerId),
             old => old with { Balance = old.Balance + total, DeliveryCount = old.DeliveryCount + 1 });
         return oldest.O;
     }
@@ -130,17 +137,17 @@ internal sealed partial class Wholesale : TransactionalStateMachine
     LastOrder StatusOf(Who buyer)
     {
         var key = KeyOf(buyer);
-        var customer = _customers[key];
+        var customer = Customers[key];
         var order = _ordersByCustomer[key].Last().Value;
         return new(key.C, customer.First, customer.Middle, customer.Last, customer.Balance, order.Id, order.EntryDate,
-            order.CarrierId, [.. _lines.Prefix((key.W, key.D, order.Id)).Values.Select(line =>
+            order.CarrierId, [.. Lines.Prefix((key.W, key.D, order.Id)).Values.Select(line =>
                 new LineStatus(line.ItemId, line.SupplyWarehouseId, line.Quantity, line.Amount, line.DeliveryDate))]);
     }
 
     int CountLowStock(StockLevel q)
     {
-        var next = _districts[(q.W, q.D)].NextOrderId;
-        return _lines.Range((q.W, q.D, next - 20), (q.W, q.D, next)).Values.Select(line => line.ItemId)
+        var next = Districts[(q.W, q.D)].NextOrderId;
+        return Lines.Range((q.W, q.D, next - 20), (q.W, q.D, next)).Values.Select(line => line.ItemId)
             .Distinct().Count(item => _stock[(q.W, item)].Quantity < q.Threshold);
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -62,16 +63,27 @@ internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
 {
     readonly string _folder;
     readonly string[] _settings;
+    readonly string? _build;
 
-    RaftCluster(string folder, string[] settings, string endpoints, RaftStoreClient client)
+    RaftCluster(string folder, string[] settings, string endpoints, RaftStoreClient client, string? build)
         : base(settings.Length, endpoints, client)
     {
         _folder = folder;
         _settings = settings;
+        _build = build;
         Client = client.Raft;
     }
 
     public RaftClient Client { get; }
+
+    public IEnumerable<long> ResidentBytes => ProcessIds.Select(id =>
+    {
+        using var process = Process.GetProcessById(id);
+        return process.WorkingSet64;
+    });
+
+    public async Task<double> CpuSeconds() =>
+        (await Task.WhenAll(Nodes.Select(node => node.Cost()))).Sum(cost => cost.CpuSeconds);
 
     public string DataFolder(int node) => Path.Combine(_folder, $"node-{node + 1}");
 
@@ -84,7 +96,8 @@ internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
         var ofNodes = Enumerable.Range(port, nodes).Select(known => relay is null ? settings
             : $"{settings}\nakka.remote.dot-netty.tcp {{ public-port = {known}, port = {relay.Add(known)} }}");
         var client = (RaftStoreClient)await contender.Connect(endpoints);
-        return await StartAll(new RaftCluster(folder, [.. ofNodes], endpoints, client));
+        return await StartAll(
+            new RaftCluster(folder, [.. ofNodes], endpoints, client, (contender as RaftContender)?.Build));
     }
 
     /// <summary>Restarts a node with further settings.</summary>
@@ -97,9 +110,12 @@ internal sealed class RaftCluster : ProcessCluster<WorkerProcess>
     public override async Task<int> Leader() =>
         int.Parse((await Client.FindLeader(TimeSpan.FromSeconds(30))).Node.Value, CultureInfo.InvariantCulture) - 1;
 
-    protected override Task<WorkerProcess> StartNode(int node) =>
-        WorkerProcess.Start(Path.Combine(_folder, $"node-{node + 1}.log"),
+    protected override async Task<WorkerProcess> StartNode(int node)
+    {
+        ThisProgram.OtherBuild.Value = _build;
+        return await WorkerProcess.Start(Path.Combine(_folder, $"node-{node + 1}.log"),
             ["node", $"{node + 1}", Endpoints, DataFolder(node), _settings[node]]);
+    }
 }
 
 internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : IStoreClient

@@ -1,16 +1,16 @@
 namespace AkkaRaft.Benchmarks.Workloads;
 
-// TPC-C's twelve consistency conditions. The client checks 1, 8 and 9, which span districts.
-internal sealed partial class Wholesale
+/// <summary>TPC-C's twelve consistency conditions. The client checks 1, 8 and 9, which span districts.</summary>
+internal static class WholesaleAudit
 {
-    DistrictAudit AuditOf(int w, int d)
+    public static DistrictAudit Of(Wholesale tables, int w, int d)
     {
         SortedSet<int> broken = [];
-        var district = _districts[(w, d)];
-        var orders = _orders.Prefix((w, d)).ToDictionary(row => row.Key.O, row => row.Value);
-        var open = _newOrders.Prefix((w, d)).Keys.Select(key => key.O).ToHashSet();
+        var district = tables.Districts[(w, d)];
+        var orders = tables.Orders.Prefix((w, d)).ToDictionary(row => row.Key.O, row => row.Value);
+        var open = tables.NewOrders.Prefix((w, d)).Keys.Select(key => key.O).ToHashSet();
         var (lineCounts, delivered, paid) = (new int[district.NextOrderId + 1], new decimal[3001], new decimal[3001]);
-        foreach (var (key, line) in _lines.Prefix((w, d)))
+        foreach (var (key, line) in tables.Lines.Prefix((w, d)))
         {
             var order = orders[key.O];
             lineCounts[key.O]++;
@@ -18,10 +18,10 @@ internal sealed partial class Wholesale
             if (line.DeliveryDate is not null) delivered[order.CustomerId] += line.Amount;
         }
 
-        var history = _history.Prefix((w, d)).Values.ToList();
+        var history = tables.Payments.Prefix((w, d)).Values.ToList();
         foreach (var payment in history) paid[payment.CustomerId] += payment.Amount;
         var deliveries = 0;
-        foreach (var (key, customer) in _customers.Prefix((w, d)))
+        foreach (var (key, customer) in tables.Customers.Prefix((w, d)))
         {
             Require(10, customer.Balance == delivered[key.C] - paid[key.C]);
             Require(12, customer.Balance + customer.YtdPayment == delivered[key.C]);
@@ -35,8 +35,8 @@ internal sealed partial class Wholesale
         Require(5, orders.All(order => order.Value.CarrierId is null == open.Contains(order.Key)));
         Require(6, orders.All(order => order.Value.LineCount == lineCounts[order.Key]));
         Require(11, orders.Count - open.Count == 2100 + deliveries);
-        return new([.. broken.Select(condition => $"condition {condition} in district {w}/{d}")], _warehouses[w].Ytd,
-            district.Ytd, orders.Count, history.Count,
+        return new([.. broken.Select(condition => $"condition {condition} in district {w}/{d}")],
+            tables.Warehouses[w].Ytd, district.Ytd, orders.Count, history.Count,
             [.. history.GroupBy(payment => (payment.WarehouseId, payment.DistrictId))
                 .Select(at => (at.Key.WarehouseId, at.Key.DistrictId, at.Sum(payment => payment.Amount)))]);
 
