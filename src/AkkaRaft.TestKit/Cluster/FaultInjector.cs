@@ -188,6 +188,10 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
         world.Note($"n{node}", "state machine hangs");
         world.Counters.StateMachineHangs++;
         stall.Hung = ActorNames.Stable(machine);
+        // A query is the only handler that every replica of a transactional group runs.
+        if (world.NodeAt(node) is { View.State: not null, Machine: { Replicated.IsTransactional: true } hung }
+            && hung.Replica.Entries.Activity is { Work: StateMachine.MachineWork.None } idle)
+            idle.Begin(StateMachine.MachineWork.Query, 0, nameof(HangStateMachine));
     }
 
     public void TransferLeadership(int? to, int client)

@@ -315,6 +315,12 @@ internal sealed class SimulatedNode : INodeObserver
     {
     }
 
+    public void Rebalances(NodeId target)
+    {
+        foreach (var invariant in History.Invariants)
+            invariant.OnRebalances(View, target, Group!.Settings, History.View);
+    }
+
     public void Left() => View.State = null;
 
     public void Applied(LogEntry entry, object? result)

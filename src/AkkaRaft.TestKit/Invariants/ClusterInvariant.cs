@@ -88,6 +88,11 @@ internal abstract class ClusterInvariant
     {
     }
 
+    /// <summary>A healthy leader is about to hand over, because another voter should lead.</summary>
+    public virtual void OnRebalances(NodeView node, NodeId target, RaftSettings settings, ClusterView cluster)
+    {
+    }
+
     /// <summary>After a crash, which loses the node's memory.</summary>
     public virtual void OnCrashed(NodeView node, ClusterView cluster)
     {

@@ -42,5 +42,6 @@ internal static class ClusterInvariants
             new KeysApplyOnce(committed),
             new PromisesAreKept(),
             new NoWorkAfterDeadline(),
+            new LeadershipSettles(),
         ];
 }

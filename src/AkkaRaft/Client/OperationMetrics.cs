@@ -12,6 +12,8 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
     // The start times of operations without a timeout. For others, the deadline implies it.
     readonly Dictionary<Operation, TimeSpan> _endless = [];
 
+    static bool IsEnabled => RaftMeter.Events.Operations.Enabled;
+
     /// <summary>Starts the span. Call it on the caller's thread, which has the parent span.</summary>
     public static Activity? Trace(RaftClientSettings settings, bool isCommand, object body)
     {
@@ -26,7 +28,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
 
     public void Began(Operation operation)
     {
-        if (operation.Deadline == TimeSpan.MaxValue && RaftMeter.Operations.Enabled) _endless[operation] = clock.Now;
+        if (operation.Deadline == TimeSpan.MaxValue && IsEnabled) _endless[operation] = clock.Now;
     }
 
     /// <summary>Records an operation's duration and outcome. The error is null for an answer.</summary>
@@ -35,7 +37,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
         EndTrace((operation as CommandOrQuery)?.Span, error);
         TimeSpan? began = operation.Deadline != TimeSpan.MaxValue ? operation.Deadline - operation.Timeout
             : _endless.Remove(operation, out var since) ? since : null;
-        if (RaftMeter.Operations.Enabled && began is { } then && operation is CommandOrQuery call)
+        if (IsEnabled && began is { } then && operation is CommandOrQuery call)
             Record(settings, call.IsCommand, error, clock.Now - then);
     }
 
@@ -43,7 +45,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
     public static void Refused(RaftClientSettings settings, bool isCommand, Activity? span, Exception error)
     {
         EndTrace(span, error);
-        if (RaftMeter.Operations.Enabled) Record(settings, isCommand, error, TimeSpan.Zero);
+        if (IsEnabled) Record(settings, isCommand, error, TimeSpan.Zero);
     }
 
     static void EndTrace(Activity? span, Exception? error)
@@ -54,17 +56,14 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
         RaftSpans.End(span);
     }
 
-    static void Record(RaftClientSettings settings, bool isCommand, Exception? error, TimeSpan took)
-    {
-        if (settings.ClusterId == RaftMeter.Unreported) return;
-        RaftMeter.Operations.Record(took.TotalSeconds,
+    static void Record(RaftClientSettings settings, bool isCommand, Exception? error, TimeSpan took) =>
+        RaftMeter.For(settings.ClusterId)?.Operations.Record(took.TotalSeconds,
         [
             new("akkaraft.cluster", settings.ClusterId.Value),
             new("akkaraft.group", settings.GroupId.Value),
             new("akkaraft.operation", isCommand ? "command" : "query"),
             new("akkaraft.outcome", OutcomeOf(error)),
         ]);
-    }
 
     static string OutcomeOf(Exception? error) => error switch
     {

@@ -32,7 +32,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
     /// <summary>The node's activity log, which counts commands with or without a listener.</summary>
     public NodeActivity Activity { get; init; } = new();
 
-    public bool IsReported { get; } = settings.ClusterId != RaftMeter.Unreported;
+    public EventInstruments? Events { get; } = RaftMeter.For(settings.ClusterId);
 
     public Func<long> CorruptionsFound { get; init; } = () => 0;
 
@@ -124,18 +124,18 @@ internal sealed class NodeMetrics(RaftSettings settings)
             _uncommitted.Dequeue();
             var took = state.Now.Monotonic - append.Since;
             if (append.Commands > 0) Activity.Committed(append.Commands, took);
-            if (RaftMeter.Commits.Enabled && IsReported) RaftMeter.Commits.Record(took.TotalSeconds, _node);
+            Events?.Commits.Record(took.TotalSeconds, _node);
         }
     }
 
     public void Stored(TimeSpan took)
     {
-        if (RaftMeter.JournalWrites.Enabled && IsReported) RaftMeter.JournalWrites.Record(took.TotalSeconds, _node);
+        Events?.JournalWrites.Record(took.TotalSeconds, _node);
     }
 
     public void Applied(long entries)
     {
-        if (RaftMeter.Applied.Enabled && IsReported) RaftMeter.Applied.Add(entries, _node);
+        Events?.Applied.Add(entries, _node);
     }
 
     public void Failed(int commands) => Interlocked.Add(ref _failed, commands);
@@ -145,14 +145,14 @@ internal sealed class NodeMetrics(RaftSettings settings)
     {
         if (term <= _led) return;
         _led = term;
-        if (RaftMeter.LeaderChanges.Enabled && IsReported) RaftMeter.LeaderChanges.Add(1, _node);
+        Events?.LeaderChanges.Add(1, _node);
     }
 
     public void Refused(ClientOutcome outcome)
     {
         Activity.Ended(outcome, 1);
-        if (RaftMeter.Refused.Enabled && IsReported)
-            RaftMeter.Refused.Add(1, [.. _node, new("akkaraft.outcome", NameOf(outcome))]);
+        if (Events is { Refused.Enabled: true })
+            Events.Refused.Add(1, [.. _node, new("akkaraft.outcome", NameOf(outcome))]);
     }
 
     public static string NameOf(Enum value) => JsonNamingPolicy.SnakeCaseLower.ConvertName(value.ToString());

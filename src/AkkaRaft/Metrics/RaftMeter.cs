@@ -17,30 +17,7 @@ internal static class RaftMeter
     // Weak: a simulated crash drops a node without removing it.
     static readonly ConditionalWeakTable<NodeMetrics, object?> Nodes = new();
 
-    // From a fast disk to a timeout. The default buckets are made for milliseconds.
-    static readonly InstrumentAdvice<double> Seconds = new()
-    {
-        HistogramBucketBoundaries =
-            [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
-    };
-
-    public static readonly Histogram<double> Operations = Meter.CreateHistogram("akkaraft.client.operation.duration",
-        "s", "Time from a client's command or query to its end.", tags: null, Seconds);
-
-    public static readonly Histogram<double> Commits = Meter.CreateHistogram("akkaraft.commit.duration",
-        "s", "Time from a leader's append to its commit.", tags: null, Seconds);
-
-    public static readonly Histogram<double> JournalWrites = Meter.CreateHistogram("akkaraft.journal.write.duration",
-        "s", "Time until a node's own journal has stored log entries.", tags: null, Seconds);
-
-    public static readonly Counter<long> Applied = Meter.CreateCounter<long>("akkaraft.entries.applied",
-        "{entry}", "Log entries that a node's state machine has applied.");
-
-    public static readonly Counter<long> LeaderChanges = Meter.CreateCounter<long>("akkaraft.leader.changes",
-        "{change}", "New leaders that a node has learned of.");
-
-    public static readonly Counter<long> Refused = Meter.CreateCounter<long>("akkaraft.proposals.refused",
-        "{proposal}", "Commands that a leader has refused.");
+    public static readonly EventInstruments Events = new(Meter);
 
     public static readonly ObservableCounter<long> Denials = Meter.CreateObservableCounter("akkaraft.access.denials",
         () => Authorization.DenialCounts.All, "{denial}",
@@ -119,8 +96,14 @@ internal static class RaftMeter
     public static bool NeedsSamples =>
         ApplyLag.Enabled || PeerLag.Enabled || SnapshotSize.Enabled || IsRepairing.Enabled;
 
+    /// <returns>Null if the cluster reports nothing.</returns>
+    public static EventInstruments? For(ClusterId cluster) => cluster == Unreported ? null : Events;
+
     /// <summary>Shows the node's gauges, until <see cref="Remove"/>.</summary>
-    public static void Add(NodeMetrics node) => Nodes.Add(node, null);
+    public static void Add(NodeMetrics node)
+    {
+        if (node.Events is not null) Nodes.Add(node, null);
+    }
 
     public static void Remove(NodeMetrics node) => Nodes.Remove(node);
 

@@ -62,8 +62,8 @@ internal sealed class NodeFeatures
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
         var fragments = new FragmentFeed(context, node, proposals, writes);
         var unreadable = new UnreadableRows(context, node, types.Machine);
-        var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
-            unreadable, fatal, peers, migration, indexes);
+        var health = Health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
+            unreadable, fatal, peers, migration, indexes, agreement, retained.StallBackoff);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
         // Every hook runs in this order. FeatureOrder says where it matters, and why.
@@ -130,6 +130,8 @@ internal sealed class NodeFeatures
     public TransferRequests Transfers { get; }
 
     public SnapshotTraffic Snapshots { get; }
+
+    public MachineHealth Health { get; }
 
     public Resync Resync { get; }
 

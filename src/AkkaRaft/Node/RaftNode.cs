@@ -70,7 +70,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
     protected override void PreStart()
     {
         base.PreStart();
-        if (_context.Metrics.IsReported) RaftMeter.Add(_context.Metrics);
+        RaftMeter.Add(_context.Metrics);
         if (_options.Marker is { LastCrash: { } crash } marker)
             _log.Log(marker.IsRepeated ? LogLevel.ErrorLevel : LogLevel.WarningLevel, null, "node {0}: {1}",
                 _settings.NodeId, crash);
@@ -226,6 +226,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
         active.All.AfterMessage();
         if (active.Deterministic.Refusal is { } rewritten) return BeginStopping(rewritten);
         if (active.Deterministic.WhyReplay() is { } doubt) return Replay(node, doubt);
+        if (active.Health.TryAbandonMachine() is { } hang) return Replay(node, hang);
         var role = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot
             : node.State.Role;
@@ -339,10 +340,13 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
         {
             Context.Parent.Tell(new NodeFailed(cause));
             _active?.Peers.SendStopReason(cause.Message, Self);
+            // The host waits for this actor's end, which a handler that never returns would prevent.
+            if (_children.Abandoned is not null) _options.Liveness?.GiveUp(cause.Message);
         }
 
         LeaveProtocol(cause is null ? "it was asked to stop" : "it cannot continue", RaftRole.Stopping);
         CancelTimer(ReopenTimer);
+        _children.AwaitAbandoned();
         return _children.AllGone ? Stop() : GoTo(RaftRole.Stopping).Using(NodeData.Idle);
     }
 

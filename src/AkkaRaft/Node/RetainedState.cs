@@ -20,6 +20,8 @@ internal sealed class RetainedState(NodeContext context)
 
     public FatalHandlers FatalHandlers { get; } = new(context.Id, context.Options.Marker, context.Options.Time);
 
+    public StallBackoff StallBackoff { get; } = new(context.Settings.StallTimeout);
+
     public DeterministicReplica.Retained Deterministic { get; } = new();
 
     /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>

@@ -15,6 +15,9 @@ internal interface INodeObserver
     /// <summary>The journals failed, or the node stops. Not called in a crash.</summary>
     void Left() { }
 
+    /// <summary>A healthy leader is about to hand over, because another voter should lead.</summary>
+    void Rebalances(NodeId target) { }
+
     /// <summary>An entry was applied. <paramref name="result"/> is null if it has none.</summary>
     void Applied(LogEntry entry, object? result) { }
 

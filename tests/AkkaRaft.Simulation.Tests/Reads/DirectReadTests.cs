@@ -101,6 +101,17 @@ public sealed class DirectReadTests
         group.End(begun).ShouldBe(("new", "1"));
     }
 
+    [Theory, InlineData(1), InlineData(2)]
+    public void A_burst_within_the_clients_limit_is_answered(int node)
+    {
+        using var group = new BoardCluster();
+
+        var burst = Enumerable.Range(0, RaftClientSettings.Default.MaxPendingRequests)
+            .Select(_ => group.Begin(node, new Look())).ToList();
+
+        burst.Select(answer => group.End(answer).Value).Distinct().ShouldBe(["old"]);
+    }
+
     [Fact]
     public void Long_queries_that_overflow_to_the_leader_take_no_other_with_them()
     {

@@ -45,12 +45,16 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
                     keepsSilentTo.Tell("proposed");
                     break;
                 case ProposeBatch batch:
-                    Sender.Tell(new ClientReplyBatch(new NodeId("1"), Hint,
-                        [.. batch.Requests.Select(r =>
-                            new ClientReply(r.RequestId, ClientOutcome.Ok, new LogIndex(4), r.Body, null))]));
+                    Echo(batch.Requests);
+                    break;
+                case QueryBatch batch:
+                    Echo(batch.Requests);
                     break;
             }
         }
+
+        void Echo(IEnumerable<ClientRequest> requests) => Sender.Tell(new ClientReplyBatch(new NodeId("1"), Hint,
+            [.. requests.Select(r => new ClientReply(r.RequestId, ClientOutcome.Ok, new LogIndex(4), r.Body, null))]));
     }
 
     static string AddressOf(ActorSystem system)
@@ -66,7 +70,7 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
             NodePath.GroupName(new GroupId("orders")));
     }
 
-    RaftClient NewClient(ActorSystem nodes)
+    RaftClient NewClient(ActorSystem nodes, OwnReplica? replica = null)
     {
         var settings = RaftClientSettings.Default
             .WithClusterId(new ClusterId("shop"))
@@ -75,7 +79,7 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
             .WithSessions(false)
             .WithRequestTimeout(TimeSpan.FromMinutes(1))
             .WithContactPoints(new RaftMember(new NodeId("1"), AddressOf(nodes)));
-        return new RaftClient(_codec, new RequestChannel(Sys, settings, isShared: false));
+        return new RaftClient(_codec, new RequestChannel(Sys, settings, isShared: false, replica: replica));
     }
 
     [Fact]
@@ -88,6 +92,18 @@ public sealed class RemoteClientTests(ITestOutputHelper output) : TestKit(Remoti
         var result = await client.ProposeDetailed<Add>(new Add(3)).WaitAsync(TimeSpan.FromSeconds(20));
 
         result.ShouldBe(new RaftResult<Add>(new Add(3), new LogIndex(4), new NodeId("1")));
+    }
+
+    [Fact]
+    public async Task Query_for_an_own_replica_that_has_ended_goes_to_the_leader()
+    {
+        StartNode(Sys);
+        var ended = Sys.ActorOf(Props.Empty);
+        await ended.GracefulStop(TimeSpan.FromSeconds(20));
+        var replica = new OwnReplica(new RaftMember(new NodeId("2"), AddressOf(Sys))) { Serving = ended };
+        await using var client = NewClient(Sys, replica);
+
+        (await client.QueryDetailed<Add>(new Add(3))).Answerer.ShouldBe(new NodeId("1"));
     }
 
     [Fact]

@@ -90,7 +90,9 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
     {
         // A thread that has just started takes work without being woken. So the test first brings both threads to a
         // known place: one into a work item, and the other to sleep.
-        var pool = new WorkerPool("patient", threads: 2, patience: TimeSpan.FromHours(1));
+        NewWorker("patient-dispatcher").Tell("go", TestActor);
+        ExpectMsg<Thread>(Patience);
+        var pool = RaftDispatcher.ThreadsOf(Sys.Dispatchers.Lookup("patient-dispatcher"))!;
         using var step = new SemaphoreSlim(0);
         void Report() => TestActor.Tell(Thread.CurrentThread);
         pool.Execute(new ActionRunnable(() =>
@@ -114,7 +116,6 @@ public sealed class RaftDispatcherTests(ITestOutputHelper output) : TestKit(Sett
         step.Release();
 
         ExpectMsg<Thread>(Patience).ShouldBe(running);
-        pool.Shutdown();
     }
 
     [Fact]

@@ -31,14 +31,16 @@ public sealed class ManyGroupsTests
     {
         await using var cluster = new LocalCluster(3, more: "akka.raft.rebalance-after = 100ms");
         var groups = StartAll(cluster, null)[0];
+        await Task.WhenAll(groups.Select(group => group.Propose<long>(new Increase(1), Patience)));
+        await cluster.Stop(3);
+        await Eventually.Holds("two nodes to lead all groups", MostLed, most => most >= Count / 2, Patience);
 
-        // On a busy machine, a transfer may lose against an election.
-        await Task.WhenAll(groups.Select(group =>
-            Record.ExceptionAsync(() => group.TransferLeadership(group.Settings.NodeId, Patience))));
+        StartGroups(cluster.NewSystem(3));
 
-        await Eventually.Holds("an even spread",
-            () => Task.WhenAll(groups.Select(one => one.Client.FindLeader(Patience))),
-            leaders => leaders.CountBy(leader => leader.Node).Max(node => node.Value) == 3, Patience);
+        await Eventually.Holds("an even spread", MostLed, most => most == 3, Patience);
+
+        async Task<int> MostLed() => (await Task.WhenAll(groups.Select(one => one.Client.FindLeader(Patience))))
+            .CountBy(leader => leader.Node).Max(node => node.Value);
     }
 
     /// <summary>A busy process bundles messages and skips ticks. Whether these do depends on timing.</summary>
@@ -74,9 +76,11 @@ public sealed class ManyGroupsTests
     static List<List<RaftGroup>> StartAll(LocalCluster cluster, ActorSystemSetup? setup)
     {
         var systems = Enumerable.Range(1, 3).Select(node => cluster.NewSystem(node, setup)).ToList();
-        return systems.ConvertAll(system => Enumerable.Range(1, Count).Select(number => Raft.Get(system)
-            .Start(Props.Create(() => new Tally()), RaftSettings.Create(system, $"group-{number}"))).ToList());
+        return systems.ConvertAll(StartGroups);
     }
+
+    static List<RaftGroup> StartGroups(ActorSystem system) => [.. Enumerable.Range(1, Count).Select(number =>
+        Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system, $"group-{number}")))];
 
     /// <summary>Observes which nodes of all systems are quiescent.</summary>
     sealed class QuiescentNodes : INodeObserver

@@ -11,7 +11,7 @@ public sealed class FailoverRehearsalTests
     [Fact]
     public async Task It_elects_a_second_leader_and_reports_no_metric()
     {
-        var meter = RaftMeter.Commits.Meter;
+        var meter = RaftMeter.Events.Commits.Meter;
         using var meters = new MeterListener
         {
             InstrumentPublished = (instrument, listener) =>

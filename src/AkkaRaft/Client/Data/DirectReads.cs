@@ -74,9 +74,10 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
         var (consistency, requests) = (_unsent[next].Options.Consistency, new List<ClientRequest>());
         var batch = ClientBatch.Queries(settings, requests, new(consistency) { AnyNode = true, IsDirect = true });
         var attempt = new Attempt(replica!.Id, Address, Term.Zero, batch, now);
-        for (; next < _unsent.Count && _unsent[next].Options.Consistency == consistency; next++)
+        for (var bytes = 0; next < _unsent.Count && _unsent[next].Options.Consistency == consistency; next++)
         {
             var query = _unsent[next];
+            if (ClientBatch.IsFull(requests.Count, bytes += query.Size, settings)) break;
             (query.RequestId, query.Attempt) = (table.NextRequestId(), attempt);
             _inFlight.Add(query.RequestId, query);
             requests.Add(new(query.RequestId, query.Body.For(format)) { AnswerWithin = query.AnswerWithin(now) });

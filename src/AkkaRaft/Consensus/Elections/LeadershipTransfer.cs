@@ -77,6 +77,11 @@ internal static class LeadershipTransfer
     public static bool HasSuccessor(NodeState node) => node.Leadership is { Transfer: null } leader
         && MostUpToDate(node, leader) is { } target && leader.Peers[target].HasAnswered;
 
+    public static bool CanLead(NodeState node, Progress peer) =>
+        node.Configuration.VotesAfter(peer.Node) && peer.State != ProgressState.Snapshot
+        && peer.Machine == RaftMachineCondition.Healthy
+        && node.Now.Monotonic - peer.LastContact <= node.Options.ElectionTimeoutMin;
+
     public static void Advance(NodeState node, Effects effects)
     {
         if (node.Leadership is not { Transfer: { } transfer } leader) return;
@@ -142,13 +147,9 @@ internal static class LeadershipTransfer
     /// The best transfer target: voters with all committed entries first, then by priority, log and last contact.
     /// Voters that have not answered a new leader yet come last.
     /// </summary>
-    static NodeId? MostUpToDate(NodeState node, LeaderState leader)
-    {
-        var now = node.Now.Monotonic;
-        return leader.Peers.Values
-            .Where(peer => node.Configuration.VotesAfter(peer.Node) && peer.State != ProgressState.Snapshot
-                && peer.Machine == RaftMachineCondition.Healthy
-                && now - peer.LastContact <= node.Options.ElectionTimeoutMin)
+    static NodeId? MostUpToDate(NodeState node, LeaderState leader) =>
+        leader.Peers.Values
+            .Where(peer => CanLead(node, peer))
             .OrderByDescending(peer => peer.HasAnswered)
             .ThenByDescending(peer => peer.Match >= node.CommitIndex)
             .ThenByDescending(peer => peer.Priority)
@@ -156,7 +157,6 @@ internal static class LeadershipTransfer
             .ThenByDescending(peer => peer.LastContact)
             .Select(peer => (NodeId?)peer.Node)
             .FirstOrDefault();
-    }
 
     static bool GetsSnapshot(LeaderState leader, NodeId node) =>
         leader.Peers.GetValueOrDefault(node) is { State: ProgressState.Snapshot };

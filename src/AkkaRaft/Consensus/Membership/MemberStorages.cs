@@ -40,6 +40,12 @@ internal static class MemberStorages
         if (reply.FromStorage is { } storage) leader.MetStorages[reply.From] = storage;
     }
 
+    /// <summary>The member that has sent a message, which names the last round that its sender has seen.</summary>
+    /// <returns>Null if the sender is no member, or may be a former node with that member's id (B93).</returns>
+    public static Progress? SenderOf(LeaderState leader, RaftMessage message, long round) =>
+        leader.Peers.TryGetValue(message.From, out var peer) && round >= peer.FirstRound
+        && !IsOfAnother(leader, message) ? peer : null;
+
     /// <summary>Whether this leader knows the sender's node id with another storage id (B71).</summary>
     public static bool IsOfAnother(LeaderState leader, RaftMessage reply) =>
         reply.FromStorage is { } storage && leader.MetStorages.TryGetValue(reply.From, out var met) && met != storage;

@@ -117,8 +117,7 @@ internal static class ReadIndex
     static bool IsConfirmedBy(ReadIndexRequest request, NodeState node, LeaderState leader) =>
         request.Round > 0
         && leader.FirstIndex <= node.CommitIndex
-        && leader.Peers.TryGetValue(request.From, out var peer) && request.Round >= peer.FirstRound
-        && !MemberStorages.IsOfAnother(leader, request)
+        && MemberStorages.SenderOf(leader, request, request.Round) is not null
         && node.Quorum.Holds(voter => voter == node.Self || voter == request.From);
 
     static void Answer(NodeState node, NodeId asker, long request, LogIndex index, Effects effects) =>

@@ -97,8 +97,7 @@ internal static class LeaderReplication
         // Answers to a former leadership say nothing about this one (B36).
         if (node.Role != RaftRole.Leader || reply.Term != node.Term || reply.Outcome == AppendOutcome.StaleTerm) return;
         var leader = node.Leadership!;
-        if (!leader.Peers.TryGetValue(reply.From, out var peer) || reply.Round < peer.FirstRound
-            || MemberStorages.IsOfAnother(leader, reply)) return;
+        if (MemberStorages.SenderOf(leader, reply, reply.Round) is not { } peer) return;
 
         if (reply.Round > leader.Round)
             Invariant.Broken($"node {reply.From} answers round {reply.Round}, and the newest is {leader.Round}");

@@ -47,6 +47,11 @@ internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
         foreach (var each in all) each.HandlerRuns(entry);
     }
 
+    public void Rebalances(NodeId target)
+    {
+        foreach (var each in all) each.Rebalances(target);
+    }
+
     public void QueryRuns()
     {
         foreach (var each in all) each.QueryRuns();

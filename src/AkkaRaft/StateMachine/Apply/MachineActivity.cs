@@ -30,6 +30,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     volatile int _steps;
     volatile int _taken;
     volatile bool _isRenameTrialWithheld = marker?.Deaths.Any(death => death.Run == HandlerRunId.RenameTrial) == true;
+    volatile HandlerMarker? _marker = marker;
     object? _type;
     string? _timer;
 
@@ -80,7 +81,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     {
         if (Transaction == (commandType, applied.Value)) return;
         Transaction = (commandType, applied.Value);
-        marker?.Prepare(commandType, applied.Value);
+        _marker?.Prepare(commandType, applied.Value);
     }
 
     /// <summary>Begins some work. The type is a <see cref="Type"/>, or a name if nothing is decoded yet.</summary>
@@ -88,7 +89,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     {
         if (IsAborted) return;
         (Work, Number, _type, _timer) = (work, number, type, timer);
-        marker?.Write(work, number, type, timer);
+        _marker?.Write(work, number, type, timer);
         _steps++;
     }
 
@@ -96,7 +97,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     public void BeginSteps(long run, LogIndex applied)
     {
         // Steps have no command, so their build takes the place of its type.
-        Prepare(marker?.Build ?? 0, applied);
+        Prepare(_marker?.Build ?? 0, applied);
         Begin(MachineWork.Transaction, run);
     }
 
@@ -106,7 +107,15 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     public void Abort()
     {
         IsAborted = true;
-        marker?.IsKept = true;
+        _marker?.IsKept = true;
+    }
+
+    /// <summary>Leaves the marker to the next machine, which starts while this one is still in a handler.</summary>
+    /// <returns>The type that the handler is for.</returns>
+    public object? Abandon()
+    {
+        _marker = null;
+        return _type;
     }
 
     public override string ToString() => Describe(Work, Number, _type?.ToString(), _timer);

@@ -83,7 +83,10 @@ internal static class SnapshotLayout
     }
 
     /// <summary>Reads a length-prefixed message.</summary>
-    public static async ValueTask<byte[]> ReadMessage(SnapshotReader reader, string what, int maxBytes = int.MaxValue)
+    public static ValueTask<byte[]> ReadMessage(SnapshotReader reader, string what, int maxBytes = int.MaxValue) =>
+        reader.TryReadMessage(maxBytes) is { } whole ? new(whole) : ReadAcrossPieces(reader, what, maxBytes);
+
+    static async ValueTask<byte[]> ReadAcrossPieces(SnapshotReader reader, string what, int maxBytes)
     {
         var length = BinaryPrimitives.ReadInt32LittleEndian(await reader.Read(SnapshotFrames.LengthBytes, what));
         if (length < 0 || length > maxBytes) throw WireChecks.Bad($"{what} claims {length} bytes");

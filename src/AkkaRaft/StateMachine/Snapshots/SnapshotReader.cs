@@ -75,11 +75,11 @@ internal sealed class SnapshotReader(
 
     /// <summary>Reads a framed message that is entirely in the current piece; else it reads nothing.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public byte[]? TryReadMessage()
+    public byte[]? TryReadMessage(int maxBytes)
     {
         var piece = _piece.Span;
         if (!BinaryPrimitives.TryReadUInt32LittleEndian(piece, out var length)
-            || length > piece.Length - SnapshotFrames.LengthBytes) return null;
+            || length > Math.Min(maxBytes, piece.Length - SnapshotFrames.LengthBytes)) return null;
         _piece = _piece[(SnapshotFrames.LengthBytes + (int)length)..];
         return piece.Slice(SnapshotFrames.LengthBytes, (int)length).ToArray();
     }

@@ -65,7 +65,7 @@ internal static class TableSnapshots
         var what = $"a row of table \"{table.Name}\"";
         for (var i = 0L; i < table.Rows; i++)
         {
-            var row = new Row(reader.TryReadMessage() ?? await SnapshotLayout.ReadMessage(reader, what));
+            var row = new Row(await SnapshotLayout.ReadMessage(reader, what));
             yield return row.IsWellFormed && row.Form <= table.Forms.Count
                 ? row
                 : throw WireChecks.Bad($"{what} is malformed");

@@ -49,21 +49,14 @@ internal sealed class BatchEvaluator
     {
         Invariant.Holds(_state.IsTransactional && _tables.Undo.Count == 0
             && _state.Applied.Next + batch.Unapplied.Count == batch.Basis.First.Index);
-        try
-        {
-            _start.Observer?.EvaluationBegins();
-            var output = Run(batch, bytes: batch.Unapplied.Sum(Stage) / ReplacedPerByte);
-            output.Warnings = _commands.Warnings.Take();
-            _tables.Undo.RollBackTo(0);
-            _overlay.Clear();
-            _commands.Reset();
-            _start.Observer?.EvaluationEnded();
-            return output;
-        }
-        catch (Exception cause) when (cause is not TablesUnreadableException && _tables.Disk?.Fault is { } fault)
-        {
-            throw new TablesUnreadableException(fault);
-        }
+        _start.Observer?.EvaluationBegins();
+        var output = Run(batch, bytes: batch.Unapplied.Sum(Stage) / ReplacedPerByte);
+        output.Warnings = _commands.Warnings.Take();
+        _tables.Undo.RollBackTo(0);
+        _overlay.Clear();
+        _commands.Reset();
+        _start.Observer?.EvaluationEnded();
+        return output;
     }
 
     /// <summary>Stages an entry of an earlier batch. The node sends none of a batch that was a barrier.</summary>

@@ -21,7 +21,7 @@ public sealed class SnapshotPiecesTests : CodecTest
             var reader = SnapshotReader.Of(stored, pieces);
             for (var at = SnapshotFrames.LengthBytes; at <= bytes.Length;)
             {
-                var message = reader.TryReadMessage() ?? await SnapshotLayout.ReadMessage(reader, "a message");
+                var message = await SnapshotLayout.ReadMessage(reader, "a message");
                 bytes.AsSpan(at).StartsWith(message).ShouldBeTrue();
                 at += message.Length + SnapshotFrames.LengthBytes;
             }

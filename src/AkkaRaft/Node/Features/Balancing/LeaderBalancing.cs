@@ -25,10 +25,13 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
     (int Factor, TimeSpan At) _backoff = (1, TimeSpan.Zero);
     (TimeSpan At, LogIndex Commit) _checked;
     (Configuration? Of, string Addresses) _voters;
+    NodeId? _reported;
 
     TimeSpan Now => node.State.Now.Monotonic;
 
     TimeSpan Wait => context.Settings.RebalanceAfter;
+
+    bool HasNewVoters => !ReferenceEquals(_voters.Of, node.State.Configuration);
 
     bool IsHeld => _handedOver is var (term, at, from) && term == node.State.Term && Now - at < HoldAfterTransfer * Wait
         && (from is not { } old || peers.StartOf(old.Node) == old);
@@ -46,7 +49,7 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
         if (node.State.Leadership is not { } leader)
         {
             // During an election, the last leader still counts.
-            if (node.State.Leader is { } known) Report(known);
+            if (node.State.Leader is { } known && (known != _reported || HasNewVoters)) Report(known);
             return;
         }
 
@@ -75,10 +78,8 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
     }
 
     // During a deployment, the leadership must stay with the build to which a request or an operator has moved it.
-    bool IsFit(Progress peer) => node.State.Configuration.VotesAfter(peer.Node)
-        && peer is { State: ProgressState.Replicate, Machine: RaftMachineCondition.Healthy }
-            and { IsFull: false, IsRepairing: false }
-        && Now - peer.LastContact <= context.Settings.ElectionTimeoutMin
+    bool IsFit(Progress peer) => LeadershipTransfer.CanLead(node.State, peer)
+        && peer is { State: ProgressState.Replicate, IsFull: false, IsRepairing: false }
         && agreement.RunsThisBuild(peer.Node);
 
     void MoveIfDue(LeaderState leader)
@@ -98,6 +99,7 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
             highest > own ? "has a higher election-priority" : "leads fewer groups");
         _backoff = (Math.Min(2 * _backoff.Factor, LongestWait), Now);
         _fit.Clear();
+        context.Options.Observer?.Rebalances(target.Node);
         transfers.BeginTransfer(TransferLeadership.ByItself, target.Node);
     }
 
@@ -107,7 +109,8 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
 
     void Report(NodeId? leader)
     {
-        if (!ReferenceEquals(_voters.Of, node.State.Configuration))
+        _reported = leader;
+        if (HasNewVoters)
             _voters = (node.State.Configuration,
                 string.Join(' ', node.State.Quorum.Voters.Select(AddressOf).Order(StringComparer.Ordinal)));
         context.Options.Census.Report(context.Settings.GroupId,

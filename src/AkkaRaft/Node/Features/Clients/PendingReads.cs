@@ -203,7 +203,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
     void OnReady(long id)
     {
-        if (!_pending.TryGetValue(id, out var query)) return;
+        if (!_pending.TryGetValue(id, out var query) || FailsWhileHanging(query)) return;
         var run = new RunQuery(id, query.Options!.Inspects
             ? Inspection.Of((Serialization.Proto.Inspection)query.Decoded.Value, node.State)
             : query.Decoded.Value, query) { MayShare = query.Options.IsDirect };
@@ -217,6 +217,17 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         }
 
         if (query.HasReservation) Schedule(run, now);
+    }
+
+    // A periodic job would block the new machine with its next run, and that machine cannot be replaced.
+    bool FailsWhileHanging(PendingRequest query)
+    {
+        if (context.Children.Abandoned is not (_, Type hung) || query.Decoded.Value.GetType() != hung) return false;
+        Remove(query);
+        replies.Fail(query, ClientOutcome.QueryFailed, $"The query {hung} was not run, because an earlier one has "
+            + $"blocked all nodes, and has still not returned on node {context.Id}. Nothing was changed. Fix its "
+            + "handler, and restart the nodes.");
+        return true;
     }
 
     void Schedule(RunQuery run, TimeSpan now)

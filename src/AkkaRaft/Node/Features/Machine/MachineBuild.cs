@@ -26,6 +26,7 @@ internal static class MachineBuild
         var (machine, isForPeers) = key;
         SortedDictionary<string, Guid> modules = new(StringComparer.Ordinal);
         Add(machine.Assembly);
+        Add(typeof(MachineBuild).Assembly);
         if (!isForPeers && Assembly.GetEntryAssembly() is { } host) Add(host);
         return XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{machine} {string.Join(' ', modules.Values)}"));
 

@@ -16,18 +16,14 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
     StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
-    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration, IndexUpkeep indexes)
-    : INodeFeature
+    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration, IndexUpkeep indexes,
+    Agreement agreement, StallBackoff backoff) : INodeFeature
 {
-    static readonly TimeSpan MaxTransferAfter = TimeSpan.FromMinutes(5);
-    static readonly TimeSpan BackoffResetAfter = TimeSpan.FromHours(1);
-
     int _steps;
     TimeSpan _checkedAt = context.Now.Monotonic;
     TimeSpan _stalledFor;
-    TimeSpan _transferAfter = 2 * context.Settings.StallTimeout;
     TimeSpan _nextTransferAt;
-    TimeSpan _lastStall;
+    TimeSpan? _successorsBlockedAt;
     bool _hasTransferred;
     bool _wasMigrating;
 
@@ -40,7 +36,17 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     // which may begin before the next tick resets it.
     TimeSpan StallTimeout => _wasMigrating ? context.Settings.MigrationTimeout : context.Settings.StallTimeout;
 
-    bool IsTransferDue => _stalledFor >= (_wasMigrating ? StallTimeout : _transferAfter);
+    bool IsTransferDue => _stalledFor >= (_wasMigrating ? StallTimeout : backoff.Limit);
+
+    bool AreSuccessorsBlocked => agreement.IsTransactional && node.State.Leadership is { Transfer: null } leader
+        && !LeadershipTransfer.HasSuccessor(node.State) && leader.Peers.Values.Any(
+            peer => peer.Machine == RaftMachineCondition.Stalled && node.State.Quorum.Contains(peer.Node));
+
+    string? AbandonedProblem => context.Children.Abandoned is var (_, query)
+        ? $"it serves with a new state machine, because the handler of query {query} has not returned. It fails such "
+        + "queries, and the old machine still holds a thread and its memory. Fix that code, and restart the process "
+        + "once the other nodes are healthy."
+        : null;
 
     public void OnTick()
     {
@@ -48,9 +54,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
         var (now, steps) = (context.Now.Monotonic, context.Machine.Activity.Steps);
         if (steps != _steps || !context.Machine.IsBusy)
         {
-            if (_stalledFor >= context.Settings.StallTimeout) _lastStall = now;
-            if (now - _lastStall > BackoffResetAfter) _transferAfter = 2 * context.Settings.StallTimeout;
-            if (_hasTransferred && 2 * _stalledFor <= MaxTransferAfter) _transferAfter = 2 * _stalledFor;
+            backoff.OnResumed(_stalledFor, _hasTransferred, now);
             (_stalledFor, _hasTransferred) = (TimeSpan.Zero, false);
         }
         else if (now - _checkedAt < (2 * HeartbeatCoalescer.QuiescentTick) + context.Settings.TickInterval)
@@ -61,6 +65,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
 
         (_checkedAt, _steps) = (now, steps);
         _wasMigrating = isMigrating && node.State.Role == RaftRole.Leader;
+        _successorsBlockedAt = _stalledFor > TimeSpan.Zero && AreSuccessorsBlocked ? _successorsBlockedAt ?? now : null;
         UpdateDeaths(now);
         context.Options.Liveness?.Update(context.Machine.Activity, _stalledFor,
             node.State.Role == RaftRole.Leader, ApplyBacklog.IsFull(node.State));
@@ -99,20 +104,49 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             && LeadershipTransfer.HasSuccessor(node.State)) TransferAway();
     }
 
+    /// <summary>Gives up a leader's machine that is blocked in a query, if its followers are blocked too.</summary>
+    /// <remarks>
+    /// Each node answers its own callers, so one faulty query can block all of them at once, and leave no successor.
+    /// Writes have stopped then, and a restart from storage is the quickest way to a healthy machine. Nothing is lost:
+    /// the state is a function of the log, and the old machine's output is ignored. But that machine keeps a thread and
+    /// its tables until the handler returns, so a node has at most one.
+    /// </remarks>
+    /// <returns>Why the node must restart from its storage; null if it keeps its machine.</returns>
+    public string? TryAbandonMachine()
+    {
+        if (!IsTransferDue || context.Machine.Activity is not { Work: MachineWork.Query } running
+            || running.Steps != _steps || context.Children.Abandoned is not null || !AreSuccessorsBlocked) return null;
+        // A blocked node may have been elected just now, while its predecessor is starting a new machine.
+        if (!(_checkedAt - _successorsBlockedAt >= context.Settings.StallTimeout)) return null;
+        FailBlockingQuery();
+        backoff.OnResumed(_stalledFor, hasCostElection: true, _checkedAt);
+        context.Machine.Abandon();
+        return $"{running} has blocked it for {Phrase.Time(_stalledFor)}, and no other node can take over";
+    }
+
     void TransferAway()
     {
         // A transfer that fails has blocked writes for an election timeout.
         _nextTransferAt = context.Now.Monotonic + (3 * context.Settings.ElectionTimeoutMax);
         _hasTransferred = IsTransferDue;
-        // Its client would send the query to the next leader, and block that one too.
-        if (_hasTransferred && context.Machine.Activity is { Work: MachineWork.Query } running)
+        if (_hasTransferred)
+        {
+            FailBlockingQuery();
+            // Before the transfer, so that the successor knows of it when it gets the command.
+            CountDeath();
+        }
+
+        transfers.BeginTransfer(TransferLeadership.ByItself, null);
+    }
+
+    // Its client would send the query to the next leader, and block that one too.
+    void FailBlockingQuery()
+    {
+        if (context.Machine.Activity is { Work: MachineWork.Query } running)
             reads.OnAnswered(new QueryAnswered(running.Number, node.State.Applied, null,
                 $"The query failed: {running} has blocked the leader, node {context.Id}, for "
                 + $"{Phrase.Time(_stalledFor)}. Nothing was changed. Make the query do less, or raise "
                 + $"{context.Settings.PathOf(SettingKeys.StallTimeout)}."));
-        // Before the transfer, so that the successor knows of it when it gets the command.
-        if (_hasTransferred) CountDeath();
-        transfers.BeginTransfer(TransferLeadership.ByItself, null);
     }
 
     void UpdateDeaths(TimeSpan now)
@@ -150,7 +184,8 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             // The replay has yet to show whether the cause is gone.
             _ when deterministic.IsReplaying => before.Trouble,
             _ => deterministic.Problem ?? snapshots.Problem ?? migration.Problem
-                ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? checks.Problem ?? indexes.Problem,
+                ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? checks.Problem ?? indexes.Problem
+                ?? AbandonedProblem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

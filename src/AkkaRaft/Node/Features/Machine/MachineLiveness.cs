@@ -27,6 +27,10 @@ internal sealed class MachineLiveness(RaftSettings settings)
     /// <summary>Completes, with the reason, when a host should no longer wait for the handler or a probe.</summary>
     public Task<string> WhenGivenUp => _givenUp.Task;
 
+    public void OnMachineReplaced() => _whyHung = null;
+
+    public void GiveUp(string why) => _givenUp.TrySetResult(_whyHung = why);
+
     public void Update(MachineActivity activity, TimeSpan stalledFor, bool isLeader, bool isBacklogFull)
     {
         // A long version step may have ended since its stall was measured, so one observation must not stop a host.
