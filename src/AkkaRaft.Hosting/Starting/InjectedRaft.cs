@@ -15,20 +15,20 @@ internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
     public async Task<TResult> Propose<TResult>(object command, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
-        var (group, left) = await Started(timeout, cancellationToken).NoContext();
+        var (group, left) = await Started(ref command, timeout, cancellationToken).NoContext();
         return await group.Client.Propose<TResult>(command, left, cancellationToken).NoContext();
     }
 
     public async Task Propose(object command, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var (group, left) = await Started(timeout, cancellationToken).NoContext();
+        var (group, left) = await Started(ref command, timeout, cancellationToken).NoContext();
         await group.Client.Propose(command, left, cancellationToken).NoContext();
     }
 
     public async Task<RaftResult<TResult>> ProposeDetailed<TResult>(object command, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
-        var (group, left) = await Started(timeout, cancellationToken).NoContext();
+        var (group, left) = await Started(ref command, timeout, cancellationToken).NoContext();
         return await group.Client.ProposeDetailed<TResult>(command, left, cancellationToken).NoContext();
     }
 
@@ -44,7 +44,7 @@ internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
     public async Task<RaftResult<TResult>> QueryDetailed<TResult>(object query, ReadOptions options, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
-        var (group, left) = await Started(timeout, cancellationToken).NoContext();
+        var (group, left) = await Started(ref query, timeout, cancellationToken).NoContext();
         return group.Node is { } node
             ? await node.QueryDetailed<TResult>(query, options, left, cancellationToken).NoContext()
             : await group.Client.QueryDetailed<TResult>(query, options, left, cancellationToken).NoContext();
@@ -58,6 +58,15 @@ internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
         var (group, _) = await Started(timeout, cancellationToken).NoContext();
         return group.Node ?? throw new GroupNotRunningException($"No node of group \"{group.Id}\" runs in this "
             + "process: WithRaftClient connects it to nodes elsewhere. Use GetClient.", group.Id, []);
+    }
+
+    // A call that has to wait returns before its request is serialized, and its caller may then change that request.
+    ValueTask<(HostedGroup Group, TimeSpan? Left)> Started(ref object request, TimeSpan? timeout,
+        CancellationToken cancellationToken)
+    {
+        var started = Started(timeout, cancellationToken);
+        if (!started.IsCompleted) request = RequestCopy.Of(request)!;
+        return started;
     }
 
     /// <summary>Waits for the group to start; returns it and what is left of the timeout.</summary>

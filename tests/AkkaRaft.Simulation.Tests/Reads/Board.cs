@@ -12,6 +12,11 @@ public sealed record Sample(string Name);
 
 public sealed record Echo(List<int> Numbers);
 
+public sealed record Padding
+{
+    public int Length { get; set; }
+}
+
 public sealed record Note(string Text, int? Stars = null, Note? Next = null, DateTime At = default);
 
 public sealed record Scribble
@@ -53,6 +58,7 @@ internal class Board : TransactionalStateMachine
         LongQuery((Study _) => text.Value);
         Query<Sample>(sample => Samples[sample.Name]);
         Query((Echo echo) => echo.Numbers);
+        Query((Padding padding) => new string('x', padding.Length));
         if (isNext) Command((Note note) => { text.Value = note.Text; });
     }
 }

@@ -177,6 +177,23 @@ public sealed class DirectReadTests
     }
 
     [Fact]
+    public void A_query_that_runs_again_after_a_lost_download_has_its_original_values()
+    {
+        using var group = new BoardCluster();
+        var query = new Padding { Length = 1_500_000 };
+        var began = group.Cluster.Now;
+        group.End(group.Begin(2, query, ReadFrom.Leader));
+        var answer = group.Begin(2, query, ReadFrom.Leader, 30.Seconds());
+        query.Length = 1;
+        group.Cluster.RunFor((group.Cluster.Now - began) / 2);
+
+        group.Cluster.Crash(1);
+
+        var (padding, node) = group.End(answer);
+        (((string)padding).Length, node == "1").ShouldBe((1_500_000, false));
+    }
+
+    [Fact]
     public void A_caller_that_changes_its_query_or_answer_affects_no_other()
     {
         using var group = new BoardCluster();

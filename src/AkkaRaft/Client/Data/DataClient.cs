@@ -91,7 +91,9 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         {
             try
             {
-                answer = await SubmitQuery(query, options, channel.Left(deadline), cancellation).NoContext();
+                // The same bytes, because the caller may have changed its query by now.
+                answer = await SubmitQuery(query, options, channel.Left(deadline), cancellation, answer.Large.Request)
+                    .NoContext();
             }
             catch (ClientClosedException)
             {
@@ -115,14 +117,15 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
             { Span = OperationMetrics.Trace(Settings, isCommand: true, command) }, cancellation);
     }
 
-    Task<StateAnswer> SubmitQuery(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation)
+    Task<StateAnswer> SubmitQuery(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation,
+        EncodedRequest? encoded = null)
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(options);
         var isDefault = ReferenceEquals(options, ReadOptions.Default);
         if (!isDefault) options.Check();
         cancellation.ThrowIfCancellationRequested();
-        var payload = _encoder.Encode(isCommand: false, query, channel.Open.Format);
+        var payload = encoded ?? _encoder.Encode(isCommand: false, query, channel.Open.Format);
         var limit = channel.LimitOf(timeout);
         return channel.Submit(new CommandOrQuery(false, payload, limit)
         {

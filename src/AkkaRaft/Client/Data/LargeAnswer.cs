@@ -1,3 +1,5 @@
+using AkkaRaft.Serialization;
+
 namespace AkkaRaft.Client;
 
 /// <summary>An answer that is too large for one message. Its node keeps it, and the client fetches it.</summary>
@@ -5,6 +7,8 @@ internal sealed class LargeAnswer(CommandOrQuery operation, PayloadReference lar
 {
     /// <summary>The deadline of the caller's request.</summary>
     public TimeSpan Deadline => operation.Deadline;
+
+    public EncodedRequest Request => operation.Body;
 
     /// <param name="answer">The reply with the reference.</param>
     /// <param name="channel">Sends the requests for pieces.</param>

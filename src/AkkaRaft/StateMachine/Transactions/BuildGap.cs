@@ -52,9 +52,9 @@ internal sealed record BuildGap(string Why)
     }
 
     public static BuildGap Of(IReadOnlyList<UnknownMember> members) => new(
-        $"A stored {members[0].Type} has the member \"{members[0].Name}\", which this build lacks. It cannot keep such "
-        + "a member in a struct, a timer, a message, or an object that a command replaces or copies "
-        + "instead of changing it in place. "
+        $"A stored {members[0].Type} has the member \"{members[0].Name}\", which this build lacks. A change in place "
+        + "keeps such a member, but a struct, a timer, a message, or an object that a command replaces or copies "
+        + "cannot. "
         + $"Deploy a build that has it. If it was removed on purpose, write [Removed(\"{members[0].Name}\")] before "
         + $"the type, or set {RaftSettings.Section}.{Settings.SettingKeys.DropUnknownMembers} = on.")
         { Members = [.. members] };
