@@ -1,6 +1,6 @@
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Util;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Hosting.Starting;
 
@@ -11,9 +11,6 @@ namespace AkkaRaft.Hosting.Starting;
 /// </remarks>
 internal sealed class RequestCopy
 {
-    const BindingFlags OwnFields =
-        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-
     readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
 
     public static object? Of(object? request) => new RequestCopy().Copy(request);
@@ -23,8 +20,9 @@ internal sealed class RequestCopy
         : type.IsArray || type.IsAssignableTo(typeof(ITuple))
         || type.Namespace?.Split('.') is ["System", "Collections", ..] or not ["System" or "Microsoft", ..];
 
-    static IEnumerable<FieldInfo> FieldsOf(Type? type) =>
-        type is null ? [] : type.GetFields(OwnFields).Concat(FieldsOf(type.BaseType));
+    // A converter may recognize such an object by its identity, even if the object has a setter.
+    static bool IsStaticInstance(object value) => value.GetType().AndBaseTypes()
+        .SelectMany(type => type.StaticInstances()).Any(field => ReferenceEquals(field.GetValue(null), value));
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
     static extern object ShallowCopy(object value);
@@ -35,6 +33,7 @@ internal sealed class RequestCopy
         if (value is null or Delegate or IDisposable or ISurrogated or IEqualityComparer<string>
             || !IsData(value.GetType()) || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return value;
         if (_copies.TryGetValue(value, out var known)) return known;
+        if (IsStaticInstance(value)) return value;
         var copy = _copies[value] = ShallowCopy(value);
         if (copy is Array array) CopyElements(array);
         // An immutable object stays itself, since its converter may compare it with a static instance.
@@ -44,15 +43,21 @@ internal sealed class RequestCopy
 
     void CopyElements(Array array)
     {
-        if (array.GetType() is not { IsSZArray: true } type || type.GetElementType()!.IsPrimitive) return;
-        for (var i = 0; i < array.Length; i++) array.SetValue(Copy(array.GetValue(i)), i);
+        if (array.GetType().GetElementType()!.IsPrimitive) return;
+        var indices = new int[array.Rank];
+        for (var position = 0; position < array.Length; position++)
+        {
+            for (int rank = 0, rest = position; rank < indices.Length; rest /= array.GetLength(rank++))
+                indices[rank] = array.GetLowerBound(rank) + (rest % array.GetLength(rank));
+            array.SetValue(Copy(array.GetValue(indices)), indices);
+        }
     }
 
     /// <returns>Whether the object or a part of it is mutable.</returns>
     bool CopyFields(object copy)
     {
         var isMutable = false;
-        foreach (var field in FieldsOf(copy.GetType()))
+        foreach (var field in copy.GetType().AllFields())
         {
             var part = field.GetValue(copy);
             var own = Copy(part);

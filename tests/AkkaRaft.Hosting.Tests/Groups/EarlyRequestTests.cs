@@ -39,7 +39,33 @@ public sealed class EarlyRequestTests : HostedTest
         copy[3].ShouldBeSameAs(copy);
     }
 
+    [Fact]
+    public void A_static_instance_stays_itself_although_it_has_a_setter()
+    {
+        Unit[] units = [Unit.Meter, new Unit()];
+
+        RequestCopy.Of(units).ShouldBeOfType<Unit[]>().Zip(units, ReferenceEquals).ShouldBe([true, false]);
+    }
+
+    [Fact]
+    public void The_elements_of_a_multidimensional_array_are_copied()
+    {
+        var line = new Line { Count = 1 };
+        var copy = RequestCopy.Of(new[,] { { line, line, line }, { line, new Line(), line } });
+
+        line.Count = 100;
+
+        copy.ShouldBeOfType<Line[,]>().Cast<Line>().Select(one => one.Count).ShouldBe([1, 1, 1, 1, 0, 1]);
+    }
+
     public sealed record Currency(string Code);
+
+    public sealed class Unit
+    {
+        public static Unit Meter { get; } = new() { Symbol = "m" };
+
+        public string Symbol { get; private set; } = "";
+    }
 
     public sealed class Line
     {

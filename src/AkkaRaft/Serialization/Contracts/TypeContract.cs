@@ -30,7 +30,7 @@ internal sealed class TypeContract
         _constructors = new(() => ContractConstructor.Of(type, Members));
         _warnings = new(() => [.. TypeWarnings.Of(this)]);
         _parameterless = ContractConstructor.Parameterless(type);
-        _unstored = [.. AllFields.Except(Members.Select(member => member.Field))];
+        _unstored = [.. Type.AllFields().Except(Members.Select(member => member.Field))];
         RejectContradictions();
     }
 
@@ -44,8 +44,6 @@ internal sealed class TypeContract
     public IReadOnlyCollection<string> Removed => _removed;
 
     public IReadOnlyList<string> Warnings => _warnings.Value;
-
-    IEnumerable<FieldInfo> AllFields => Type.AndBaseTypes().SelectMany(owner => owner.GetFields(ContractMember.Own));
 
     /// <summary>Whether the type has or had a member of this name.</summary>
     public bool Knows(string storedName) => _known.Contains(storedName);
@@ -95,7 +93,7 @@ internal sealed class TypeContract
     /// <summary>Copies all fields, also those that are not stored, and returns the target.</summary>
     public object Copy(object source, object target)
     {
-        foreach (var field in AllFields) field.SetValue(target, field.GetValue(source));
+        foreach (var field in Type.AllFields()) field.SetValue(target, field.GetValue(source));
         return target;
     }
 

@@ -65,7 +65,6 @@ internal static class TypeWarnings
         ?.AttributeType.Name[..^nameof(Attribute).Length];
 
     static FieldInfo? StaticInstance(Type type) => type.IsClass && Mutability.ComparesByReference(type)
-        ? type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
-            .FirstOrDefault(field => field.FieldType.IsAssignableTo(type))
+        ? type.StaticInstances().FirstOrDefault()
         : null;
 }

@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace AkkaRaft.Serialization;
 
 /// <summary>Reflection over generic types and base types.</summary>
@@ -12,6 +14,15 @@ internal static class TypeExtensions
     {
         for (var next = type; next is not null; next = next.BaseType) yield return next;
     }
+
+    /// <summary>The instance fields, including the private ones of base classes.</summary>
+    public static IEnumerable<FieldInfo> AllFields(this Type type) =>
+        type.AndBaseTypes().SelectMany(owner => owner.GetFields(ContractMember.Own));
+
+    /// <summary>The static fields in which a class keeps instances of itself, as in <c>Currency.Euro</c>.</summary>
+    public static IEnumerable<FieldInfo> StaticInstances(this Type type) =>
+        type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
+            .Where(field => field.FieldType.IsAssignableTo(type));
 
     /// <summary>Closes a generic type; null if the arguments' number is wrong or a constraint is violated.</summary>
     public static Type? ClosedOrNull(this Type definition, Type[] arguments)
