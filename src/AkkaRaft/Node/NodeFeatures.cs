@@ -63,7 +63,8 @@ internal sealed class NodeFeatures
         var fragments = new FragmentFeed(context, node, proposals, writes);
         var unreadable = new UnreadableRows(context, node, types.Machine);
         var health = Health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
-            unreadable, fatal, peers, migration, indexes, agreement, retained.StallBackoff);
+            unreadable, fatal, peers, migration, indexes, new MachineReplacement(context, node, agreement),
+            retained.StallBackoff);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
         // Every hook runs in this order. FeatureOrder says where it matters, and why.

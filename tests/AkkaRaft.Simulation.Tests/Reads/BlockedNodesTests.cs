@@ -18,6 +18,21 @@ public sealed class BlockedNodesTests
         group.Status().Machine.Trouble!.ShouldContain("serves with a new state machine");
     }
 
+    [Fact]
+    public void The_query_that_has_hung_fails_on_the_new_machine()
+    {
+        using var group = new BoardCluster();
+        foreach (var node in group.Cluster.AllNodes)
+            node.Machine!.Replica.Entries.Activity.Begin(MachineWork.Query, 0, typeof(Look));
+
+        for (var node = 1; node <= 3; node++) group.Cluster.HangStateMachine(node);
+        group.Cluster.RunFor(20.Seconds());
+
+        group.Cluster.SendUntilDone(new Pin("new"));
+        for (var node = 1; node <= 3; node++)
+            Should.Throw<QueryFailedException>(() => group.Ask(node)).Message.ShouldContain("has blocked all nodes");
+    }
+
     [Theory, InlineData(1), InlineData(3)]
     public void A_hung_leader_keeps_its_machine_unless_its_followers_hang_too(int nodes)
     {

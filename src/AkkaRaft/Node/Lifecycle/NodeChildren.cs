@@ -25,8 +25,7 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
 
     public IActorRef Scrubber { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>A replaced machine that cannot stop yet, and the type of the query that blocks it.</summary>
-    public (IActorRef Actor, object? Query)? Abandoned { get; private set; }
+    public AbandonedMachine? Abandoned { get; private set; }
 
     public bool AllGone => _alive.Count == 0;
 
@@ -51,13 +50,13 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
     {
         StopMachine();
         _alive.Remove(Machine);
-        Abandoned = (Machine, query);
+        Abandoned = new AbandonedMachine(Machine, query);
     }
 
     /// <summary>Akka stops no parent before its children, so a node that stops must wait for that one too.</summary>
     public void AwaitAbandoned()
     {
-        if (Abandoned is var (machine, _) && !_alive.Contains(machine)) _alive.Add(machine);
+        if (Abandoned is { Actor: var machine } && !_alive.Contains(machine)) _alive.Add(machine);
     }
 
     /// <summary>Starts the digester on first use, off the node's dispatcher, where it would delay writes.</summary>

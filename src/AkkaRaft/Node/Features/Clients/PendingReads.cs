@@ -219,14 +219,11 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (query.HasReservation) Schedule(run, now);
     }
 
-    // A periodic job would block the new machine with its next run, and that machine cannot be replaced.
     bool FailsWhileHanging(PendingRequest query)
     {
-        if (context.Children.Abandoned is not (_, Type hung) || query.Decoded.Value.GetType() != hung) return false;
+        if (context.Children.Abandoned?.WhyRefused(query.Decoded.Value, context.Id) is not { } why) return false;
         Remove(query);
-        replies.Fail(query, ClientOutcome.QueryFailed, $"The query {hung} was not run, because an earlier one has "
-            + $"blocked all nodes, and has still not returned on node {context.Id}. Nothing was changed. Fix its "
-            + "handler, and restart the nodes.");
+        replies.Fail(query, ClientOutcome.QueryFailed, why);
         return true;
     }
 

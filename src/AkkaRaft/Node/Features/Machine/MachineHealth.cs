@@ -17,13 +17,12 @@ namespace AkkaRaft.Node;
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
     StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
     UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration, IndexUpkeep indexes,
-    Agreement agreement, StallBackoff backoff) : INodeFeature
+    MachineReplacement replacement, StallBackoff backoff) : INodeFeature
 {
     int _steps;
     TimeSpan _checkedAt = context.Now.Monotonic;
     TimeSpan _stalledFor;
     TimeSpan _nextTransferAt;
-    TimeSpan? _successorsBlockedAt;
     bool _hasTransferred;
     bool _wasMigrating;
 
@@ -37,16 +36,6 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     TimeSpan StallTimeout => _wasMigrating ? context.Settings.MigrationTimeout : context.Settings.StallTimeout;
 
     bool IsTransferDue => _stalledFor >= (_wasMigrating ? StallTimeout : backoff.Limit);
-
-    bool AreSuccessorsBlocked => agreement.IsTransactional && node.State.Leadership is { Transfer: null } leader
-        && !LeadershipTransfer.HasSuccessor(node.State) && leader.Peers.Values.Any(
-            peer => peer.Machine == RaftMachineCondition.Stalled && node.State.Quorum.Contains(peer.Node));
-
-    string? AbandonedProblem => context.Children.Abandoned is var (_, query)
-        ? $"it serves with a new state machine, because the handler of query {query} has not returned. It fails such "
-        + "queries, and the old machine still holds a thread and its memory. Fix that code, and restart the process "
-        + "once the other nodes are healthy."
-        : null;
 
     public void OnTick()
     {
@@ -65,7 +54,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
 
         (_checkedAt, _steps) = (now, steps);
         _wasMigrating = isMigrating && node.State.Role == RaftRole.Leader;
-        _successorsBlockedAt = _stalledFor > TimeSpan.Zero && AreSuccessorsBlocked ? _successorsBlockedAt ?? now : null;
+        replacement.Observe(isStalled: _stalledFor > TimeSpan.Zero, now);
         UpdateDeaths(now);
         context.Options.Liveness?.Update(context.Machine.Activity, _stalledFor,
             node.State.Role == RaftRole.Leader, ApplyBacklog.IsFull(node.State));
@@ -105,19 +94,11 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     }
 
     /// <summary>Gives up a leader's machine that is blocked in a query, if its followers are blocked too.</summary>
-    /// <remarks>
-    /// Each node answers its own callers, so one faulty query can block all of them at once, and leave no successor.
-    /// Writes have stopped then, and a restart from storage is the quickest way to a healthy machine. Nothing is lost:
-    /// the state is a function of the log, and the old machine's output is ignored. But that machine keeps a thread and
-    /// its tables until the handler returns, so a node has at most one.
-    /// </remarks>
     /// <returns>Why the node must restart from its storage; null if it keeps its machine.</returns>
     public string? TryAbandonMachine()
     {
-        if (!IsTransferDue || context.Machine.Activity is not { Work: MachineWork.Query } running
-            || running.Steps != _steps || context.Children.Abandoned is not null || !AreSuccessorsBlocked) return null;
-        // A blocked node may have been elected just now, while its predecessor is starting a new machine.
-        if (!(_checkedAt - _successorsBlockedAt >= context.Settings.StallTimeout)) return null;
+        var running = context.Machine.Activity;
+        if (!IsTransferDue || !replacement.IsAllowed(_checkedAt) || running.Steps != _steps) return null;
         FailBlockingQuery();
         backoff.OnResumed(_stalledFor, hasCostElection: true, _checkedAt);
         context.Machine.Abandon();
@@ -185,7 +166,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             _ when deterministic.IsReplaying => before.Trouble,
             _ => deterministic.Problem ?? snapshots.Problem ?? migration.Problem
                 ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? checks.Problem ?? indexes.Problem
-                ?? AbandonedProblem,
+                ?? context.Children.Abandoned?.Problem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

@@ -52,6 +52,6 @@ internal sealed class MachineLiveness(RaftSettings settings)
         // Repeated work is slow on all replicas at once, so all hosts would stop, and again after each start.
         if (!wasHung || why is null || limit != StallsUntilHung) return;
         // A follower that still stores entries may be needed for the quorum. A node that still leads has no successor.
-        if (isLeader ? stalls >= GraceFactor * limit : isBacklogFull) _givenUp.TrySetResult(why);
+        if (isLeader ? stalls >= GraceFactor * limit : isBacklogFull) GiveUp(why);
     }
 }
