@@ -36,6 +36,5 @@ internal static class CpuComparison
     }
 
     static async Task<double> CpuSeconds(RunningContender cluster) =>
-        (await Task.WhenAll(((RaftCluster)cluster.Cluster).Nodes.Append(cluster.Client).Select(one => one.Cost())))
-            .Sum(cost => cost.CpuSeconds);
+        await ((RaftCluster)cluster.Cluster).CpuSeconds() + (await cluster.Client.Cost()).CpuSeconds;
 }

@@ -17,7 +17,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
     /// <summary>Starts the span. Call it on the caller's thread, which has the parent span.</summary>
     public static Activity? Trace(RaftClientSettings settings, bool isCommand, object body)
     {
-        if (settings.ClusterId == RaftMeter.Unreported) return null;
+        if (RaftMeter.For(settings.ClusterId) is null) return null;
         if (RaftSpans.Begin(isCommand ? "akkaraft.command" : "akkaraft.query", ActivityKind.Client) is not { } span)
             return null;
         span.SetTag("akkaraft.cluster", settings.ClusterId.Value);
