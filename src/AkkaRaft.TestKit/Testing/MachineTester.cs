@@ -50,8 +50,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     {
         ArgumentNullException.ThrowIfNull(hocon);
         _system = TesterSystem.With(hocon);
-        _make = make ?? Activator.CreateInstance<T>;
         var registry = TesterSystem.NewTypes(hocon);
+        _make = () => registry.AsRegistryOfSystem(make ?? Activator.CreateInstance<T>);
         types?.Invoke(registry);
         _codec = registry.Codec;
         _hosted = Host();

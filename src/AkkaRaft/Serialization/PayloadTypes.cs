@@ -28,6 +28,9 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
 {
     internal const string ConfigKey = "akka.raft.payload-types";
 
+    [ThreadStatic]
+    static PayloadTypes? s_standIn;
+
     readonly Lock _registering = new();
     readonly Lazy<PayloadCodec> _codec;
     readonly Lazy<PayloadBindings> _bindings;
@@ -62,7 +65,23 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     /// <summary>The registry of the actor system.</summary>
     /// <exception cref="ConfigurationException"><c>akka.raft.payload-types</c> names a type that does not exist or is
     /// not plain data.</exception>
-    public static PayloadTypes Get(ActorSystem system) => system.WithExtension<PayloadTypes, PayloadTypesProvider>();
+    public static PayloadTypes Get(ActorSystem system) => s_standIn is { } own && own._system == system
+        ? own
+        : system.WithExtension<PayloadTypes, PayloadTypesProvider>();
+
+    /// <summary>Runs a machine's constructor with this registry, in tests that share one system.</summary>
+    internal T AsRegistryOfSystem<T>(Func<T> construct)
+    {
+        s_standIn = this;
+        try
+        {
+            return construct();
+        }
+        finally
+        {
+            s_standIn = null;
+        }
+    }
 
     internal PayloadCodec Codec => _codec.Value;
 
