@@ -136,13 +136,18 @@ public static class MembersCommands
 
             async Task<RaftConfiguration> RemoveAll(RaftClient client)
             {
-                var before = await client.GetConfiguration(target.Timeout);
-                foreach (var id in gone.Where(id => before.Find(id) is null))
-                    StderrLogger.Say($"Node {id} is not a member, so it is not removed. Check its name below.");
+                WarnOfStrangers(await client.GetConfiguration(target.Timeout), gone);
                 foreach (var id in gone[..^1]) await client.RemoveMember(id, result.GetValue(force), target.Timeout);
                 return await client.RemoveMember(gone[^1], result.GetValue(force), target.Timeout);
             }
         });
+    }
+
+    // Not an error, because the retry of a successful removal looks the same as a mistyped id.
+    static void WarnOfStrangers(RaftConfiguration members, params NodeId[] removed)
+    {
+        foreach (var id in removed.Where(id => members.Find(id) is null))
+            StderrLogger.Say($"Node {id} is not a member, so it is not removed. Check its name below.");
     }
 
     static Command Move(OperatorProgram app)
@@ -180,7 +185,7 @@ public static class MembersCommands
         TimeSpan wait)
     {
         if (by.Id == old) return await client.ReplaceMember(old, by, timeout: timeout);   // says why it refuses
-        await client.AddMember(by, learner: false, timeout);
+        WarnOfStrangers(await client.AddMember(by, learner: false, timeout), old);
         await client.WaitUntilVoter(by.Id, new CatchUpLines(StderrLogger.Say), wait);
         try
         {

@@ -104,6 +104,7 @@ public static class RecoverCommand
         var after = await node.Recover(survivors);
         StderrLogger.Say($"Done. Start node {after.Node} as before: it leads at once. Empty the folders of the other "
             + $"survivors and {howToJoin}");
+        StderrLogger.Say(OfflineText.HeldActions);
         Console.WriteLine(OfflineText.Of(after));
         return ExitCodes.Done;
     }

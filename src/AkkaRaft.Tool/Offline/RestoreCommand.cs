@@ -47,6 +47,7 @@ public static class RestoreCommand
             StderrLogger.Say(
                 $"If an earlier restore has used the name {settings.ClusterId}, empty the folder and take another "
                 + "name: nodes and clients would otherwise confuse the two clusters.");
+            StderrLogger.Say(OfflineText.HeldActions);
             Console.WriteLine(OfflineText.Of(node.Report));
             return ExitCodes.Done;
         }

@@ -18,8 +18,9 @@ public sealed record RaftDivergence(LogIndex After, LogIndex Index, IReadOnlyLis
     public string? Key { get; init; }
 
     /// <summary>What an operator can do.</summary>
-    public string Advice => $"Find the handler that is not deterministic (akkaraft log DIR --from {After.Next} --to "
-        + $"{Index}) and fix it. Then decide which state is right, and copy it, as in: akkaraft resync "
+    public string Advice => $"Find the cause in entries {After.Next} to {Index}, such as a handler that is not "
+        + "deterministic or faulty hardware (docs/divergence.md), and fix it. Then decide which state is right, and "
+        + "copy it, as in: akkaraft resync "
         + $"{Replicas[1][0]} --from {Replicas[0][0]}. But if akkaraft explain says that a command threw on one node, "
         + "first remove that cause: the node then repairs itself."
         + (Table is not null ? "" : " With state in fields, a snapshot that lists a hash collection differs by node "

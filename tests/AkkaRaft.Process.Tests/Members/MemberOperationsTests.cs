@@ -72,6 +72,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
             foreach (var node in cluster.Nodes.Where(node => !node.IsAlive)) node.Start();
             foreach (var node in cluster.Nodes) await node.WhenReady(Patience);
         }, replace);
+        await change.DoDespite("Node 22 is not a member", _ => Task.CompletedTask, "replace", "22", $"{newcomer}");
 
         Operator.MembersOf(members).ShouldBe("1 3 4");
         await cluster["2"].Stop().WaitAsync(Patience);

@@ -16,7 +16,7 @@ internal static class JoinDiagnosis
                 waiting.TrueForAll(node => node.Bootstrap.IsNewGroup)
                     ? "Start all initial members, and let them reach each other before they are ready."
                     : "Start the nodes with data. If their storage is lost, run recover on a survivor or restore a "
-                    + "backup (docs/recovery.md). To start without data, empty all folders and restart all nodes.",
+                    + "backup (docs/restore.md). To start without data, empty all folders and restart all nodes.",
                 [.. waiting.Select(node => new RaftEvidence(node.Node, node.Bootstrap.Waiting!)),
                     .. group.Silent.SelectMany(silent => group.SilenceOf(silent.Node))]),
         ]);
