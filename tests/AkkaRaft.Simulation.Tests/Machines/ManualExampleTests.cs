@@ -44,7 +44,7 @@ public sealed class StockWithTotal : TransactionalStateMachine
         Version(2, upgrade: () => total.Value = pieces.Values.Sum());
         Command((Deliver c) => Add(c.Article, c.Pieces));
         Command((Take c) => Add(c.Article, -c.Pieces));
-        Query((TotalPieces _) => total.Value);
+        Query((TotalPieces _) => MachineVersion < 2 ? pieces.Values.Sum() : total.Value);
 
         int Add(string article, int change)
         {
@@ -97,7 +97,7 @@ public sealed class ManualExampleTests
         using var stock = new MachineTester<StockWithTotal>(version: 1);
         stock.Restore(old.Snapshot());
         stock.Apply(new Deliver("ink", 1));
-        stock.Query(new TotalPieces()).ShouldBe(1);
+        stock.Query(new TotalPieces()).ShouldBe(3);
 
         stock.Upgrade();
 
