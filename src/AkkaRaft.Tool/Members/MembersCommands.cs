@@ -109,30 +109,11 @@ public static class MembersCommands
         };
         return Verb(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed. "
             + "With auto-join and without --group, it is removed from every group of its process.",
-            [node, more], [force], async (result, target, json) =>
+            [node, more], [force], (result, target, json) =>
         {
             NodeId[] gone = [result.GetRequiredValue(node), .. result.GetValue(more) ?? []];
             var plan = $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}";
-            IReadOnlyList<GroupId> others = [];
-            var exitCode = await Run(app, target, json, plan, async client =>
-            {
-                // A group that kept a stopped node as a voter would lose its majority at the next restart.
-                if (app.ServesAnyGroup && result.GetResult("--group") is null)
-                {
-                    var leader = await client.FindLeader(target.Timeout);
-                    others = (await client.GetStatus(leader.Node, target.Timeout)).Bootstrap.OtherGroups;
-                }
-
-                return await RemoveAll(client);
-            });
-            foreach (var group in others)
-            {
-                if (exitCode == ExitCodes.Done)
-                    exitCode = await Run(app, target with { Group = group }, json, $"{plan} from group {group}",
-                        RemoveAll);
-            }
-
-            return exitCode;
+            return RunInEachGroup(app, result, target, json, plan, RemoveAll);
 
             async Task<RaftConfiguration> RemoveAll(RaftClient client)
             {
@@ -171,11 +152,12 @@ public static class MembersCommands
         var wait = WaitOption();
         return Verb(app, "replace",
             "Replaces a node: adds the new one, waits until it is a voter, then removes the old one. If interrupted, "
-            + "run it again to resume.",
+            + "run it again to resume. With auto-join and without --group, it changes every group of the process.",
             [old, member], [wait], (result, target, json) =>
         {
             var (gone, by) = (result.GetRequiredValue(old), result.GetRequiredValue(member));
-            return Run(app, target, json, $"adds node {by}, waits until it votes, and removes node {gone}",
+            return RunInEachGroup(app, result, target, json,
+                $"adds node {by}, waits until it votes, and removes node {gone}",
                 client => Replace(client, gone, by, target.Timeout, result.Or(wait, LongestCatchUp)));
         });
     }
@@ -213,6 +195,30 @@ public static class MembersCommands
         options.AddTo(command);
         command.SetAction((result, _) => run(result, options.Read(result), result.GetValue(json)));
         return command;
+    }
+
+    // A group that kept a stopped node as a voter would lose its majority at the next restart.
+    static async Task<int> RunInEachGroup(OperatorProgram app, ParseResult result, ClientOptions target, bool asJson,
+        string plan, Func<RaftClient, Task<RaftConfiguration>> removal)
+    {
+        IReadOnlyList<GroupId> others = [];
+        var exitCode = await Run(app, target, asJson, plan, async client =>
+        {
+            if (app.ServesAnyGroup && result.GetResult("--group") is null)
+            {
+                var leader = await client.FindLeader(target.Timeout);
+                others = (await client.GetStatus(leader.Node, target.Timeout)).Bootstrap.OtherGroups;
+            }
+
+            return await removal(client);
+        });
+        foreach (var group in others)
+        {
+            if (exitCode == ExitCodes.Done)
+                exitCode = await Run(app, target with { Group = group }, asJson, $"{plan} from group {group}", removal);
+        }
+
+        return exitCode;
     }
 
     static async Task<int> Run(OperatorProgram app, ClientOptions target, bool asJson, string plan,

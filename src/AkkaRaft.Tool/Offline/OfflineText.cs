@@ -3,8 +3,8 @@ namespace AkkaRaft.Tool;
 /// <summary>Formats a stopped node's data for the output of <c>recover</c> and <c>restore</c>.</summary>
 public static class OfflineText
 {
-    internal const string HeldActions = "Any timers, outbox messages and row expiry in this data stay paused after the "
-        + "start, until you resume them (docs/restore.md).";
+    internal const string HeldActions = "Timers, outbox messages and row expiry in this data are held by default. "
+        + "After the start, resume or drop them (docs/recovery.md).";
 
     /// <summary>The stored state.</summary>
     public static string Of(RaftOfflineReport report)

@@ -70,12 +70,22 @@ public static class RecoverCommand
             await using var node = await RaftOfflineNode.Open(system, settings);
             if (result.GetValue(addresses) is { Length: > 0 } moved)
                 return ChangeAddresses(app, node, PeerList.Parse(moved, app.BasePort), result.GetValue(write));
+            if (SecondClusterWarning(settings, node.Report.Node) is { } warning) StderrLogger.Say(warning);
             return await Recover(node, result.GetValue(survivors), result.GetValue(write), settings.AutoJoin
-                ? "start them as before: they join automatically."
+                ? "start them: they join automatically."
                 : $"start them with {app.Joining}; add further nodes with members add.");
         }));
         return command;
     }
+
+    // The recovered node forgets the lost members, so it never contacts their empty successors. This is no refusal,
+    // because those may find it by discovery, or may already be running and know of it.
+    static string? SecondClusterWarning(RaftSettings settings, NodeId recovered) =>
+        !settings.AutoJoin || settings.Members.Count == 0 || settings.Members.Any(member => member.Id == recovered)
+            ? null
+            : $"Warning: the setting \"members\" does not list node {recovered}. If the listed nodes all start with "
+            + "empty folders, they may not find this node, and would form a second, empty cluster. Add node "
+            + $"{recovered} to \"members\" on all nodes before you start them.";
 
     static async Task<int> Recover(RaftOfflineNode node, IReadOnlyList<NodeId>? survivors, bool write, string howToJoin)
     {

@@ -92,7 +92,9 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
 
     static async Task ScaleDown(Machines pods)
     {
-        await Succeed(pods, 1, "members", "remove", "orders-3", "orders-4");
+        await Succeed(pods, 1, "members", "replace", "orders-3", "orders-2=orders-2.nodes.orders.svc:4051");
+        (await VotersAt(pods, 2, "balcony")).Keys.ShouldBe(Names(0, 1, 2, 4));
+        await Succeed(pods, 1, "members", "remove", "orders-4", "orders-3");
         await pods.Stop(3);
         (await Succeed(pods, 1, "members", "remove", "orders-9")).Errors
             .ShouldContain(line => line.Contains("orders-9 is not a member"));
@@ -105,6 +107,8 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
             pods.Tool(4, "explain", "--timeout", "6s", "--peers", "orders-4=orders-4.nodes.orders.svc:4051"),
             run => run.Output.Contains("was removed", StringComparison.Ordinal));
         await pods.Stop(4);
+        // Without --survivors this only reports. The setting lists nodes 0 to 2.
+        (await Succeed(pods, 4, "recover")).Errors.ShouldContain(line => line.Contains("a second, empty cluster"));
         (await VotersAt(pods, 2)).Keys.ShouldBe(Names(0, 1, 2));
         (await VotersAt(pods, 2, "balcony")).Keys.ShouldBe(Names(0, 1, 2));
     }
