@@ -14,6 +14,9 @@ internal sealed class LogCommand(OperatorProgram app)
     const string NoFragments = "Some large transactions were not searched, because their beginning is no longer in "
         + "this log. Without --table, their lines say \"compacted\".";
 
+    const string NoMigrations = "The writes of a migration were not searched, and may have changed these rows too. "
+        + "To list its entries, use --type migration without --table.";
+
     const string UseOriginal = "An entry with \"repeats: INDEX\" is a copy of that command. To undo the command, "
         + "restore the state before INDEX.";
 
@@ -136,6 +139,7 @@ internal sealed class LogCommand(OperatorProgram app)
 
             if (entry.Time < result.GetValue(_since) || !StoredText.IsOf(entry, result.GetValue(_type))) continue;
             if (filter is not null && entry is { IsTransaction: false, Kind: "command" }) notes.Add(NoWrites);
+            if (filter is not null && entry.Kind == "migration") notes.Add(NoMigrations);
             if (filter is not null && entry.IsTransaction
                 && entry.Json.EndsWith("\"compacted\":true}", StringComparison.Ordinal)) notes.Add(NoFragments);
             if (filter is not null && !(entry.IsTransaction && TransactionLines.HasWrite(entry.Json, filter))) continue;

@@ -92,7 +92,8 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         var waited = now - request.Deadline.ArrivedAt;
         if (_warnings.TryPass(now))
             context.Log.Warning("node {0}: is overloaded or stalled: it has refused a {1} that waited {2} for its "
-                + "turn. Callers get OverloadedException while their timeouts are shorter than the wait.",
+                + "turn. Callers get OverloadedException while their timeouts are shorter than the wait. A migration "
+                + "makes requests wait too; akkaraft status shows whether one is running.",
                 context.Id, request.IsQuery ? "query" : "command", Phrase.Time(waited));
         Fail(request,
             Overloaded(request.RequestId, request.Copies, request.IsQuery, _tooLate, AnswerRate.Bounded(waited / 2)));
