@@ -1,4 +1,3 @@
-using AkkaRaft.Archive;
 using static AkkaRaft.Tests.ReleasedData.ReleasedVenue;
 
 namespace AkkaRaft.Tests.ReleasedData;
@@ -7,7 +6,7 @@ namespace AkkaRaft.Tests.ReleasedData;
 [Trait("Category", "Integration")]
 public sealed class ReleasedCinemaTests
 {
-    const string Name = "cinema", Archive = "archive";
+    const string Name = "cinema";
     const int InSnapshot = 2;
     const int InAll = 4;
 
@@ -27,17 +26,15 @@ public sealed class ReleasedCinemaTests
         });
         await Restores(cinema.Backup, InSnapshot);
 
-        var archive = await RaftArchive.Open(BackupStore.Open(cinema.PathOf(Archive)));
-        var bookings = await archive.Entries(archive.Ranges.ShouldHaveSingleItem().Chain)
-            .Where(entry => entry is { Failure: null } && entry.Type == typeof(BookSeat).FullName).ToListAsync();
+        var bookings = (await cinema.ArchivedEntries())
+            .Where(entry => entry is { Failure: null } && entry.Type == typeof(BookSeat).FullName).ToList();
         await Folds(RaftRestorePoint.Latest, InAll);
         await Folds(RaftRestorePoint.At(bookings[^1].Id.Index.Previous), InAll - 1, poster: InAll);
 
         async Task Folds(RaftRestorePoint point, int count, int? poster = null)
         {
             var file = cinema.PathOf($"{count}.backup");
-            await cinema.WithSystem(Name, system =>
-                archive.Fold(system, s_machine, point, file, new() { Settings = RaftSettings.Create(system) }));
+            await cinema.Fold(s_machine, point, file);
             await Restores(file, count, poster);
         }
 
@@ -62,34 +59,18 @@ public sealed class ReleasedCinemaTests
         for (var number = 1; number <= count; number++) (await Book(client, number)).ShouldBe(number);
     }
 
-    static Task Write(ReleasedVenue cinema)
+    static Task Write(ReleasedVenue cinema) => cinema.RunArchived(s_machine, async client =>
     {
-        var often = TimeSpan.FromMilliseconds(20);
-        var plan = new BackupPlan(BackupStore.Open(cinema.PathOf(Archive)), _ => DateTimeOffset.MaxValue, Keep: 1)
-            { ArchiveBytes = 1 << 20, SegmentInterval = often, CheckInterval = often, RetryAfter = often };
-        return cinema.Run(Name, s_machine, async client =>
+        for (var number = 1; number <= InAll; number++)
         {
-            await Archived(client);
-            for (var number = 1; number <= InAll; number++)
-            {
-                await client.Propose<object>(new HangPoster(Poster(number)));
-                await Book(client, number);
-                await Should.ThrowAsync<RequestRefusedException>(client.Propose<int>(Booking(number)));
-                if (number == InSnapshot) await client.Backup(cinema.Backup);
-            }
-
-            await client.Verify();
-            await Archived(client);
-            await cinema.Pack(Name, Archive);
-        }, plan);
-
-        async Task Archived(RaftClient client)
-        {
-            await client.Query(new ListSeats());
-            var last = (await client.GetStatus(new NodeId("1"))).CommitIndex;
-            await Eventually.Holds($"an archive up to {last}", async () =>
-                (await BackupName.List(plan.Store, "", default)).Exists(file => file.Index is not null)
-                && (await RaftArchive.Open(plan.Store)).Ranges.Any(range => range.Last >= last), Patience);
+            await client.Propose<object>(new HangPoster(Poster(number)));
+            await Book(client, number);
+            await Should.ThrowAsync<RequestRefusedException>(client.Propose<int>(Booking(number)));
+            if (number == InSnapshot) await client.Backup(cinema.Backup);
         }
-    }
+
+        await client.Verify();
+        await cinema.Archived(client);
+        await cinema.Pack(Name, ReleasedVenue.Archive);
+    });
 }

@@ -5,19 +5,22 @@ using AkkaRaft.Archive;
 
 namespace AkkaRaft.Tests.ReleasedData;
 
-/// <summary>The single node that opens, or once wrote, the data of the theatre or the cinema.</summary>
+/// <summary>The single node that opens, or once wrote, the data of the theatre, cinema or museum.</summary>
 /// <param name="name">The folder in tests/released, and the cluster that wrote it.</param>
 /// <param name="store">Where the node keeps its tables.</param>
 internal sealed class ReleasedVenue(string name, string store) : IDisposable
 {
+    public const string Archive = "archive";
+
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory($"akkaraft-{name}-");
-    readonly int _port = FreePort.Next();
 
     public bool IsWriting => Environment.GetEnvironmentVariable($"AKKARAFT_WRITE_{name.ToUpperInvariant()}") == "1";
 
     public string Backup => Released("backup");
+
+    IBackupStore Store => BackupStore.Open(PathOf(Archive));
 
     public static BookSeat Booking(int number) => new("A", number, number + 0.5m);
 
@@ -68,14 +71,47 @@ internal sealed class ReleasedVenue(string name, string store) : IDisposable
             if (backups is not null)
                 group.Backups = new ScheduledBackups(group, backups, RaftSetup.Of(system), system.Log).Run();
             return work(group.Client);
-        });
+        }, runsNode: true);
 
-    public async Task WithSystem(string cluster, Func<ActorSystem, Task> work)
+    /// <summary>Runs the node with a log archive, and begins the work once the archive has its first backup.</summary>
+    public Task RunArchived(Props machine, Func<RaftClient, Task> work)
+    {
+        var often = TimeSpan.FromMilliseconds(20);
+        var plan = new BackupPlan(Store, _ => DateTimeOffset.MaxValue, Keep: 1)
+            { ArchiveBytes = 1 << 20, SegmentInterval = often, CheckInterval = often, RetryAfter = often };
+        return Run(name, machine, async client =>
+        {
+            await Archived(client);
+            await work(client);
+        }, plan);
+    }
+
+    /// <summary>Waits until the archive has all that is committed.</summary>
+    public async Task Archived(RaftClient client)
+    {
+        var last = (await client.GetStatus((await client.FindLeader()).Node)).CommitIndex;
+        await Eventually.Holds($"an archive up to {last}", async () =>
+            (await BackupName.List(Store, "", default)).Exists(file => file.Index is not null)
+            && (await RaftArchive.Open(Store)).Ranges.Any(range => range.Last >= last), Patience);
+    }
+
+    public async Task<List<RaftStoredEntry>> ArchivedEntries()
+    {
+        var archive = await RaftArchive.Open(Store);
+        return await archive.Entries(archive.Ranges.ShouldHaveSingleItem().Chain).ToListAsync();
+    }
+
+    public Task Fold(Props machine, RaftRestorePoint point, string file) => WithSystem(name, async system =>
+        await (await RaftArchive.Open(Store))
+            .Fold(system, machine, point, file, new() { Settings = RaftSettings.Create(system) }));
+
+    async Task WithSystem(string cluster, Func<ActorSystem, Task> work, bool runsNode = false)
     {
         // The data has the address of the initial member, but the node may listen elsewhere.
+        var port = IsWriting && runsNode ? 4731 : FreePort.Next();
         var system = ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{(IsWriting ? 4731 : _port)}} }
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
             akka.raft {
               cluster-id = {{cluster}}, node-id = "1", members = ["1=127.0.0.1:4731"]
               data-dir = "{{_folder.FullName}}/{{cluster}}"
