@@ -1,18 +1,23 @@
 /*
  * Evaluation on the leader: handlers run there, and only their writes are replicated. With failovers, deposed leaders
- * that continue, lagging state machines, and clients that retry.
+ * that continue, lagging state machines, clients that retry, and a migration that any failover may interrupt.
  *
  * Guarantee: the committed log is what a single machine would have computed. Each transaction has the writes and the
  * index that its handler would have produced there, no command has run twice, and every node's state is that of its
- * applied entries. Answers are not modeled: each is the result in a committed entry.
+ * applied entries. Answers are not modeled: each is the result in a committed entry. A migration takes effect at most
+ * once, all at its agreement, with the writes of one run of its steps on the state just before that agreement.
  *
  * The state is one number. Raft is assumed: a node with all committed entries can become the leader of a new term, and
  * that leader commits. So two nodes suffice. A step is one append, copy, commit or apply. A command that was sent once
  * can be offered to any leader any number of times, which covers all retries and all queues of proposals. Left out
  * are timers and deliveries, which use the same overlay, failed and large commands, and the end of sessions.
  *
- * Bounds: MAX_TERM=3 MAX_LOG=4
- * Bounds: MAX_TERM=3 MAX_LOG=5
+ * The steps of a migration need not be deterministic, so each attempt writes any number of pieces up to MAX_PIECES.
+ * With MAX_PIECES=0 there is no migration. A leader may abandon an attempt at any time, as after a member's rollback.
+ *
+ * Bounds: MAX_TERM=3 MAX_LOG=4 MAX_PIECES=2
+ * Bounds: MAX_TERM=3 MAX_LOG=5 MAX_PIECES=0
+ * Bounds: MAX_TERM=2 MAX_LOG=5 MAX_PIECES=2
  */
 
 #define MAX_BATCH 2
@@ -27,24 +32,44 @@
 #define SESSIONS 7    /* SessionTable.IsNew: a command that was applied does not run again. */
 #define OVERLAY 8     /* BatchOverlay.IsNew: nor does one that is staged, or earlier in the batch. */
 #define VIA_LOG 9     /* BatchEvaluator.Decide: a command that writes nothing is an entry too, and is answered then. */
-#define GOAL 10       /* A retry is skipped under another leader. */
+#define WHOLE_LOG 10  /* LeaderMigration.BeginIfDue: a migration begins when the leader's whole log is applied. */
+#define FORK 11       /* StepRunner.Try: its steps leave the state unchanged. */
+#define NO_BATCH 12   /* LeaderMigration.BlocksBatches: no batch is evaluated during an attempt. */
+#define HIDDEN 13     /* MigrationPieces.Storing: a piece waits in a hidden table until the agreement. */
+#define OWN_TERM 14   /* LeaderMigration.OnLeadershipLost: an attempt ends with its leadership. */
+#define FAILOVER 15   /* EntryApplier.DiscardPieces: each leader's first entry discards the stored pieces... */
+#define ABANDON 16    /* MigrationPieces.Discarding: ...and so does a leader that abandons its attempt. */
+#define GOAL 17       /* A retry is skipped under another leader. */
 
 #include "rules.h"
 
-/* The kinds of entries. Two commands add to the state. A step, such as that of a new version, changes it when it is
-   applied. The core appends no-ops and configurations by itself. */
+/* The kinds of entries. Two commands add to the state. A step, such as that of a new version before format 7, changes
+   it when it is applied. The core appends a leader's first entry and configurations by itself. */
 #define ADD_1 1
 #define ADD_2 2
 #define STEP 3
-#define OF_CORE 4
+#define CONFIGURATION 4
 #define SKIPPED 5
+#define FIRST 6
+
+/* A piece's index is its key in the hidden table. An agreement's value is the number of pieces of its attempt, which
+   only the single machine reads. */
+#define PIECE 7
+#define AGREEMENT 8
+#define DISCARD 9
+
+/* The state after this many writes of a migration's steps. */
+#define Migrated(value, writes) (value + 20 * (writes))
 
 #define IsCommand(k) (k == ADD_1 || k == ADD_2)
 
 /* Value is the row that a command writes, and its result. Index is what its handler saw, as in a revision. */
 typedef Entry { byte term; byte kind; byte value; byte index }
 
-typedef Machine { byte value; byte done /* a bit for each command, as in its session */ }
+typedef Machine {
+    byte value; byte done; /* a bit for each command, as in its session */
+    bool migrated; byte piece[MAX_PIECES + 1]
+}
 
 typedef Node {
     byte term; byte length; Entry log[MAX_LOG + 1];
@@ -52,7 +77,10 @@ typedef Node {
     bool leads; byte barrier;
 
     /* The evaluated batch, on its way from the state machine to the core. */
-    byte batchTerm; byte batchAfter; byte batchLength; Entry batch[MAX_BATCH]
+    byte batchTerm; byte batchAfter; byte batchLength; Entry batch[MAX_BATCH];
+
+    /* The attempt to migrate: the state that its steps saw, their pieces, and how many of those are appended. */
+    bool migrates; byte base; byte pieces; byte appended
 }
 
 Node node[2];
@@ -62,7 +90,7 @@ byte lastTerm;
 Machine truth;
 byte commitIndex, committedTerm[MAX_LOG + 1], valueAt[MAX_LOG + 1];
 
-hidden byte i, sum, seen, next, isOpen;
+hidden byte i, key, sum, seen, next, isOpen;
 
 #define me node[_pid]
 #define other node[1 - _pid]
@@ -86,10 +114,49 @@ inline Apply(machine, entry) {
     fi
 }
 
-inline AppendOfCore() {
+/* What only a replica does. The single machine knows no pieces. */
+inline ApplyMigration(machine, entry) {
+    if
+    :: entry.kind == PIECE ->
+        machine.piece[entry.index] = entry.value;
+        machine.value = (HAS(HIDDEN) -> machine.value : entry.value)
+    :: entry.kind == AGREEMENT || (entry.kind == FIRST && HAS(FAILOVER)) || (entry.kind == DISCARD && HAS(ABANDON)) ->
+        for (key : 0 .. MAX_PIECES) {
+            machine.value = (entry.kind == AGREEMENT && machine.piece[key] > 0 -> machine.piece[key] : machine.value);
+            machine.piece[key] = 0
+        }
+        machine.migrated = machine.migrated || entry.kind == AGREEMENT
+    :: else
+    fi
+}
+
+/* Appends an entry that is no part of an evaluated batch. */
+inline Append(ownKind, ownValue, ownIndex) {
     me.length++;
-    Set(me.log[me.length], me.term, OF_CORE, 0, 0);
+    Set(me.log[me.length], me.term, ownKind, ownValue, ownIndex);
     me.barrier = me.length
+}
+
+inline EndAttempt() { me.migrates = false; me.base = 0; me.pieces = 0; me.appended = 0 }
+
+inline EndLeadership() {
+    me.leads = false; me.barrier = 0;
+    if
+    :: HAS(OWN_TERM) -> EndAttempt()
+    :: else
+    fi
+}
+
+inline RunSteps() {
+    me.migrates = true; me.base = me.state.value; me.pieces = first;
+    me.state.value = (HAS(FORK) -> me.base : Migrated(me.base, first))
+}
+
+inline AdvanceAttempt() {
+    if
+    :: me.appended < me.pieces -> me.appended++; Append(PIECE, Migrated(me.base, me.appended), me.appended)
+    :: else -> Append(AGREEMENT, me.pieces, 0); EndAttempt()
+    fi
 }
 
 inline Commit() {
@@ -99,6 +166,9 @@ inline Commit() {
         :: IsCommand(next) ->
             assert((truth.done & Bit(next)) == 0);
             assert(me.log[i].value == truth.value + next && me.log[i].index == i)
+        :: next == AGREEMENT ->
+            assert(!truth.migrated);
+            truth.migrated = true; truth.value = Migrated(truth.value, me.log[i].value)
         :: else -> assert(next != SKIPPED || (truth.done & Bit(me.log[i].value)) != 0)
         fi;
         REACHES(next == SKIPPED && me.log[2].kind == me.log[i].value && me.log[2].term < me.log[i].term);
@@ -159,7 +229,7 @@ inline AppendBatch() {
 
 /* The node follows the other one, and has its log up to the index first. */
 inline Follow() {
-    me.term = other.term; me.leads = false; me.barrier = 0;
+    me.term = other.term; EndLeadership();
     for (i : 1 .. first) {
         if
         :: me.log[i].term != other.log[i].term ->
@@ -175,7 +245,10 @@ inline Follow() {
 }
 
 #define MayEvaluate (me.leads && me.batchTerm == 0 && me.length < MAX_LOG \
-    && (me.applied >= me.barrier || !HAS(BARRIER)))
+    && (me.applied >= me.barrier || !HAS(BARRIER)) && (!me.migrates || !HAS(NO_BATCH)))
+
+#define MayMigrate (MAX_PIECES > 0 && me.leads && me.batchTerm != me.term && me.length < MAX_LOG \
+    && !me.migrates && !me.state.migrated && (me.applied == me.length || !HAS(WHOLE_LOG)))
 
 active [2] proctype Member() {
     byte first, second;
@@ -183,8 +256,13 @@ end:
     do
     /* By symmetry, node 0 leads first. */
     :: d_step { lastTerm < MAX_TERM && lastTerm >= _pid && me.length < MAX_LOG && Has(me, commitIndex) ->
-            lastTerm++; me.term = lastTerm; me.leads = true; AppendOfCore() }
-    :: d_step { me.leads && me.length < MAX_LOG -> AppendOfCore() }
+            EndLeadership(); lastTerm++; me.term = lastTerm; me.leads = true; Append(FIRST, 0, 0) }
+    :: d_step { me.leads && me.length < MAX_LOG -> Append(CONFIGURATION, 0, 0) }
+    :: atomic { MayMigrate ->
+        select (first : 0 .. MAX_PIECES);
+        d_step { RunSteps(); first = 0 } }
+    :: d_step { me.migrates && me.leads && me.length < MAX_LOG -> AdvanceAttempt() }
+    :: d_step { me.migrates && me.leads && me.length < MAX_LOG -> Append(DISCARD, 0, 0); EndAttempt() }
     :: atomic { MayEvaluate ->
         select (first : ADD_1 .. STEP); select (second : 0 .. STEP);
         d_step { Evaluate(); first = 0; second = 0 } }
@@ -200,7 +278,7 @@ end:
         fi;
         first = 0 }
     :: d_step { me.applied < commitIndex && Has(me, me.applied + 1) ->
-            me.applied++; Apply(me.state, me.log[me.applied]);
+            me.applied++; Apply(me.state, me.log[me.applied]); ApplyMigration(me.state, me.log[me.applied]);
             assert(me.state.value == valueAt[me.applied]) }
     od
 }
