@@ -18,7 +18,8 @@ internal static class Usage
           smoke                  run the win-x64 build under wine, build.ps1 under PowerShell, actionlint, and the
                                  deployment files under buildah, systemd and a Kubernetes API server
           bench [OPTIONS]        measure AkkaRaft and its peers (half an hour), and write docs/benchmarks
-          bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (2.5 hours)
+          bench --full [OPTIONS] also latency over offered load, failover, and all of "bench bar" (over 3 hours);
+                                 --resume continues an interrupted run
           bench one NAME [OPTIONS]
                                  load one of akkaraft, akkaraft-tx, etcd, dotnext, dotnext-sync, kommander, nats,
                                  akka-singleton, akka-ddata
@@ -28,7 +29,8 @@ internal static class Usage
           bench bar NAME [OPTIONS]
                                  measure recovery, snapshot, sizes, tls, tables, actions, coordination,
                                  leases, persistence, large-journal, archive, idle, groups, allocations, kommander,
-                                 delay, large-values, template, transactions, failover, overload, builds
+                                 delay, large-values, template, transactions, failover, overload, builds, roles,
+                                 tracking, indexes, embedded, workloads
           bench micro [OPTIONS]  micro-benchmarks; options go to BenchmarkDotNet, such as --job short
           soak [--hours H | --seeds N]
                                  simulate new seeds on all cores (default: one hour); failures stay in artifacts/soak

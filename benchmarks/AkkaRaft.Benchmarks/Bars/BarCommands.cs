@@ -182,7 +182,7 @@ internal static class BarCommands
     {
         var inFlight = new Option<int[]>("--in-flight")
             { DefaultValueFactory = _ => OwnBar.AllocationsInFlight, AllowMultipleArgumentsPerToken = true,
-            Description = "Writes in flight at any time; the bar is for the first." };
+            Description = "Writes in flight at any time; the goal is for the first." };
         return New(OwnBar.Allocations, "What a write allocates at the leader, beside what stock Akka.Remote and Akka.Persistence.Sql allocate for the same bytes.", [inFlight],
             (run, parsed) => AllocationsBar.Measure(run, parsed.GetValue(inFlight)!));
     }

@@ -13,7 +13,7 @@ internal sealed record BarReport(string Command, DateTimeOffset Begun, IReadOnly
     public string ToMarkdown()
     {
         var text = new StringBuilder();
-        text.AppendLine("| work | bar | seen | |");
+        text.AppendLine("| work | goal | seen | |");
         text.AppendLine("|---|---|---|---|");
         foreach (var result in Results) text.AppendLine(CultureInfo.InvariantCulture, $"| {result.Work} | {result.Bar} | {result.Seen} | {(result.Met switch { true => "met", false => "**missed**", null => "" })} |");
         return text.ToString();

@@ -7,6 +7,8 @@ namespace AkkaRaft.Benchmarks.Comparing;
 
 internal static class ComparingCommands
 {
+    const string DataFile = "comparison.json";
+
     public static Command Compare()
     {
         var names = new Option<string[]>("--contender") { AllowMultipleArgumentsPerToken = true,
@@ -17,16 +19,18 @@ internal static class ComparingCommands
         var seconds = new Option<double>("--seconds")
             { DefaultValueFactory = _ => 3, Description = "Seconds that each work is measured in each round." };
         var full = new Option<bool>("--full")
-            { Description = "Latency over offered load, fail-over and the bars, too: 2.5 hours and 15 GB of disk." };
+            { Description = "Also latency over offered load, failover and all features: hours, and 20 GB of disk." };
+        var resume = new Option<bool>("--resume")
+            { Description = "Continues the run in --output: measures only the parts that are missing or have failed." };
         var kills = new Option<int>("--kills")
             { DefaultValueFactory = _ => 50, Description = "With --full: how often each leader is killed." };
         var ownBars = new Option<string?>("--own-bars")
-            { Description = "With --full: an earlier comparison.json, whose bars are taken over to save an hour." };
+            { Description = "With --full: an earlier comparison.json, whose feature benchmarks are reused." };
         var output = new Option<string>("--output") { DefaultValueFactory = _ => "docs/benchmarks",
             Description = "The folder that gets the table (Markdown), the data (JSON) and plots (SVG)." };
         var folder = FolderOption();
         var command = new Command("compare", "Measures AkkaRaft and its peers side by side, in rounds.")
-            { names, rounds, warmUp, seconds, full, kills, ownBars, output, folder };
+            { names, rounds, warmUp, seconds, full, resume, kills, ownBars, output, folder };
         command.SetAction(async (parsed, _) =>
         {
             var plan = new ComparisonPlan(Wanted(parsed.GetValue(names)!), OwnFolder(parsed.GetValue(folder)!),
@@ -37,9 +41,11 @@ internal static class ComparingCommands
                 Kills = parsed.GetValue(kills),
                 OwnBarsFrom = parsed.GetValue(ownBars),
             };
-            var words = parsed.Tokens.Skip(1)
+            var words = parsed.Tokens.Skip(1).Where(token => token.Value != resume.Name)
                 .Select(token => Path.IsPathRooted(token.Value) ? Path.GetFileName(token.Value) : token.Value);
             var line = $"./build.sh bench {string.Join(' ', words)}".TrimEnd();
+            var data = Path.Combine(parsed.GetValue(output)!, DataFile);
+            if (parsed.GetValue(resume)) plan = plan with { Resumed = InterruptedRun.FinishedParts(data, plan, line) };
             var compared = await new Comparison(plan, Console.Error.WriteLine, Keep).Run();
             Console.WriteLine(await Write(compared));
             Console.WriteLine(new BarReport(line, compared.Begun, compared.Bars, Notes: []).ToMarkdown());
@@ -104,7 +110,7 @@ internal static class ComparingCommands
     {
         Directory.CreateDirectory(folder);
         // First, since tables and pictures can be made from it again.
-        await File.WriteAllTextAsync(Path.Combine(folder, "comparison.json"), result.ToJson(command));
+        await File.WriteAllTextAsync(Path.Combine(folder, DataFile), result.ToJson(command));
         var text = ComparisonReport.Of(result, command);
         await File.WriteAllTextAsync(Path.Combine(folder, "README.md"), text);
         Plots.Draw(result, folder);

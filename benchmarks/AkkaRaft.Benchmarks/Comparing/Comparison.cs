@@ -16,27 +16,27 @@ namespace AkkaRaft.Benchmarks.Comparing;
 /// </summary>
 internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<ComparisonResult, Task> keep)
 {
-    const string Floors = "floors";
+    public const string Floors = "floors";
 
     static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(1);
 
-    readonly List<Measured> _results = [];
-    readonly List<MeasuredFloor> _floors = [];
-    readonly List<NodeCost> _costs = [];
+    readonly List<Measured> _results = [.. plan.Resumed?.Results ?? []];
+    readonly List<MeasuredFloor> _floors = [.. plan.Resumed?.Floors ?? []];
+    readonly List<NodeCost> _costs = [.. plan.Resumed?.Costs ?? []];
     readonly Dictionary<string, string> _missing = [];
-    readonly List<BarResult> _ownBars = [];
-    IReadOnlyList<FailOverResult> _failOvers = [];
+    readonly List<BarResult> _ownBars = [.. plan.Resumed?.OwnBars ?? []];
+    IReadOnlyList<FailOverResult> _failOvers = plan.Resumed?.FailOvers ?? [];
     double? _peakOfEtcd;
 
     public async Task<ComparisonResult> Run()
     {
-        var begun = DateTimeOffset.UtcNow;
+        var begun = plan.Resumed?.Begun ?? DateTimeOffset.UtcNow;
         try
         {
-            await Rounds();
+            if (_results.Count == 0) await Rounds();
             if (!plan.Full) return SoFar();
             await keep(SoFar());
-            _failOvers = await FailOvers();
+            if (_failOvers.Count == 0) _failOvers = await FailOvers();
             await keep(SoFar());
             await OwnBars(() => keep(SoFar()));
             return SoFar();
@@ -237,23 +237,23 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     {
         if (plan.OwnBarsFrom is { } earlier)
         {
-            _ownBars.AddRange(await ComparisonResult.ReadOwnBars(earlier));
+            if (_ownBars.Count == 0) _ownBars.AddRange(await ComparisonResult.ReadOwnBars(earlier));
             return;
         }
 
-        foreach (var bar in OwnBar.All)
+        foreach (var bar in OwnBar.All.ExceptBy(_ownBars.Select(result => result.Source), bar => bar.Name))
         {
             try
             {
-                say($"bar {bar.Name}");
+                say($"feature benchmark {bar.Name}");
                 var results = await bar.Run(Path.Combine(plan.Folder, bar.Name), say);
                 _ownBars.AddRange(results);
                 if (results.FirstOrDefault(result => result.IsMissing) is { } missing)
-                    Miss($"a peer of bar {bar.Name}", missing.Work);
+                    Miss($"a peer of feature benchmark {bar.Name}", missing.Work);
             }
             catch (Exception problem)
             {
-                Miss($"bar {bar.Name}", problem.Message);
+                Miss($"feature benchmark {bar.Name}", problem.Message);
             }
 
             await afterEach();

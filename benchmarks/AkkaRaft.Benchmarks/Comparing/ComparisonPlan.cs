@@ -12,5 +12,8 @@ internal sealed record ComparisonPlan(IReadOnlyList<IContender> Contenders, stri
     /// <summary>A comparison.json whose own bars are reused.</summary>
     public string? OwnBarsFrom { get; init; }
 
+    /// <summary>The parts that were finished before an interruption, and are not measured again.</summary>
+    public ComparisonResult? Resumed { get; init; }
+
     public int Kills { get; init; }
 }

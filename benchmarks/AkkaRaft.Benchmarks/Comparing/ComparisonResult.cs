@@ -17,7 +17,7 @@ internal sealed record ComparisonResult(
     /// <summary>With the client inside the leader's process.</summary>
     public const string Inside = "akkaraft, inside";
 
-    static readonly JsonSerializerOptions s_json = new()
+    public static readonly JsonSerializerOptions Json = new()
         { WriteIndented = true, NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals };
 
     public IContender Ours => Plan.Contenders[0];
@@ -38,6 +38,7 @@ internal sealed record ComparisonResult(
         WarmUpSeconds = Plan.WarmUp.TotalSeconds,
         MeasuredSeconds = Plan.Measured.TotalSeconds,
         Machine = Machine(),
+        InterruptedRun.SourceHash,
         Bars,
         OwnBars,
         Missing,
@@ -45,12 +46,12 @@ internal sealed record ComparisonResult(
         Floors,
         Costs,
         FailOvers,
-    }, s_json);
+    }, Json);
 
     public static async Task<IReadOnlyList<BarResult>> ReadOwnBars(string file)
     {
         using var earlier = JsonDocument.Parse(await File.ReadAllTextAsync(file));
-        return earlier.RootElement.GetProperty(nameof(OwnBars)).Deserialize<BarResult[]>(s_json)!;
+        return earlier.RootElement.GetProperty(nameof(OwnBars)).Deserialize<BarResult[]>(Json)!;
     }
 
     public IReadOnlyDictionary<int, double> Of(string contender, Work work, Func<Measured, double> figure) =>
