@@ -20,14 +20,12 @@ public sealed record Add(long Amount) : IRaftCommand<long>;
 
 public sealed record Get : IRaftQuery<long>;
 
-public sealed class Counter : RaftStateMachine
+public sealed class Counter : TransactionalStateMachine
 {
-    long _value;
-
     public Counter()
     {
-        Command<Add>(add => _value += add.Amount);
-        Query<Get>(_ => _value);
-        Snapshot(() => _value, value => _value = value);
+        var total = Cell("total", 0L);
+        Command((Add add) => total.Value += add.Amount);
+        Query((Get _) => total.Value);
     }
 }

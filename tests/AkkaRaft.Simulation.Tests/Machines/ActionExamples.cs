@@ -27,26 +27,26 @@ public sealed class Holds : TransactionalStateMachine
     }
 }
 
-public sealed record Pay(string Order, decimal Amount);
+public sealed record Pay(string Booking, decimal Amount);
 
-public sealed record ChargeCard(string Order, decimal Amount);
+public sealed record ChargeCard(string Booking, decimal Amount);
 
-public sealed record Charged(string Order, bool IsApproved);
+public sealed record Charged(string Booking, bool IsApproved);
 
-public sealed record StateOf(string Order) : IRaftQuery<string?>;
+public sealed record StateOf(string Booking) : IRaftQuery<string?>;
 
 public sealed class Payments : TransactionalStateMachine
 {
     public Payments()
     {
-        var orders = Table<string, string>("orders");
-        var charges = Outbox<ChargeCard>(onFailure: (charge, error) => orders[charge.Order] = "stuck");
+        var bookings = Table<string, string>("bookings");
+        var charges = Outbox<ChargeCard>(onFailure: (charge, error) => bookings[charge.Booking] = "stuck");
         Command((Pay c) =>
         {
-            if (orders.TryAdd(c.Order, "paying")) charges.Send(new ChargeCard(c.Order, c.Amount), key: c.Order);
+            if (bookings.TryAdd(c.Booking, "paying")) charges.Send(new ChargeCard(c.Booking, c.Amount), key: c.Booking);
         });
-        Command((Charged c) => orders[c.Order] = c.IsApproved ? "paid" : "declined");
-        Query((StateOf q) => orders.GetValueOrDefault(q.Order));
+        Command((Charged c) => bookings[c.Booking] = c.IsApproved ? "paid" : "declined");
+        Query((StateOf q) => bookings.GetValueOrDefault(q.Booking));
     }
 }
 
@@ -71,7 +71,7 @@ public sealed class ActionExamples
     {
         using var payments = new MachineTester<Payments>();
         payments.Apply(new Pay("o1", 20));
-        payments.Deliver((ChargeCard charge) => new Charged(charge.Order, IsApproved: true));
+        payments.Deliver((ChargeCard charge) => new Charged(charge.Booking, IsApproved: true));
         payments.Query(new StateOf("o1")).ShouldBe("paid");
 
         payments.Apply(new Pay("o2", 20));
