@@ -11,7 +11,7 @@ internal sealed partial class ManualPage(string path)
     public static IReadOnlyList<ManualPage> All { get; } =
     [
         .. RepositoryRoot.Files("docs", "*.md").Concat(["README.md", "CONTRIBUTING.md", "SECURITY.md"])
-            .Select(file => new ManualPage(file)),
+            .Append("src/AkkaRaft.TestKit/README.md").Select(file => new ManualPage(file)),
     ];
 
     public string Path => path;

@@ -105,6 +105,13 @@ public sealed class ManualExampleTests
     }
 
     [Fact]
+    public void The_migration_keeps_all_invariants_in_rolling_upgrades() =>
+        Simulate.Seeds(10, cluster => cluster
+            .StateMachine(() => new Stock()).NextStateMachine(() => new StockWithTotal())
+            .Clients(4, random => random.Pick<object>(new Deliver("ink", 2), new Take("ink", 1)))
+            .Faults(Faults.Upgrades));
+
+    [Fact]
     public void A_table_machine_switches_with_its_data()
     {
         using var old = new MachineTester<OldDeliveries>();
