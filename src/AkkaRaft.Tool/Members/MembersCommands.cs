@@ -113,7 +113,7 @@ public static class MembersCommands
         {
             NodeId[] gone = [result.GetRequiredValue(node), .. result.GetValue(more) ?? []];
             var plan = $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}";
-            return RunInEachGroup(app, result, target, json, plan, RemoveAll);
+            return RunInEachGroup(app, result, target, json, plan, RemoveAll, printsEach: true);
 
             async Task<RaftConfiguration> RemoveAll(RaftClient client)
             {
@@ -156,9 +156,11 @@ public static class MembersCommands
             [old, member], [wait], (result, target, json) =>
         {
             var (gone, by) = (result.GetRequiredValue(old), result.GetRequiredValue(member));
+            // Scripts parse the output of "replace --json" as one document.
             return RunInEachGroup(app, result, target, json,
                 $"adds node {by}, waits until it votes, and removes node {gone}",
-                client => Replace(client, gone, by, target.Timeout, result.Or(wait, LongestCatchUp)));
+                client => Replace(client, gone, by, target.Timeout, result.Or(wait, LongestCatchUp)),
+                printsEach: !json);
         });
     }
 
@@ -199,30 +201,36 @@ public static class MembersCommands
 
     // A group that kept a stopped node as a voter would lose its majority at the next restart.
     static async Task<int> RunInEachGroup(OperatorProgram app, ParseResult result, ClientOptions target, bool asJson,
-        string plan, Func<RaftClient, Task<RaftConfiguration>> removal)
+        string plan, Func<RaftClient, Task<RaftConfiguration>> removal, bool printsEach)
     {
         IReadOnlyList<GroupId> others = [];
         var exitCode = await Run(app, target, asJson, plan, async client =>
         {
             if (app.ServesAnyGroup && result.GetResult("--group") is null)
             {
-                var leader = await client.FindLeader(target.Timeout);
-                others = (await client.GetStatus(leader.Node, target.Timeout)).Bootstrap.OtherGroups;
+                var deadline = client.Channel.DeadlineOf(target.Timeout);
+                others = (await client.Status.GetLeaderStatus(deadline, CancellationToken.None)).Bootstrap.OtherGroups;
             }
 
             return await removal(client);
         });
-        foreach (var group in others)
+        if (exitCode != ExitCodes.Done) return exitCode;
+        foreach (var (done, group) in others.Index())
         {
-            if (exitCode == ExitCodes.Done)
-                exitCode = await Run(app, target with { Group = group }, asJson, $"{plan} from group {group}", removal);
+            exitCode = await Run(app, target with { Group = group }, asJson, $"{plan} from group {group}", removal,
+                printsEach);
+            if (exitCode == ExitCodes.Done) continue;
+            // NotApplied would tell a script that no group has changed.
+            return ExitCodes.Report(exitCode == ExitCodes.NotApplied ? ExitCodes.Unknown : exitCode,
+                $"Only some groups have the change. Still to change: {string.Join(", ", others.Skip(done))}. "
+                + "Fix the problem above, and run the same command again.");
         }
 
-        return exitCode;
+        return ExitCodes.Done;
     }
 
     static async Task<int> Run(OperatorProgram app, ClientOptions target, bool asJson, string plan,
-        Func<RaftClient, Task<RaftConfiguration>> change)
+        Func<RaftClient, Task<RaftConfiguration>> change, bool printsMembers = true)
     {
         if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
@@ -241,6 +249,7 @@ public static class MembersCommands
                 return code;
             }
 
+            if (!printsMembers) return ExitCodes.Done;
             return StandardOutput.WriteLine(asJson ? MembersText.Json(configuration) : MembersText.Of(configuration),
                 ExitCodes.Done);
         }

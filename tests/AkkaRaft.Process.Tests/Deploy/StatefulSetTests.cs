@@ -83,6 +83,7 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
             await pods.Stop(pod);
             pods.Start(pod);
             await pods.WhenReady(pod);
+            if (pod == 4) await RemoveWhileTheNewGroupHasNoLeader(pods);
         }
 
         await Eventually.Holds("five voters of the new group", () => VotersAt(pods, 0, "balcony"),
@@ -90,9 +91,24 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
         (await pods.Ask(3, HttpMethod.Put, "balcony/1")).ShouldBe("true");
     }
 
+    static async Task RemoveWhileTheNewGroupHasNoLeader(Machines pods)
+    {
+        var removal = await Eventually.Holds("a removal that reaches the new group", async () =>
+        {
+            // The tool asks the leader for the other groups, and only this node has the new one.
+            await pods.Tool(1, "transfer", "orders-4");
+            return await pods.Tool(1, "members", "remove", "orders-9", "--timeout", "6s");
+        }, run => run.Errors.Any(line => line.Contains("from group balcony", StringComparison.Ordinal)));
+
+        removal.ExitCode.ShouldBe(4, "3 would say that no group has changed");
+        removal.Errors.ShouldContain(line => line.Contains("Still to change: balcony."));
+    }
+
     static async Task ScaleDown(Machines pods)
     {
-        await Succeed(pods, 1, "members", "replace", "orders-3", "orders-2=orders-2.nodes.orders.svc:4051");
+        var replaced = await Succeed(pods, 1,
+            "members", "replace", "orders-3", "orders-2=orders-2.nodes.orders.svc:4051", "--json");
+        Should.NotThrow(() => JsonDocument.Parse(replaced.Output).Dispose(), "scripts expect one document");
         (await VotersAt(pods, 2, "balcony")).Keys.ShouldBe(Names(0, 1, 2, 4));
         await Succeed(pods, 1, "members", "remove", "orders-4", "orders-3");
         await pods.Stop(3);
