@@ -24,8 +24,9 @@ internal static class FailOverBar
             var kills = new FailOver([contender], Path.Combine(run.Folder, "nodes"), FailOver.DefaultTimeout, run.Tell)
                 { InFlight = inFlight, HasTimeline = false };
             var seen = (await kills.Run(run.Rounds, run.Measured))[0];
-            results.Add(new BarResult($"kill -9 to the next write, {contender.Title}", "none", seen.Failure
-                ?? BarRun.Text($"median {seen.Median:0} ms, p90 {seen.Percentile(90):0} ms"), Met: null));
+            if (seen.Failure is { } failure) throw new InvalidOperationException($"{contender.Title}: {failure}");
+            results.Add(new BarResult($"kill -9 to the next write, {contender.Title}", "none",
+                BarRun.Text($"median {seen.Median:0} ms, p90 {seen.Percentile(90):0} ms"), Met: null));
         }
 
         return results;

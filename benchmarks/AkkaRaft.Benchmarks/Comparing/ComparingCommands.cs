@@ -109,8 +109,10 @@ internal static class ComparingCommands
     static async Task<string> WriteTo(string folder, ComparisonResult result, string command)
     {
         Directory.CreateDirectory(folder);
-        // First, since tables and pictures can be made from it again.
-        await File.WriteAllTextAsync(Path.Combine(folder, DataFile), result.ToJson(command));
+        // First, since tables and pictures can be made from it again. An interruption must leave the old file intact.
+        var data = Path.Combine(folder, DataFile);
+        await File.WriteAllTextAsync($"{data}.new", result.ToJson(command));
+        File.Move($"{data}.new", data, overwrite: true);
         var text = ComparisonReport.Of(result, command);
         await File.WriteAllTextAsync(Path.Combine(folder, "README.md"), text);
         Plots.Draw(result, folder);

@@ -37,6 +37,8 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
             if (!plan.Full) return SoFar();
             await keep(SoFar());
             if (_failOvers.Count == 0) _failOvers = await FailOvers();
+            foreach (var failed in _failOvers.Where(one => one.Failure is not null))
+                Miss($"the failover of {failed.Contender}", failed.Failure!);
             await keep(SoFar());
             await OwnBars(() => keep(SoFar()));
             return SoFar();

@@ -15,5 +15,8 @@ internal sealed record ComparisonPlan(IReadOnlyList<IContender> Contenders, stri
     /// <summary>The parts that were finished before an interruption, and are not measured again.</summary>
     public ComparisonResult? Resumed { get; init; }
 
+    /// <summary>Taken at the start, because the checkout may be edited during the run.</summary>
+    public string SourceHash { get; } = InterruptedRun.HashOfSource();
+
     public int Kills { get; init; }
 }

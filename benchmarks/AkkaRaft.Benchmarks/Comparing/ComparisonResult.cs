@@ -38,7 +38,7 @@ internal sealed record ComparisonResult(
         WarmUpSeconds = Plan.WarmUp.TotalSeconds,
         MeasuredSeconds = Plan.Measured.TotalSeconds,
         Machine = Machine(),
-        InterruptedRun.SourceHash,
+        Plan.SourceHash,
         Bars,
         OwnBars,
         Missing,

@@ -9,7 +9,7 @@ namespace AkkaRaft.Benchmarks.Comparing;
 internal static class InterruptedRun
 {
     /// <summary>Identifies the measured code. Unlike the commit, it stays the same when the manual changes.</summary>
-    public static string SourceHash { get; } = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
+    public static string HashOfSource() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
         string.Concat(RepositoryRoot.Files("src", "*.cs").Concat(RepositoryRoot.Files("hocon", "*.conf"))
             .Order(StringComparer.Ordinal).Select(file => RepositoryRoot.Read(file))))));
 
@@ -18,7 +18,7 @@ internal static class InterruptedRun
     {
         if (!File.Exists(file)) throw Refusal("does not exist");
         using var json = JsonDocument.Parse(File.ReadAllText(file));
-        Require(nameof(SourceHash), SourceHash, "is from other source code");
+        Require(nameof(plan.SourceHash), plan.SourceHash, "is from other source code");
         Require("Command", command, "is from a run with other options");
         Require("Machine", ComparisonResult.Machine(), "is from another kind of machine");
         var run = json.Deserialize<ComparisonResult>(ComparisonResult.Json)!;
