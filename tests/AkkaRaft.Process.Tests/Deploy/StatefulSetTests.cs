@@ -81,9 +81,10 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
         foreach (var pod in (int[])[4, 3, 2, 1, 0])
         {
             await pods.Stop(pod);
+            // All running nodes have the new group now, but it cannot form without this initial member.
+            if (pod == 0) await RemoveWhileTheNewGroupHasNoLeader(pods);
             pods.Start(pod);
             await pods.WhenReady(pod);
-            if (pod == 4) await RemoveWhileTheNewGroupHasNoLeader(pods);
         }
 
         await Eventually.Holds("five voters of the new group", () => VotersAt(pods, 0, "balcony"),
@@ -93,12 +94,9 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
 
     static async Task RemoveWhileTheNewGroupHasNoLeader(Machines pods)
     {
-        var removal = await Eventually.Holds("a removal that reaches the new group", async () =>
-        {
-            // The tool asks the leader for the other groups, and only this node has the new one.
-            await pods.Tool(1, "transfer", "orders-4");
-            return await pods.Tool(1, "members", "remove", "orders-9", "--timeout", "6s");
-        }, run => run.Errors.Any(line => line.Contains("from group balcony", StringComparison.Ordinal)));
+        var removal = await Eventually.Holds("a removal that reaches the new group",
+            () => pods.Tool(1, "members", "remove", "orders-9"),
+            run => run.Errors.Any(line => line.Contains("from group balcony", StringComparison.Ordinal)));
 
         removal.ExitCode.ShouldBe(4, "3 would say that no group has changed");
         removal.Errors.ShouldContain(line => line.Contains("Still to change: balcony."));
