@@ -36,7 +36,7 @@ public sealed class MistakesTests(ITestOutputHelper output) : ClusterTest(output
             await Equal(machine);
             var began = Stopwatch.GetTimestamp();
             var sale = clients[machine].Propose(new Sell("pear", 1.5m), Patience);
-            await (Failing.Contains(machine) ? Should.ThrowAsync<CommandFailedException>(sale) : (Task)sale);
+            await (Failing.Contains(machine) ? FailsInItsHandler(sale) : sale);
             if (EqualEverywhere.Contains(machine))
             {
                 await Equal(machine);
@@ -68,4 +68,12 @@ public sealed class MistakesTests(ITestOutputHelper output) : ClusterTest(output
         Task Equal(Type machine) => Eventually.Holds($"equal replicas of {machine.Name}",
             () => clients[machine].Verify(Patience), check => check.AreAllEqual);
     });
+
+    static async Task FailsInItsHandler(Task command)
+    {
+        var thrown = await Record.ExceptionAsync(() => command);
+        // If the leader changes before it has recorded the failure, the outcome is unknown, with the failure as cause.
+        (thrown is OutcomeUnknownException ? thrown.InnerException : thrown)
+            .ShouldBeOfType<CommandFailedException>($"{thrown}");
+    }
 }
