@@ -13,6 +13,9 @@ internal static class CompilerServer
     static string PipeName => "akkaraft-"
         + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Environment.CurrentDirectory)))[..16];
 
+    /// <summary>The user's choice. Read it before <see cref="Use"/>, which overwrites the variable.</summary>
+    public static bool MayStayUp => Environment.GetEnvironmentVariable("UseSharedCompilation") != "false";
+
     /// <summary>Makes all child builds use it, also those that tests start. That halves the build time.</summary>
     public static void Use()
     {

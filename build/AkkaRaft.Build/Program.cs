@@ -32,7 +32,7 @@ targets.Add("smoke", () => new TestRun(shell, installer).Smoke());
 targets.Add("bench", () => new Benchmarks(shell, installer).Run(arguments));
 targets.Add("soak", () => new Soak(shell, installer).Run(arguments));
 targets.Add("simulate", ["simulator"], () => shell.Dotnet([Shell.Assembly(Soak.Simulator), .. arguments]));
-targets.Add("mutants", ["mutator"], () => shell.Dotnet([Shell.Assembly(TestRun.Mutants, "mutants"), .. arguments]));
+targets.Add("mutants", ["mutator"], () => new TestRun(shell, installer).Mutate(arguments));
 targets.Add("models", () => new Models(shell, installer).Run(arguments));
 targets.Add("pack", () => Outputs.Pack(shell));
 targets.Add("clean", Outputs.Clean);

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace AkkaRaft.Build;
 
-/// <summary>The verbs <c>test</c> and <c>smoke</c>.</summary>
+/// <summary>The verbs <c>test</c>, <c>smoke</c> and <c>mutants</c>.</summary>
 internal sealed class TestRun(Shell shell, Installer installer)
 {
     public const string Mutants = "tests/AkkaRaft.Mutants";
@@ -33,7 +33,7 @@ internal sealed class TestRun(Shell shell, Installer installer)
         var projects = selection.Projects;
         await installer.Provide(selection.Needs);
 
-        var keepsCompiler = Environment.GetEnvironmentVariable("UseSharedCompilation") != "false";
+        var keepsCompiler = CompilerServer.MayStayUp;
         // Compiling ahead pays off only for the whole suite.
         Tune(compileNodesAhead: selection.Name is null && projects.Contains(ProcessTests));
         if (selection is { Part: "unit" } or { Name: not null })
@@ -68,6 +68,20 @@ internal sealed class TestRun(Shell shell, Installer installer)
         results.Add(ReportOf(ProcessTests), await RunProject(ProcessTests, "Category=Smoke"));
         shell.ThrowIfInterrupted();
         results.Print();
+    }
+
+    public async Task Mutate(string[] arguments)
+    {
+        var keepsCompiler = CompilerServer.MayStayUp;
+        Tune(compileNodesAhead: false);
+        try
+        {
+            await shell.Dotnet([Shell.Assembly(Mutants, "mutants"), .. arguments]);
+        }
+        finally
+        {
+            if (!keepsCompiler) await CompilerServer.Stop(shell);
+        }
     }
 
     public static void Tune(bool compileNodesAhead)

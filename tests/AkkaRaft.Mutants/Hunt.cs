@@ -4,8 +4,9 @@ using System.Diagnostics;
 namespace AkkaRaft.Mutants;
 
 /// <summary>
-/// Builds each mutant in a copy below artifacts/mutants and hands it to the stages. Only the library is built again,
-/// unless the mutant changes what other projects see of it.
+/// Hands each mutant to the stages, in a copy below artifacts/mutants. Most mutants share a
+/// <see cref="CombinedBuild"/>. For each other one only the library is built again, unless the mutant changes what other
+/// projects see of it.
 /// </summary>
 internal sealed class Hunt(Tree repository, string folder, Options options, Results results)
 {
@@ -17,6 +18,7 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
     readonly Tree _model = options.Built ? repository : new Tree(Path.Combine(folder, "model"));
     readonly ConcurrentDictionary<string, string> _hashes = [];
     IReadOnlyList<string> _files = [];
+    CombinedBuild? _combined;
 
     public static IReadOnlyList<(Mutant Mutant, string Why)> Check(Tree repository, IReadOnlyList<Mutant> mutants)
     {
@@ -58,11 +60,17 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         if (open.Length == 0) return InOrder(found);
 
         if (!options.Built) await BuildModel(stop);
+        if (open.Length > 1)
+        {
+            _combined = await CombinedBuild.Of(
+                _model, await Prepare("combined", stop), [.. open.Select(i => mutants[i])], LongestBuild, stop);
+        }
+
         var queue = new ConcurrentQueue<int>(open);
         var done = 0;
         await Task.WhenAll(Enumerable.Range(1, Math.Min(options.Jobs, open.Length)).Select(async job =>
         {
-            var tree = await Prepare(job, stop);
+            var tree = await Prepare($"work-{job}", stop);
             while (queue.TryDequeue(out var i))
             {
                 var result = await Try(tree, mutants[i], source, options.Again ? null : known[i], stop);
@@ -111,9 +119,9 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         }
     }
 
-    async Task<Tree> Prepare(int job, CancellationToken stop)
+    async Task<Tree> Prepare(string name, CancellationToken stop)
     {
-        var tree = new Tree(Path.Combine(folder, $"work-{job}"));
+        var tree = new Tree(Path.Combine(folder, name));
         Directory.CreateDirectory(tree.Root);
         tree.Copy(_model, _files);
         tree.Prune(_files);
@@ -137,12 +145,17 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         var changed = tree.With(mutant);
         try
         {
-            foreach (var (file, text) in changed) await File.WriteAllTextAsync(tree.PathOf(file), text, stop);
-            var build = await tree.BuildLibrary(mutant.Library, Left(), stop);
-            if (build.OutOfTime) return OutOfTime(result, watch.Elapsed);
-            if (!build.Succeeded) return Failed(result, "does not build", build.LastLines(8));
+            var builtIn = _combined?.Has(mutant) == true ? _combined.Tree : tree;
+            var isSeen = false;
+            if (builtIn == tree)
+            {
+                foreach (var (file, text) in changed) await File.WriteAllTextAsync(tree.PathOf(file), text, stop);
+                var build = await tree.BuildLibrary(mutant.Library, Left(), stop);
+                if (build.OutOfTime) return OutOfTime(result, watch.Elapsed);
+                if (!build.Succeeded) return Failed(result, "does not build", build.LastLines(8));
+                isSeen = !tree.SurfaceOf(mutant.Library).AsSpan().SequenceEqual(_model.SurfaceOf(mutant.Library));
+            }
 
-            var isSeen = !tree.SurfaceOf(mutant.Library).AsSpan().SequenceEqual(_model.SurfaceOf(mutant.Library));
             var stages = StagesOf(mutant).Where(stage => known is null || !IsDecided(known, stage))
                 .OrderBy(stage => results.CaughtBy(mutant, stage) is null);
             foreach (var stage in stages)
@@ -151,7 +164,7 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
                 if (!isSeen)
                 {
                     tree.CopyTests(_model, stage.Project);
-                    tree.PlaceLibrary(mutant.Library, stage.Project);
+                    tree.PlaceLibrary(builtIn, mutant.Library, stage.Project);
                 }
                 else
                 {

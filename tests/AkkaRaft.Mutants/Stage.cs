@@ -25,9 +25,10 @@ internal abstract partial class Stage
     /// <summary>
     /// <paramref name="longest"/> is several times what the tests take on an idle machine: a slower mutant hangs.
     /// </summary>
-    protected async Task<Verdict> Test(Tree tree, string filter, IReadOnlyDictionary<string, string> environment,
-        TimeSpan longest, TimeSpan time, CancellationToken stop)
+    protected async Task<Verdict> Test(Tree tree, Mutant? mutant, string filter,
+        IReadOnlyDictionary<string, string> variables, TimeSpan longest, TimeSpan time, CancellationToken stop)
     {
+        var environment = new Dictionary<string, string>(variables) { [CombinedSource.Variable] = mutant?.Name ?? "" };
         var first = await TestOnce(tree, filter, environment, longest, time, stop);
         if (first is not { Outcome: Outcome.Caught, By: ProcessDied }) return first;
         // The test platform can die by itself and hides then what had failed.
@@ -97,7 +98,7 @@ internal sealed class SimulationStage(int seeds) : Stage
 
     public override Task<Verdict> Run(
         Tree tree, Mutant? mutant, string? caughtBy, TimeSpan time, CancellationToken stop) => Test(
-        tree, "Category=Hunt",
+        tree, mutant, "Category=Hunt",
         new Dictionary<string, string>
         {
             ["AKKARAFT_HUNT_SEEDS"] = seeds.ToString(CultureInfo.InvariantCulture),

@@ -67,16 +67,18 @@ internal sealed class Tree(string root)
         foreach (var file in Directory.GetFiles(source, "*", SearchOption.AllDirectories))
         {
             var place = Path.Combine(target, Path.GetRelativePath(source, file));
+            // A copy keeps the time of its original.
+            if (File.GetLastWriteTimeUtc(place) == File.GetLastWriteTimeUtc(file)) continue;
             Directory.CreateDirectory(Path.GetDirectoryName(place)!);
             File.Copy(file, place, overwrite: true);
         }
     }
 
-    public void PlaceLibrary(string library, string project)
+    public void PlaceLibrary(Tree from, string library, string project)
     {
         var target = Path.GetDirectoryName(TestsOf(project))!;
         foreach (var file in (string[])[$"{library}.dll", $"{library}.pdb"])
-            File.Copy(PathOf($"src/{library}/{Output}/{file}"), Path.Combine(target, file), overwrite: true);
+            File.Copy(from.PathOf($"src/{library}/{Output}/{file}"), Path.Combine(target, file), overwrite: true);
     }
 
     /// <summary>Found by its name alone, since files move. Throws unless one file of its library has that.</summary>

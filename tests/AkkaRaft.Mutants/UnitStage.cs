@@ -44,7 +44,7 @@ internal sealed partial class UnitStage(string library) : Stage
         if (TestName().Match(caughtBy ?? "") is { Success: true, Value: var test })
         {
             var isTimed = !test.StartsWith("AkkaRaft.Tests.Consensus.", StringComparison.Ordinal);
-            var verdict = await Run(tree, new Part($"FullyQualifiedName={test}", [], isTimed), time, stop);
+            var verdict = await Run(tree, mutant, new Part($"FullyQualifiedName={test}", [], isTimed), time, stop);
             if (verdict.Outcome == Outcome.Caught) return verdict;
             seconds = verdict.Seconds;
         }
@@ -52,7 +52,7 @@ internal sealed partial class UnitStage(string library) : Stage
         var parts = library == SourceChange.MainLibrary ? OfMainLibrary : OfPackage;
         foreach (var part in parts.OrderBy(part => mutant is not null && part.IsAbout(tree, mutant) ? 0 : 1))
         {
-            var verdict = await Run(tree, part, time - TimeSpan.FromSeconds(seconds), stop);
+            var verdict = await Run(tree, mutant, part, time - TimeSpan.FromSeconds(seconds), stop);
             if (verdict.Outcome == Outcome.Absent)
                 throw new MutantsException($"{Project} has no tests \"{part.Filter}\": fix the list of parts.");
             seconds += verdict.Seconds;
@@ -63,19 +63,20 @@ internal sealed partial class UnitStage(string library) : Stage
     }
 
     // Tests with real time can fail on a busy machine: such a failure counts when it comes twice.
-    async Task<Verdict> Run(Tree tree, Part part, TimeSpan time, CancellationToken stop)
+    async Task<Verdict> Run(Tree tree, Mutant? mutant, Part part, TimeSpan time, CancellationToken stop)
     {
-        var first = await Test(tree, part.Filter, LongHunt, part.Longest, time, stop);
+        var first = await Test(tree, mutant, part.Filter, LongHunt, part.Longest, time, stop);
         if (first.Outcome != Outcome.Caught || !part.IsTimed) return first;
         var rest = time - TimeSpan.FromSeconds(first.Seconds);
         if (TestName().Match(first.By) is { Success: true } name)
         {
-            var alone = await Test(tree, $"FullyQualifiedName={name.Value}", LongHunt, part.Longest, rest, stop);
+            var alone = await Test(
+                tree, mutant, $"FullyQualifiedName={name.Value}", LongHunt, part.Longest, rest, stop);
             if (alone.Outcome == Outcome.Caught) return first with { Seconds = first.Seconds + alone.Seconds };
             rest -= TimeSpan.FromSeconds(alone.Seconds);
         }
 
-        var again = await Test(tree, part.Filter, LongHunt, part.Longest, rest, stop);
+        var again = await Test(tree, mutant, part.Filter, LongHunt, part.Longest, rest, stop);
         return again with { Seconds = again.Seconds + (time - rest).TotalSeconds };
     }
 
