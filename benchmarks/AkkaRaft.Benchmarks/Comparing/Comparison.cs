@@ -239,7 +239,8 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     {
         if (plan.OwnBarsFrom is { } earlier)
         {
-            if (_ownBars.Count == 0) _ownBars.AddRange(await ComparisonResult.ReadOwnBars(earlier));
+            if (_ownBars.Count == 0)
+                _ownBars.AddRange(ComparisonResult.FromJson(await File.ReadAllTextAsync(earlier), plan).OwnBars);
             return;
         }
 

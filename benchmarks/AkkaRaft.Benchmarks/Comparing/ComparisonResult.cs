@@ -17,7 +17,9 @@ internal sealed record ComparisonResult(
     /// <summary>With the client inside the leader's process.</summary>
     public const string Inside = "akkaraft, inside";
 
-    public static readonly JsonSerializerOptions Json = new()
+    const string CpuInfo = "/proc/cpuinfo";
+
+    static readonly JsonSerializerOptions Json = new()
         { WriteIndented = true, NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals };
 
     public IContender Ours => Plan.Contenders[0];
@@ -28,7 +30,9 @@ internal sealed record ComparisonResult(
     public IReadOnlyList<BarResult> Bars => [.. ComparisonBars.Of(this), .. OwnBars];
 
     public static string Machine() => string.Create(CultureInfo.InvariantCulture,
-        $"{Environment.ProcessorCount} cores, {GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1e9:0} GB, {RuntimeInformation.OSDescription}, {RuntimeInformation.FrameworkDescription}");
+        $"{Environment.ProcessorCount} cores ({Processor()}), "
+        + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1e9:0} GB, {RuntimeInformation.OSDescription}, "
+        + $"{RuntimeInformation.FrameworkDescription}");
 
     public string ToJson(string command) => JsonSerializer.Serialize(new
     {
@@ -48,11 +52,9 @@ internal sealed record ComparisonResult(
         FailOvers,
     }, Json);
 
-    public static async Task<IReadOnlyList<BarResult>> ReadOwnBars(string file)
-    {
-        using var earlier = JsonDocument.Parse(await File.ReadAllTextAsync(file));
-        return earlier.RootElement.GetProperty(nameof(OwnBars)).Deserialize<BarResult[]>(Json)!;
-    }
+    /// <summary>Reads what <see cref="ToJson"/> wrote, which does not include the plan.</summary>
+    public static ComparisonResult FromJson(string json, ComparisonPlan plan) =>
+        JsonSerializer.Deserialize<ComparisonResult>(json, Json)! with { Plan = plan };
 
     public IReadOnlyDictionary<int, double> Of(string contender, Work work, Func<Measured, double> figure) =>
         Results.Where(result => result.Contender == contender && result.Work == work.Name)
@@ -68,4 +70,9 @@ internal sealed record ComparisonResult(
     /// <summary>Within the same round; null if no round has both.</summary>
     public static Spread? Ratio(IReadOnlyDictionary<int, double> ours, IReadOnlyDictionary<int, double> theirs) =>
         Spread.Of([.. ours.Where(mine => theirs.ContainsKey(mine.Key)).Select(mine => mine.Value / theirs[mine.Key])]);
+
+    // Virtual machines of one size differ in speed by a factor of two or more, so the number of cores is not enough.
+    static string Processor() => (File.Exists(CpuInfo) ? File.ReadLines(CpuInfo) : [])
+        .FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':', 2)[^1].Trim()
+        ?? $"{RuntimeInformation.ProcessArchitecture}";
 }

@@ -17,18 +17,18 @@ internal static class InterruptedRun
     public static ComparisonResult FinishedParts(string file, ComparisonPlan plan, string command)
     {
         if (!File.Exists(file)) throw Refusal("does not exist");
-        using var json = JsonDocument.Parse(File.ReadAllText(file));
+        var text = File.ReadAllText(file);
+        using var json = JsonDocument.Parse(text);
         Require(nameof(plan.SourceHash), plan.SourceHash, "is from other source code");
         Require("Command", command, "is from a run with other options");
         Require("Machine", ComparisonResult.Machine(), "is from another kind of machine");
-        var run = json.Deserialize<ComparisonResult>(ComparisonResult.Json)!;
+        var run = ComparisonResult.FromJson(text, plan);
 
         // Contenders are compared within a round, so one that is missing cannot be measured later by itself.
         if (plan.Contenders.Select(one => one.Name).Append(Comparison.Floors).Any(run.Missing.ContainsKey))
             run = run with { Results = [], Floors = [], Costs = [], FailOvers = [] };
         return run with
         {
-            Plan = plan,
             FailOvers = run.FailOvers.All(one => one.Failure is null) ? run.FailOvers : [],
             OwnBars = [.. run.OwnBars.GroupBy(one => one.Source)
                 .Where(feature => !feature.Any(one => one.IsMissing)).SelectMany(feature => feature)],
