@@ -30,6 +30,9 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
             await RollOutAReleaseWithAnotherGroup(pods);
             await load.WhenMoreAreAcknowledged();
 
+            await ReplaceAVoterInAllGroups(pods);
+            await load.WhenMoreAreAcknowledged();
+
             await ScaleDown(pods);
             await load.WhenMoreAreAcknowledged();
         }
@@ -102,12 +105,24 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
         removal.Errors.ShouldContain(line => line.Contains("Still to change: balcony."));
     }
 
-    static async Task ScaleDown(Machines pods)
+    static async Task ReplaceAVoterInAllGroups(Machines pods)
     {
+        // The new node votes already, as it does once it has joined by itself.
         var replaced = await Succeed(pods, 1,
             "members", "replace", "orders-3", "orders-2=orders-2.nodes.orders.svc:4051", "--json");
         Should.NotThrow(() => JsonDocument.Parse(replaced.Output).Dispose(), "scripts expect one document");
         (await VotersAt(pods, 2, "balcony")).Keys.ShouldBe(Names(0, 1, 2, 4));
+
+        // With an empty volume the old node joins again, so that scaling down has two voters to remove.
+        await pods.LoseVolume(3);
+        pods.Start(3);
+        await pods.WhenReady(3);
+        foreach (var group in (string[])["default", "balcony"])
+            await Eventually.Holds($"five voters of {group}", () => VotersAt(pods, 2, group), all => all.Count == 5);
+    }
+
+    static async Task ScaleDown(Machines pods)
+    {
         await Succeed(pods, 1, "members", "remove", "orders-4", "orders-3");
         await pods.Stop(3);
         (await Succeed(pods, 1, "members", "remove", "orders-9")).Errors
@@ -137,7 +152,12 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
         foreach (var pod in (int[])[0, 1, 2]) await pods.LoseVolume(pod);
 
         pods.Environment["Raft__ClusterId"] = "orders-restored";
-        foreach (var pod in (int[])[0, 1, 2]) await Succeed(pods, pod, "restore", $"/var/backups/orders/{backup}");
+        foreach (var pod in (int[])[0, 1, 2])
+        {
+            (await Succeed(pods, pod, "restore", $"/var/backups/orders/{backup}")).Errors
+                .ShouldContain(line => line.Contains("are held by default"));
+        }
+
         pods.Start(0, 1, 2);
         await pods.WhenReady(0, 1, 2);
         await Succeed(pods, 0, "status", "--timeout", "20s");
