@@ -177,6 +177,48 @@ public sealed class RegressionTests
         bool SharesFile() => snapshots.Slots is [{ Tables: { } one }, { Tables: { } other }] && one.File == other.File;
     }
 
+    [Fact]
+    public void A_group_that_is_recovered_from_an_empty_log_runs_transactions_before_the_others_rejoin()
+    {
+        using var cluster = RecoveredFromAnEmptyLog(() => new Bank());
+
+        cluster.SendUntilDone(new Put("a", 1)).Result!.Outcome.ShouldBe(OperationOutcome.Done);
+
+        cluster.MendRecoveries();
+        cluster.RunUntil(Converged);
+    }
+
+    /// <summary>Format 1 cannot serialize a page of keys.</summary>
+    [Fact]
+    public void A_group_that_is_recovered_from_an_empty_log_lists_keys_before_the_others_rejoin()
+    {
+        using var cluster = RecoveredFromAnEmptyLog(() => new CoordinationMachine());
+        cluster.World.History.View.Clients.IsOfApplication = _ => true;
+        var client = cluster.World.ClientAt(1);
+        var options = Simulator.Coordinating.CoordinationHunt.OptionsOf(client.Host);
+
+        Task<KeyPage> page = null!;
+        client.Run(raft => page = new KeyValueStore(raft, options).Prefix("a"));
+        cluster.RunUntil(new Condition("the call has ended", _ => page.IsCompleted));
+
+        page.Exception.ShouldBeNull();
+    }
+
+    /// <summary>Node 3 leads. Node 2 is a learner that has not rejoined, so the format cannot switch.</summary>
+    static SimulatedCluster RecoveredFromAnEmptyLog(Func<RaftStateMachine> machine)
+    {
+        var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = machine });
+        cluster.Start();
+        cluster.Crash(1);
+        cluster.Crash(2);
+        cluster.RunFor(1.Seconds());
+        cluster.Crash(3);
+        cluster.Recover(3, 3, 2).LastEntry.Index.Value.ShouldBe(1, "the recovery's own entry");
+        cluster.Restart(3);
+        cluster.RunUntil(LeaderElected);
+        return cluster;
+    }
+
     static SimulatedCluster Started(ClusterOptions options)
     {
         var cluster = new SimulatedCluster(1, options);

@@ -56,7 +56,7 @@ internal static class FormatSwitch
     /// </summary>
     public static int OfFirstEntry(NodeState node)
     {
-        if (node.Log.Last != EntryId.Zero) return node.LastMoment.Format;
+        if (!IsNewGroup(node.Log)) return node.LastMoment.Format;
         var shared = node.Configuration.Members.Where(member => member.Id != node.Self)
             .Select(member => node.PeerFormats.GetValueOrDefault(member.Id, Formats.Transactions))
             .Append(node.Options.MaxFormat).Min();
@@ -91,8 +91,20 @@ internal static class FormatSwitch
         return waiting.Count == 0 ? null : $"format {next} waits for {string.Join(", ", waiting)}";
     }
 
-    static bool BeginsTransactional(NodeState node) =>
-        node.Options.BeginsTransactional && node.Log.Last == EntryId.Zero;
+    static bool BeginsTransactional(NodeState node) => node.Options.BeginsTransactional && IsNewGroup(node.Log);
+
+    /// <summary>
+    /// Whether no leader has written to the log. Every leader begins with a no-op, so a log with only configurations is
+    /// that of an empty node after a forced recovery. Such a group has no data in an older format. If it started in
+    /// format 1, it would lack timers and transactions until each of the other survivors had rejoined.
+    /// </summary>
+    static bool IsNewGroup(RaftLog log)
+    {
+        if (log.Base != EntryId.Zero) return false;
+        var index = log.Base.Index.Next;
+        while (index <= log.Last.Index && log[index] is ConfigurationEntry) index = index.Next;
+        return index > log.Last.Index;
+    }
 
     // An unreachable member may come back as an older release.
     static bool IsReachableAndReads(NodeState node, LeaderState leader, NodeId member, int format) =>

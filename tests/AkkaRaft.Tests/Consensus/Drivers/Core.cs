@@ -74,6 +74,15 @@ internal sealed class Core
     public static Core StartedBeside(int othersSpeakFor, long term, string log, int voters) =>
         new(term, null, Entries.Log(log), voters, null, 1, othersSpeakFor: othersSpeakFor);
 
+    /// <summary>The only voter after a forced recovery from this log. Node 2 is a learner.</summary>
+    public static Core AfterForcedRecovery(string log, CoreOptions options)
+    {
+        var (entries, members) = (Entries.Log(log), Entries.Voters(2).Members);
+        var id = new EntryId(new LogIndex(entries.Count + 1), new Term(ManualRecovery.TermsAhead));
+        entries.Add(new ConfigurationEntry(id, Entries.Epoch, new Configuration([members[0]], [members[1]])));
+        return new Core(id.Term.Value, null, entries, 3, options, 1).IsUpForLong();
+    }
+
     /// <summary>All entries of the snapshot are compacted unless <paramref name="compacted"/> says less.</summary>
     public static Core FollowerWithSnapshot(long term, string log, int snapshot, int? compacted = null, CoreOptions? options = null)
     {

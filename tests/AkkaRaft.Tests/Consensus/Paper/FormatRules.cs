@@ -87,6 +87,21 @@ public sealed class FormatRules
         node.State.LastMoment.Format.ShouldBe(format);
     }
 
+    [Theory]
+    [InlineData("", false, Formats.Transactions), InlineData("", true, Formats.Transactions)]
+    [InlineData("1", false, Formats.First), InlineData("1", true, Formats.First)]
+    public void A_forced_recovery_of_an_empty_log_starts_a_new_group(string log, bool isTransactional, int format)
+    {
+        var node = Core.AfterForcedRecovery(
+            log, new CoreOptions { MaxFormat = Formats.Newest, BeginsTransactional = isTransactional });
+
+        node.Waits(5000);
+        node.Receives(Messages.TermDurable(node.Term, 1));
+
+        var first = node.State.Log[node.State.Leadership!.FirstIndex].ShouldBeOfType<NoOpEntry>();
+        (first.Moment.Format, first.IsTransactional).ShouldBe((format, isTransactional && log == ""));
+    }
+
     /// <summary>A wrong wall clock must not change what replicas decide by.</summary>
     [Fact]
     public void The_group_clock_goes_with_the_leaders_monotonic_time()

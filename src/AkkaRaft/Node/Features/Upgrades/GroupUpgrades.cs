@@ -81,7 +81,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
     {
         var (members, type) = (node.State.Configuration, decoded.Value.GetType());
-        // A group that was recovered before its first leader lacks the first entry that would make it transactional.
+        // If a node of release 0.4 was recovered with an empty log, no first entry has made its group transactional.
         if (Handover.IsInUse && !proposals.Evaluates)
             return (null, "The group is not transactional yet: it switches when all members are up. This command was "
                 + "definitely not applied. Start the other members, or remove them.");
