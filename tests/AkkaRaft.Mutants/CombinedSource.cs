@@ -24,7 +24,7 @@ internal sealed class CombinedSource(string original)
     /// <summary>False if the mutant changes more than members' bodies, such as a constant or a signature.</summary>
     public bool CanHold(string mutated) => Outline(mutated, MemberBody.AllIn(mutated)) == Outline(original, _bodies);
 
-    /// <param name="mutants">The whole file as each mutant leaves it. <see cref="CanHold"/> must accept them all.</param>
+    /// <param name="mutants">The file as each mutant leaves it. <see cref="CanHold"/> must accept each.</param>
     public string With(IEnumerable<(string Name, string Source)> mutants)
     {
         var branches = mutants

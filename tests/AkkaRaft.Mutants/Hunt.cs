@@ -5,8 +5,8 @@ namespace AkkaRaft.Mutants;
 
 /// <summary>
 /// Hands each mutant to the stages, in a copy below artifacts/mutants. Most mutants share a
-/// <see cref="CombinedBuild"/>. For each other one only the library is built again, unless the mutant changes what other
-/// projects see of it.
+/// <see cref="CombinedBuild"/>. For each other one only the library is built again, unless the mutant changes what
+/// other projects see of it.
 /// </summary>
 internal sealed class Hunt(Tree repository, string folder, Options options, Results results)
 {
