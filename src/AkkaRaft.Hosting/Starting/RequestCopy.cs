@@ -12,6 +12,7 @@ namespace AkkaRaft.Hosting.Starting;
 internal sealed class RequestCopy
 {
     readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
+    readonly Dictionary<Type, object?[]> _staticInstances = [];
 
     public static object? Of(object? request) => new RequestCopy().Copy(request);
 
@@ -19,10 +20,6 @@ internal sealed class RequestCopy
     static bool IsData(Type type) => type.IsValueType ? !type.IsPrimitive && !type.IsEnum
         : type.IsArray || type.IsAssignableTo(typeof(ITuple))
         || type.Namespace?.Split('.') is ["System", "Collections", ..] or not ["System" or "Microsoft", ..];
-
-    // A converter may recognize such an object by its identity, even if the object has a setter.
-    static bool IsStaticInstance(object value) => value.GetType().AndBaseTypes()
-        .SelectMany(type => type.StaticInstances()).Any(field => ReferenceEquals(field.GetValue(null), value));
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = nameof(MemberwiseClone))]
     static extern object ShallowCopy(object value);
@@ -39,6 +36,18 @@ internal sealed class RequestCopy
         // An immutable object stays itself, since its converter may compare it with a static instance.
         else if (!CopyFields(copy)) copy = _copies[value] = value;
         return copy;
+    }
+
+    // A converter may recognize such an object by its identity, even if the object has a setter.
+    bool IsStaticInstance(object value)
+    {
+        if (!_staticInstances.TryGetValue(value.GetType(), out var instances))
+        {
+            var fields = value.GetType().AndBaseTypes().SelectMany(type => type.StaticInstances());
+            _staticInstances[value.GetType()] = instances = [.. fields.Select(field => field.GetValue(null))];
+        }
+
+        return instances.Contains(value, ReferenceEqualityComparer.Instance);
     }
 
     void CopyElements(Array array)
