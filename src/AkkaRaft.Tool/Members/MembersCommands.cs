@@ -16,7 +16,7 @@ public static class MembersCommands
         ArgumentNullException.ThrowIfNull(app);
         var command = Verb(app, "members",
             "Lists the members: address, role, storage id, and replication progress as known to the leader.", [], [],
-            (_, target, json) => Run(app, target, json, "", client => client.GetConfiguration(target.Timeout)));
+            (_, target, runner) => runner.Run("", client => client.GetConfiguration(target.Timeout)));
         command.Add(Add(app));
         command.Add(Promote(app));
         command.Add(Demote(app));
@@ -44,10 +44,10 @@ public static class MembersCommands
             { Description = "Keep the node a learner: it receives the log, but does not vote." };
         var wait = WaitOption();
         return Verb(app, "add", "Adds a node as a learner, and promotes it to a voter once it has caught up.",
-            [member], [learner, wait], (result, target, json) =>
+            [member], [learner, wait], (result, target, runner) =>
         {
             var (added, stays) = (result.GetRequiredValue(member), result.GetValue(learner));
-            return Run(app, target, json,
+            return runner.Run(
                 $"adds node {added}{(stays ? " as a learner" : ", which votes as soon as it has caught up")}",
                 async client =>
             {
@@ -73,10 +73,10 @@ public static class MembersCommands
                 + "until they respond.",
         };
         return Verb(app, "promote",
-            "Promotes a learner to a voter immediately.", [node], [force], (result, target, json) =>
+            "Promotes a learner to a voter immediately.", [node], [force], (result, target, runner) =>
         {
             var id = result.GetRequiredValue(node);
-            return Run(app, target, json, $"makes learner {id} a voter",
+            return runner.Run($"makes learner {id} a voter",
                 client => client.PromoteMember(id, result.GetValue(force), target.Timeout));
         });
     }
@@ -85,10 +85,10 @@ public static class MembersCommands
     {
         var node = CommonOptions.NodeArgument();
         return Verb(app, "demote", "Demotes a voter to a learner, which receives the log but cannot vote.",
-            [node], [], (result, target, json) =>
+            [node], [], (result, target, runner) =>
         {
             var id = result.GetRequiredValue(node);
-            return Run(app, target, json, $"makes voter {id} a learner",
+            return runner.Run($"makes voter {id} a learner",
                 client => client.DemoteMember(id, target.Timeout));
         });
     }
@@ -109,11 +109,11 @@ public static class MembersCommands
         };
         return Verb(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed. "
             + "With auto-join and without --group, it is removed from every group of its process.",
-            [node, more], [force], (result, target, json) =>
+            [node, more], [force], (result, target, runner) =>
         {
             NodeId[] gone = [result.GetRequiredValue(node), .. result.GetValue(more) ?? []];
             var plan = $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}";
-            return RunInEachGroup(app, result, target, json, plan, RemoveAll, printsEach: true);
+            return runner.RunInEachGroup(plan, RemoveAll);
 
             async Task<RaftConfiguration> RemoveAll(RaftClient client)
             {
@@ -136,10 +136,10 @@ public static class MembersCommands
         var member = MemberArgument("member",
             "The node and its new address, as ID=HOST:PORT. It may already be running there.");
         return Verb(app, "move", "Changes a node's address. It keeps its role and data.",
-            [member], [], (result, target, json) =>
+            [member], [], (result, target, runner) =>
         {
             var moved = result.GetRequiredValue(member);
-            return Run(app, target, json, $"moves node {moved.Id} to {moved.Address}",
+            return runner.Run($"moves node {moved.Id} to {moved.Address}",
                 client => client.MoveMember(moved, target.Timeout));
         });
     }
@@ -153,14 +153,13 @@ public static class MembersCommands
         return Verb(app, "replace",
             "Replaces a node: adds the new one, waits until it is a voter, then removes the old one. If interrupted, "
             + "run it again to resume. With auto-join and without --group, it changes every group of the process.",
-            [old, member], [wait], (result, target, json) =>
+            [old, member], [wait], (result, target, runner) =>
         {
             var (gone, by) = (result.GetRequiredValue(old), result.GetRequiredValue(member));
             // Scripts parse the output of "replace --json" as one document.
-            return RunInEachGroup(app, result, target, json,
-                $"adds node {by}, waits until it votes, and removes node {gone}",
+            return runner.RunInEachGroup($"adds node {by}, waits until it votes, and removes node {gone}",
                 client => Replace(client, gone, by, target.Timeout, result.Or(wait, LongestCatchUp)),
-                printsEach: !json);
+                printsOneDocument: true);
         });
     }
 
@@ -186,7 +185,7 @@ public static class MembersCommands
 
     static Command Verb(
         OperatorProgram app, string name, string description, IEnumerable<Argument> arguments, IEnumerable<Option> own,
-        Func<ParseResult, ClientOptions, bool, Task<int>> run)
+        Func<ParseResult, ClientOptions, MembersRunner, Task<int>> run)
     {
         var options = new ClientOptionSet(app, DefaultTimeout);
         var json = StatusCommands.JsonOption();
@@ -195,67 +194,12 @@ public static class MembersCommands
         foreach (var option in own) command.Add(option);
         command.Add(json);
         options.AddTo(command);
-        command.SetAction((result, _) => run(result, options.Read(result), result.GetValue(json)));
-        return command;
-    }
-
-    // A group that kept a stopped node as a voter would lose its majority at the next restart.
-    static async Task<int> RunInEachGroup(OperatorProgram app, ParseResult result, ClientOptions target, bool asJson,
-        string plan, Func<RaftClient, Task<RaftConfiguration>> removal, bool printsEach)
-    {
-        IReadOnlyList<GroupId> others = [];
-        var exitCode = await Run(app, target, asJson, plan, async client =>
+        command.SetAction((result, _) =>
         {
-            if (app.ServesAnyGroup && result.GetResult("--group") is null)
-            {
-                var deadline = client.Channel.DeadlineOf(target.Timeout);
-                others = (await client.Status.GetLeaderStatus(deadline, CancellationToken.None)).Bootstrap.OtherGroups;
-            }
-
-            return await removal(client);
+            var target = options.Read(result);
+            var mayCoverAllGroups = app.ServesAnyGroup && result.GetResult("--group") is null;
+            return run(result, target, new MembersRunner(app, target, result.GetValue(json), mayCoverAllGroups));
         });
-        if (exitCode != ExitCodes.Done) return exitCode;
-        foreach (var (done, group) in others.Index())
-        {
-            exitCode = await Run(app, target with { Group = group }, asJson, $"{plan} from group {group}", removal,
-                printsEach);
-            if (exitCode == ExitCodes.Done) continue;
-            // NotApplied would tell a script that no group has changed.
-            return ExitCodes.Report(exitCode == ExitCodes.NotApplied ? ExitCodes.Unknown : exitCode,
-                $"Only some groups have the change. Still to change: {string.Join(", ", others.Skip(done))}. "
-                + "Fix the problem above, and run the same command again.");
-        }
-
-        return ExitCodes.Done;
-    }
-
-    static async Task<int> Run(OperatorProgram app, ClientOptions target, bool asJson, string plan,
-        Func<RaftClient, Task<RaftConfiguration>> change, bool printsMembers = true)
-    {
-        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
-
-        if (plan.Length > 0) StderrLogger.Say(plan);
-        await using var session = ClientSession.Open(app, target);
-        try
-        {
-            var outcome = await session.Members(change);
-            if (outcome.Result is not { } configuration)
-            {
-                var code = outcome.SayWhyNot(isQuery: plan.Length == 0);
-                // Only a plain listing has no plan; it fails if there is no leader.
-                if (code == ExitCodes.NotApplied && plan.Length == 0)
-                    StderrLogger.Say($"{app.Name} explain asks each node why there is no leader. If a majority is "
-                        + $"permanently lost, use {app.Name} recover.");
-                return code;
-            }
-
-            if (!printsMembers) return ExitCodes.Done;
-            return StandardOutput.WriteLine(asJson ? MembersText.Json(configuration) : MembersText.Of(configuration),
-                ExitCodes.Done);
-        }
-        catch (ArgumentException wrong)
-        {
-            return ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message.Split(" (Parameter", 2)[0]);
-        }
+        return command;
     }
 }

@@ -1,0 +1,76 @@
+namespace AkkaRaft.Tool;
+
+/// <summary>Runs one of the <see cref="MembersCommands"/>, prints the members, and returns the exit code.</summary>
+internal sealed class MembersRunner(OperatorProgram app, ClientOptions target, bool asJson, bool mayCoverAllGroups)
+{
+    /// <param name="plan">What the command is about to do; empty if it only lists the members.</param>
+    /// <param name="change">Returns the members after the change.</param>
+    public async Task<int> Run(string plan, Func<RaftClient, Task<RaftConfiguration>> change) =>
+        Print(await Change(target, plan, change));
+
+    /// <summary>
+    /// With auto-join, also changes the other groups of the process. A group that kept a stopped node as a voter would
+    /// lose its majority at the next restart.
+    /// </summary>
+    /// <param name="plan">What the command is about to do.</param>
+    /// <param name="removal">Returns the members after the change.</param>
+    /// <param name="printsOneDocument">Whether JSON output has only the first group.</param>
+    public async Task<int> RunInEachGroup(
+        string plan, Func<RaftClient, Task<RaftConfiguration>> removal, bool printsOneDocument = false)
+    {
+        IReadOnlyList<GroupId> others = [];
+        var exitCode = await Run(plan, async client =>
+        {
+            if (mayCoverAllGroups)
+            {
+                var deadline = client.Channel.DeadlineOf(target.Timeout);
+                others = (await client.Status.GetLeaderStatus(deadline, CancellationToken.None)).Bootstrap.OtherGroups;
+            }
+
+            return await removal(client);
+        });
+        if (exitCode != ExitCodes.Done) return exitCode;
+        foreach (var (done, group) in others.Index())
+        {
+            var result = await Change(target with { Group = group }, $"{plan} from group {group}", removal);
+            exitCode = asJson && printsOneDocument ? result.ExitCode : Print(result);
+            if (exitCode == ExitCodes.Done) continue;
+            // NotApplied would tell a script that no group has changed.
+            return ExitCodes.Report(exitCode == ExitCodes.NotApplied ? ExitCodes.Unknown : exitCode,
+                $"Only some groups have the change. Still to change: {string.Join(", ", others.Skip(done))}. "
+                + "Fix the problem above, and run the same command again.");
+        }
+
+        return ExitCodes.Done;
+    }
+
+    async Task<Result> Change(ClientOptions group, string plan, Func<RaftClient, Task<RaftConfiguration>> change)
+    {
+        if (StandardOutput.Obstacle() is { } obstacle) return new(ExitCodes.Report(ExitCodes.Failure, obstacle));
+
+        if (plan.Length > 0) StderrLogger.Say(plan);
+        await using var session = ClientSession.Open(app, group);
+        try
+        {
+            var outcome = await session.Members(change);
+            if (outcome.Result is { } members) return new(ExitCodes.Done, members);
+            var code = outcome.SayWhyNot(isQuery: plan.Length == 0);
+            // Only a plain listing has no plan; it fails if there is no leader.
+            if (code == ExitCodes.NotApplied && plan.Length == 0)
+                StderrLogger.Say($"{app.Name} explain asks each node why there is no leader. If a majority is "
+                    + $"permanently lost, use {app.Name} recover.");
+            return new(code);
+        }
+        catch (ArgumentException wrong)
+        {
+            return new(ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message.Split(" (Parameter", 2)[0]));
+        }
+    }
+
+    int Print(Result result) => result.Members is { } members
+        ? StandardOutput.WriteLine(asJson ? MembersText.Json(members) : MembersText.Of(members), ExitCodes.Done)
+        : result.ExitCode;
+
+    /// <summary>A failure has no members, and has already been reported.</summary>
+    sealed record Result(int ExitCode, RaftConfiguration? Members = null);
+}
