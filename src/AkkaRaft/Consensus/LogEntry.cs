@@ -39,10 +39,17 @@ internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id,
     public ulong Origin { get; init; }
 
     /// <summary>
-    /// In a group's first entry: its handlers run on the leader. An agreement could not say that in time, because it
+    /// In a group's first no-op: its handlers run on the leader. An agreement could not say that in time, because it
     /// needs all members, and a majority accepts commands.
     /// </summary>
     public bool IsTransactional { get; init; }
+
+    /// <summary>
+    /// Whether <see cref="IsTransactional"/> says which kind of state machine began the group. After a forced recovery
+    /// of an empty log, the first no-op has a later index. There only true counts, because release 0.4 wrote false for
+    /// both kinds.
+    /// </summary>
+    public bool StatesMachineKind => Index.Value == 1 || IsTransactional;
 
     protected override int OwnSize => (Seed == 0 ? 0 : 20) + (Origin == 0 ? 0 : 9) + (IsTransactional ? 2 : 0);
 }

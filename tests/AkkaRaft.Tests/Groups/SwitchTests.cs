@@ -126,6 +126,24 @@ public sealed class SwitchTests
     }
 
     [Fact]
+    public async Task A_transactional_group_that_was_recovered_from_an_empty_log_stays_one()
+    {
+        await using var group = new DeployedGroup(3);
+        await (await group.Deploy(1, () => new Empty())).WhenReady;
+        await group.Cluster.Stop(1);
+        // Node 2 never returns, so no agreement records the kind.
+        await group.Cluster.Offline(1, async (system, settings) =>
+        {
+            await using var offline = await RaftOfflineNode.Open(system, settings);
+            return await offline.Recover(new NodeId("1"), new NodeId("2"));
+        });
+        await (await group.Deploy(1, () => new Empty())).Query(new GetCounts());
+
+        (await Refusal(await Deploy(group, 1, () => new Deterministic())))
+            .ShouldContain("the group's log holds transactions");
+    }
+
+    [Fact]
     public async Task A_machine_with_fields_switches_in_one_version()
     {
         await using var group = new DeployedGroup(1);

@@ -74,7 +74,7 @@ internal sealed class EntryApplier(
                 state.Sessions.Keep(keep.Session, keep.LowestUnanswered, keep.Closes)),
             AgreementEntry agreement => Agree(agreement, output),
             NoteEntry note => Apply(note, committed, output),
-            NoOpEntry { Index.Value: 1 } => RequireSameKind(entry),
+            NoOpEntry { StatesMachineKind: true } => RequireSameKind(entry),
             NoOpEntry { Seed: var seed } when seed != 0 && state.Format >= Formats.Migrations => DiscardPieces(),
             _ => null,
         };

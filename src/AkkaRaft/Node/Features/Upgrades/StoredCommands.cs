@@ -24,7 +24,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
                 + "Start a release of the application that has it";
         }
 
-        if (kinds is [NoOpEntry { Index.Value: 1 } first, ..]
+        if (kinds is [NoOpEntry { StatesMachineKind: true } first, ..]
             && MachineKinds.WhyNot(machine.TransactionsSince, first.IsTransactional, version: 1) is { } otherKind)
             return otherKind;
 
@@ -59,7 +59,7 @@ internal sealed class StoredCommands(MachineStarted machine, IPayloadCodec codec
         (int, string)? last = null;
         foreach (var entry in entries.Landmarks())
         {
-            if (entry is AgreementEntry or NoOpEntry { Index.Value: 1 }) kinds.Add(entry);
+            if (entry is AgreementEntry or NoOpEntry { StatesMachineKind: true }) kinds.Add(entry);
             if (entry is not CommandEntry { Command: var command }) continue;
             var kind = (command.SerializerId, command.Manifest);
             if (kind != last && seen.Add(kind)) kinds.Add(entry);
