@@ -5,8 +5,8 @@ internal sealed class MembersRunner(OperatorProgram app, ClientOptions target, b
 {
     /// <param name="plan">What the command is about to do; empty if it only lists the members.</param>
     /// <param name="change">Returns the members after the change.</param>
-    public async Task<int> Run(string plan, Func<RaftClient, Task<RaftConfiguration>> change) =>
-        Print(await Change(target, plan, change));
+    public Task<int> Run(string plan, Func<RaftClient, Task<RaftConfiguration>> change) =>
+        Change(target, plan, change, Print);
 
     /// <summary>
     /// With auto-join, also changes the other groups of the process. A group that kept a stopped node as a voter would
@@ -32,8 +32,8 @@ internal sealed class MembersRunner(OperatorProgram app, ClientOptions target, b
         if (exitCode != ExitCodes.Done) return exitCode;
         foreach (var (done, group) in others.Index())
         {
-            var result = await Change(target with { Group = group }, $"{plan} from group {group}", removal);
-            exitCode = asJson && printsOneDocument ? result.ExitCode : Print(result);
+            exitCode = await Change(target with { Group = group }, $"{plan} from group {group}", removal,
+                asJson && printsOneDocument ? _ => ExitCodes.Done : Print);
             if (exitCode == ExitCodes.Done) continue;
             // NotApplied would tell a script that no group has changed.
             return ExitCodes.Report(exitCode == ExitCodes.NotApplied ? ExitCodes.Unknown : exitCode,
@@ -44,33 +44,31 @@ internal sealed class MembersRunner(OperatorProgram app, ClientOptions target, b
         return ExitCodes.Done;
     }
 
-    async Task<Result> Change(ClientOptions group, string plan, Func<RaftClient, Task<RaftConfiguration>> change)
+    // The report comes before the session is closed, which can take a second and may be interrupted.
+    async Task<int> Change(ClientOptions group, string plan, Func<RaftClient, Task<RaftConfiguration>> change,
+        Func<RaftConfiguration, int> report)
     {
-        if (StandardOutput.Obstacle() is { } obstacle) return new(ExitCodes.Report(ExitCodes.Failure, obstacle));
+        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
         if (plan.Length > 0) StderrLogger.Say(plan);
         await using var session = ClientSession.Open(app, group);
         try
         {
             var outcome = await session.Members(change);
-            if (outcome.Result is { } members) return new(ExitCodes.Done, members);
+            if (outcome.Result is { } members) return report(members);
             var code = outcome.SayWhyNot(isQuery: plan.Length == 0);
             // Only a plain listing has no plan; it fails if there is no leader.
             if (code == ExitCodes.NotApplied && plan.Length == 0)
                 StderrLogger.Say($"{app.Name} explain asks each node why there is no leader. If a majority is "
                     + $"permanently lost, use {app.Name} recover.");
-            return new(code);
+            return code;
         }
         catch (ArgumentException wrong)
         {
-            return new(ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message.Split(" (Parameter", 2)[0]));
+            return ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message.Split(" (Parameter", 2)[0]);
         }
     }
 
-    int Print(Result result) => result.Members is { } members
-        ? StandardOutput.WriteLine(asJson ? MembersText.Json(members) : MembersText.Of(members), ExitCodes.Done)
-        : result.ExitCode;
-
-    /// <summary>A failure has no members, and has already been reported.</summary>
-    sealed record Result(int ExitCode, RaftConfiguration? Members = null);
+    int Print(RaftConfiguration members) =>
+        StandardOutput.WriteLine(asJson ? MembersText.Json(members) : MembersText.Of(members), ExitCodes.Done);
 }
