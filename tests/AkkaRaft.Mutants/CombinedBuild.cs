@@ -26,8 +26,11 @@ internal sealed class CombinedBuild(Tree tree, IReadOnlyList<Mutant> included)
 
         while (await Build() is { } failed)
         {
-            // Its own build will say whether such a mutant is broken, or only does not fit in with the others.
-            if (included.RemoveAll(mutant => failed.Output.Contains($"{mutant.Name}(", StringComparison.Ordinal)) == 0)
+            // Its own build will say whether such a mutant is broken, or only does not fit in with the others. An error
+            // of a whole member, such as a missing return, names only the file.
+            bool HasErrorIn(string name) => failed.Output.Contains($"{name}(", StringComparison.Ordinal);
+            if (included.RemoveAll(mutant => HasErrorIn(mutant.Name)) == 0
+                && included.RemoveAll(mutant => mutant.Changes.Any(change => HasErrorIn(change.File))) == 0)
                 throw new MutantsException($"The combined mutants in {tree.Root} do not build:\n{failed.LastLines(8)}");
         }
 
