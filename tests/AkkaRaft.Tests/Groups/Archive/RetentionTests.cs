@@ -14,6 +14,24 @@ public sealed class RetentionTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await _group.DisposeAsync();
 
+    /// <summary>With fewer backups, the segments that the next audit needs would cover the oldest one too.</summary>
+    [Fact]
+    public async Task The_oldest_of_several_retained_backups_keeps_its_segments()
+    {
+        _group.Plan = _group.Plan with { Keep = 4 };
+        await _group.Start<Bank>(1);
+        await _group.Archived();
+        var expiring = _group.Backups.Single();
+        await TakeBackups("ann");
+        var bob = (await _group.OpenAccounts("bob"))[0];
+
+        await TakeBackups("cy", "dan", "eve");
+        await Eventually.Holds("an expired backup", () => !File.Exists(expiring));
+        await _group.Stop();
+
+        (await _group.AccountsAt(At(bob))).ShouldBe("ann=10 bob=10");
+    }
+
     [Fact]
     public async Task Foreign_files_stay_and_do_not_stop_it()
     {
