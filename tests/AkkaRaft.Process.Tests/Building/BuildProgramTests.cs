@@ -20,7 +20,8 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
 
         (await checkout.Run(line)).ExitCode.ShouldBe(7);
 
-        checkout.Calls[^1].ShouldEndWith(call);
+        // A verb that has started the compiler server stops it afterwards.
+        checkout.Calls.Last(made => !made.Contains("[-shutdown]", StringComparison.Ordinal)).ShouldEndWith(call);
     });
 
     [TheoryWith(Needs.Shell)]
