@@ -471,6 +471,8 @@ internal sealed class SimulatedNode : INodeObserver
 
     RaftStateMachine Made(RaftStateMachine machine)
     {
+        // A machine that is replaced before its constructor has run may be constructed after its successor.
+        if (MachineActor is { } current && NumberOf(current) > NumberOf(RunningActor)) return machine;
         Machine = machine;
         MachineActor = RunningActor;
         View.Machines++;
@@ -478,5 +480,7 @@ internal sealed class SimulatedNode : INodeObserver
         AppliedHash = 0;
         AppliedUpTo = LogIndex.Zero;
         return machine;
+
+        static int NumberOf(IActorRef actor) => int.Parse(actor.Path.Name.Split('-')[^1], CultureInfo.InvariantCulture);
     }
 }
