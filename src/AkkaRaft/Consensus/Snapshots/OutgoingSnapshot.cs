@@ -3,6 +3,8 @@ namespace AkkaRaft.Consensus;
 /// <summary>A snapshot transfer to one peer: a sliding window of bytes, with go-back-N retransmission.</summary>
 internal sealed class OutgoingSnapshot(TransferId transfer, StoredSnapshot snapshot, TimeSpan now)
 {
+    long? _lastGap;
+
     public TransferId Transfer => transfer;
 
     public StoredSnapshot Snapshot => snapshot;
@@ -35,9 +37,22 @@ internal sealed class OutgoingSnapshot(TransferId transfer, StoredSnapshot snaps
         LastProgress = at;
     }
 
+    /// <summary>
+    /// Rewinds once for each gap. A peer that has missed the first chunk reports that gap for every other chunk of the
+    /// window, and each report would send the whole window again. If the retransmission is lost too, the timeout
+    /// rewinds the transfer.
+    /// </summary>
+    public void RewindToGap(TimeSpan at)
+    {
+        if (_lastGap == Acknowledged) return;
+        Rewind(at);
+        _lastGap = Acknowledged;
+    }
+
     /// <summary>Rewinds to retransmit all unacknowledged bytes.</summary>
     public void Rewind(TimeSpan at)
     {
+        _lastGap = null;
         Sent = Acknowledged;
         LastProgress = at;
     }

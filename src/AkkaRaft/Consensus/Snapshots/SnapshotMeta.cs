@@ -15,5 +15,8 @@ internal sealed record StoredSnapshot(SnapshotMeta Meta, long Length, ulong Chec
 /// <summary>Identifies one snapshot transfer to one peer. Chunks of two are never mixed (B59).</summary>
 internal readonly record struct TransferId(Term Term, long Number)
 {
+    /// <summary>Whether the same leader began the other transfer later.</summary>
+    public bool IsReplacedBy(TransferId other) => Term == other.Term && Number < other.Number;
+
     public override string ToString() => $"{Term}.{Number}";
 }

@@ -14,6 +14,9 @@ internal static class SnapshotReceiving
         }
 
         FollowerReplication.HearLeader(node, request, effects);
+        // A late chunk of a transfer that the leader has given up must not end the current transfer. The leader would
+        // start another one, which the late chunks of the current transfer would end in turn.
+        if (node.Incoming is { } current && request.Transfer.IsReplacedBy(current.Transfer)) return;
         if (HasAll(node, request.Snapshot))
         {
             // An older snapshot never replaces newer state; the leader learns that nothing is missing (B54).

@@ -55,7 +55,7 @@ internal static class SnapshotSending
         }
 
         transfer.Stored(reply.Next, node.Now.Monotonic);
-        if (reply.Outcome == InstallOutcome.Gap) transfer.Rewind(node.Now.Monotonic);
+        if (reply.Outcome == InstallOutcome.Gap) transfer.RewindToGap(node.Now.Monotonic);
         SendPieces(node, peer, effects);
     }
 

@@ -261,6 +261,21 @@ public sealed class SnapshotBugs
             "-> 3 term 3 snapshot 5/3 transfer 3.1, 2 bytes from 8 of 10");
     }
 
+    /// <summary>A peer without the first chunk knows no transfer, and answers every other chunk with a gap.</summary>
+    [Fact, Trait("RaftBug", "B48")]
+    public void A_gap_that_is_reported_many_times_is_filled_once_and_then_after_a_timeout()
+    {
+        const string FirstChunk = "-> 3 term 3 snapshot 5/3 transfer 3.1, 4 bytes from 0 of 10";
+        var leader = Sending();
+        var gap = Install(3, 3, InstallOutcome.Gap, next: 0);
+
+        leader.Receives(gap).Did(FirstChunk, "-> 3 term 3 snapshot 5/3 transfer 3.1, 4 bytes from 4 of 10");
+        leader.Receives(gap, gap).DidNothing();
+
+        leader.Waits(700).Effects.OfType<SendSnapshotChunk>().Select(Trace.Of).ShouldBe([FirstChunk]);
+        leader.Receives(gap).Effects.OfType<SendSnapshotChunk>().Select(Trace.Of).ShouldContain(FirstChunk);
+    }
+
     [Fact, Trait("RaftBug", "B59")]
     public void A_peer_that_has_forgotten_what_it_had_gets_another_transfer_from_the_beginning()
     {
@@ -351,6 +366,17 @@ public sealed class SnapshotBugs
         follower.Receives(Piece(2, 3, Snapshot("6/3"), 0, 4, transfer: 2)).Did(
             "begins with another machine", "receives snapshot 6/3 transfer 3.2, its machine too", "stores transfer 3.2, 4 bytes from 0");
         follower.Receives(new SnapshotChunkStored(First, 8)).DidNothing();
+    }
+
+    [Theory, Trait("RaftBug", "B59"), InlineData("5/3"), InlineData("1/1")]
+    public void A_late_chunk_of_an_earlier_transfer_does_not_end_the_current_one(string earlier)
+    {
+        var follower = Core.Follower(term: 3, log: "1", commit: 1);
+        follower.Receives(Piece(2, 3, Snapshot("6/3"), 0, 4, transfer: 2));
+
+        follower.Receives(Piece(2, 3, Snapshot(earlier), 0, 4)).DidNothing();
+
+        follower.Receives(Piece(2, 3, Snapshot("6/3"), 4, 4, transfer: 2)).Did("stores transfer 3.2, 4 bytes from 4");
     }
 
     [Fact, Trait("RaftBug", "B59")]
