@@ -23,6 +23,7 @@ internal sealed class SimulatedNode : INodeObserver
 
     IPayloadCodec? _codec;
     ProtocolTrace? _trace;
+    IActorRef? _newestMachine;
     bool _isQuiescent;
 
     // While the invariants check an entry: the timers, outbox and feeds right after it.
@@ -323,6 +324,8 @@ internal sealed class SimulatedNode : INodeObserver
 
     public void Left() => View.State = null;
 
+    public void MachineOpened(IActorRef machine) => _newestMachine = machine;
+
     public void Applied(LogEntry entry, object? result)
     {
         if (IsFromReplacedMachine) return;
@@ -472,7 +475,7 @@ internal sealed class SimulatedNode : INodeObserver
     RaftStateMachine Made(RaftStateMachine machine)
     {
         // A machine that is replaced before its constructor has run may be constructed after its successor.
-        if (MachineActor is { } current && NumberOf(current) > NumberOf(RunningActor)) return machine;
+        if (!RunningActor.Equals(_newestMachine)) return machine;
         Machine = machine;
         MachineActor = RunningActor;
         View.Machines++;
@@ -480,7 +483,5 @@ internal sealed class SimulatedNode : INodeObserver
         AppliedHash = 0;
         AppliedUpTo = LogIndex.Zero;
         return machine;
-
-        static int NumberOf(IActorRef actor) => int.Parse(actor.Path.Name.Split('-')[^1], CultureInfo.InvariantCulture);
     }
 }

@@ -45,7 +45,9 @@ internal sealed class MachineDriver(NodeContext context)
         // A replay may produce a different state, so readers must not get the old one.
         Actions = ActionView.Empty;
         (Activity, _sent) = (new MachineActivity(context.Options.Marker), 0);
-        context.Children.OpenMachine().Tell(new StartMachine(context.Options.Codec)
+        var machine = context.Children.OpenMachine();
+        context.Options.Observer?.MachineOpened(machine);
+        machine.Tell(new StartMachine(context.Options.Codec)
         {
             Observer = context.Options.Observer,
             Time = context.Options.Time,

@@ -1,3 +1,5 @@
+using Akka.Actor;
+
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Observes a node on the node's thread, for the trace and the simulation. It must change nothing.</summary>
@@ -17,6 +19,9 @@ internal interface INodeObserver
 
     /// <summary>A healthy leader is about to hand over, because another voter should lead.</summary>
     void Rebalances(NodeId target) { }
+
+    /// <summary>This actor replaces any earlier state machine. Its constructor may not have run yet.</summary>
+    void MachineOpened(IActorRef machine) { }
 
     /// <summary>An entry was applied. <paramref name="result"/> is null if it has none.</summary>
     void Applied(LogEntry entry, object? result) { }

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Diagnostics;
@@ -30,6 +31,11 @@ internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
     public void Left()
     {
         foreach (var each in all) each.Left();
+    }
+
+    public void MachineOpened(IActorRef machine)
+    {
+        foreach (var each in all) each.MachineOpened(machine);
     }
 
     public void Applied(LogEntry entry, object? result)
