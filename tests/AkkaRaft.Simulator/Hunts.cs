@@ -131,15 +131,7 @@ public static class Hunts
 
     static Scenario WithSmallEntries(this Scenario cluster) => cluster
         .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
-            .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024).WithIdempotencyRetention(3.Seconds())
-            .WithSnapshotStoreChunkBytes(ChunkBytesForLargeCommands(settings)));
-
-    /// <summary>
-    /// The log limits that seeds draw are smaller than a large command, so its fragments wait for one snapshot after
-    /// another. In the smallest chunks each takes a second, and the command would never finish within its timeout.
-    /// </summary>
-    static int ChunkBytesForLargeCommands(RaftSettings settings) =>
-        Math.Max(settings.SnapshotStoreChunkBytes, settings.SnapshotMaxLogBytes > 0 ? 1000 : 0);
+            .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024).WithIdempotencyRetention(3.Seconds()));
 
     static void WithMigration(this Scenario cluster, bool hasIndexes)
     {

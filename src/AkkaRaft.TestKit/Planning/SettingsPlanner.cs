@@ -10,9 +10,11 @@ internal static class SettingsPlanner
     {
         var random = new SimulationRandom(seed, "settings");
         var settings = new List<PlannedSetting>();
-        if (SnapshotDraw.Of(seed) is { } snapshots) settings.Add(snapshots.ToSetting());
         var log = new SimulationRandom(seed, "log settings");
-        if (log.Chance(0.15))
+        var limitsLog = log.Chance(0.15);
+        if (SnapshotDraw.Of(seed) is { } snapshots)
+            settings.Add((limitsLog ? snapshots.ForLimitedLog() : snapshots).ToSetting());
+        if (limitsLog)
             Set(s => bytes => s.WithSnapshotMaxLogBytes(bytes), nameof(RaftSettings.WithSnapshotMaxLogBytes),
                 log.Pick(4000, 12_000, 40_000));
         // Clock rates are 0.8 to 1.25 (FaultPlanner): one clock may be faster by 0.5625.

@@ -23,6 +23,12 @@ internal sealed record SnapshotDraw(int Entries, long Bytes, int TrailingEntries
             : null;
     }
 
+    /// <summary>
+    /// A command that is larger than the log's limit waits for one snapshot after another. In the smallest chunks a
+    /// snapshot can take a second, so the command would always time out, although the group is healthy.
+    /// </summary>
+    public SnapshotDraw ForLimitedLog() => this with { StoreChunkBytes = Math.Max(StoreChunkBytes, 1000) };
+
     public PlannedSetting ToSetting() => new(
         string.Create(CultureInfo.InvariantCulture,
             $"WithSnapshotEntries({Entries}).WithSnapshotBytes({Bytes})"
