@@ -106,6 +106,26 @@ public sealed class MachineFaultTests
         cluster.Counters.InjectedHandlerFailures.ShouldBe(1);
     }
 
+    /// <summary>In the first replay <see cref="Halve"/> throws only because the value before it is missing.</summary>
+    [Fact]
+    public void A_failure_that_followed_from_a_transient_one_is_not_confirmed_by_the_next_replay()
+    {
+        using var cluster = new SimulatedCluster(1, new() { Nodes = 1, StateMachine = () => new Ledger() });
+        cluster.Start();
+        cluster.RunUntil(LeaderElected);
+        cluster.SendUntilDone(new Put("ann", 10));
+        cluster.SendUntilDone(new Halve("ann"));
+
+        cluster.Crash(1);
+        cluster.FailNextHandler(1);
+        cluster.Restart(1);
+        cluster.RunUntil(new Condition("the first failure", _ => cluster.Counters.InjectedHandlerFailures == 1));
+        cluster.FailNextHandler(1);
+
+        cluster.SendUntilDone(new Get("ann")).Result!.Output.ShouldBe(5);
+        cluster.Counters.InjectedHandlerFailures.ShouldBe(2);
+    }
+
     [Fact]
     public void A_failure_that_its_leader_did_not_record_makes_no_replica_replay()
     {

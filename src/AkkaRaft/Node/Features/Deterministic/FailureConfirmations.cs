@@ -28,6 +28,9 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
     TimeSpan _askAt;
     LogIndex _scanned;
 
+    // Up to here the history knows which commands have thrown in this replay.
+    LogIndex _followed = node.State.Applied;
+
     // The last failure that this leader has accepted, and that waits for its record or behind one that does.
     LogIndex _accepted;
     bool _mustDecide;
@@ -50,8 +53,21 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
         failures.Report(commands);
         doubt.LastThrown = commands[^1].Entry.Index;
         if (doubt.IsInDoubt) return;
-        foreach (var thrown in commands) _open.Enqueue(_byIndex[thrown.Entry.Index] = new Failure(thrown, Now));
+        foreach (var thrown in commands)
+        {
+            replays.OnPassed(_followed.Next, thrown.Entry.Index.Previous);
+            _followed = thrown.Entry.Index;
+            _open.Enqueue(_byIndex[thrown.Entry.Index] = new Failure(thrown, Now));
+        }
+
         (_askAt, _mustDecide) = (TimeSpan.MinValue, true);
+    }
+
+    /// <summary>The machine has got this far, and <see cref="OnThrown"/> has had its failures.</summary>
+    public void OnProgress(LogIndex upTo)
+    {
+        if (!doubt.IsInDoubt) replays.OnPassed(_followed.Next, upTo);
+        _followed = upTo;
     }
 
     public bool OnMessage(object message, IActorRef sender)

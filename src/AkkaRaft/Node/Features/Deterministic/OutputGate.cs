@@ -26,6 +26,7 @@ internal sealed class OutputGate(FailureConfirmations confirmations, FailureWitn
     {
         witness.OnProgress(applied.UpTo, applied.Output?.Commands.Writes);
         if (applied.Output?.Commands is { Thrown.IsEmpty: false } report) confirmations.OnThrown(report.Thrown);
+        confirmations.OnProgress(applied.UpTo);
     }
 
     public void OnReceived(SnapshotRestored restored, bool hasHeldOutput)

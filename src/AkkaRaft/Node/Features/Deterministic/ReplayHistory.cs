@@ -6,7 +6,7 @@ internal sealed class ReplayHistory
     static readonly TimeSpan FirstBackoff = TimeSpan.FromSeconds(5);
     static readonly TimeSpan LongestBackoff = TimeSpan.FromMinutes(5);
 
-    readonly HashSet<LogIndex> _failed = [];
+    readonly SortedSet<LogIndex> _failed = [];
     TimeSpan _backoff;
 
     /// <summary>
@@ -21,6 +21,18 @@ internal sealed class ReplayHistory
     public bool IsRepeated => _backoff > TimeSpan.Zero;
 
     public bool HasFailed(LogIndex command) => _failed.Contains(command);
+
+    /// <summary>
+    /// No command from <paramref name="first"/> to <paramref name="last"/> has thrown in this replay. If one of them
+    /// threw before, that failure was transient, and the later commands ran on a state that lacked its write. Their
+    /// failures then prove nothing and are forgotten. Otherwise one more transient failure would count as a repetition,
+    /// and revoke an acknowledged write.
+    /// </summary>
+    public void OnPassed(LogIndex first, LogIndex last)
+    {
+        if (_failed.Count > 0 && first <= last && _failed.GetViewBetween(first, last).Count > 0)
+            _failed.RemoveWhere(index => index >= first);
+    }
 
     /// <param name="command">The failure that causes the replay.</param>
     /// <param name="unconfirmed">All failures that the replay retries.</param>
