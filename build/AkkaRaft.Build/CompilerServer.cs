@@ -13,8 +13,20 @@ internal static class CompilerServer
     static string PipeName => "akkaraft-"
         + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Environment.CurrentDirectory)))[..16];
 
-    /// <summary>The user's choice. Read it before <see cref="Use"/>, which overwrites the variable.</summary>
-    public static bool MayStayUp => Environment.GetEnvironmentVariable("UseSharedCompilation") != "false";
+    /// <summary>Stops the server after the work, if the user has turned shared compilation off.</summary>
+    public static async Task StopAfter(Shell shell, Func<Task> work)
+    {
+        // Read first, because Use overwrites the variable.
+        var mayStayUp = Environment.GetEnvironmentVariable("UseSharedCompilation") != "false";
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            if (!mayStayUp) await Stop(shell);
+        }
+    }
 
     /// <summary>Makes all child builds use it, also those that tests start. That halves the build time.</summary>
     public static void Use()
@@ -24,6 +36,6 @@ internal static class CompilerServer
     }
 
     /// <summary>If this fails, the server exits by itself when it has been idle for some minutes.</summary>
-    public static Task Stop(Shell shell) => shell.Run("dotnet",
+    static Task Stop(Shell shell) => shell.Run("dotnet",
         [(string)AppContext.GetData("CompilerServer")!, "-shutdown", $"-pipename:{PipeName}"], TextWriter.Null);
 }

@@ -30,10 +30,15 @@ internal sealed class TestRun(Shell shell, Installer installer)
     public async Task Test(string[] arguments)
     {
         var selection = TestSelection.Parse(arguments);
-        var projects = selection.Projects;
         await installer.Provide(selection.Needs);
+        await CompilerServer.StopAfter(shell, () => Run(selection));
+        shell.ThrowIfInterrupted();
+        _results.Print();
+    }
 
-        var keepsCompiler = CompilerServer.MayStayUp;
+    async Task Run(TestSelection selection)
+    {
+        var projects = selection.Projects;
         // Compiling ahead pays off only for the whole suite.
         Tune(compileNodesAhead: selection.Name is null && projects.Contains(ProcessTests));
         if (selection is { Part: "unit" } or { Name: not null })
@@ -51,10 +56,6 @@ internal sealed class TestRun(Shell shell, Installer installer)
             await RunWhatBuilds(selection);
             if (_results.Failed == 0) _results.Fail("AkkaRaft.sln does not build");
         }
-
-        if (!keepsCompiler) await CompilerServer.Stop(shell);
-        shell.ThrowIfInterrupted();
-        _results.Print();
     }
 
     public async Task Smoke()
@@ -70,19 +71,11 @@ internal sealed class TestRun(Shell shell, Installer installer)
         results.Print();
     }
 
-    public async Task Mutate(string[] arguments)
+    public Task Mutate(string[] arguments) => CompilerServer.StopAfter(shell, () =>
     {
-        var keepsCompiler = CompilerServer.MayStayUp;
         Tune(compileNodesAhead: false);
-        try
-        {
-            await shell.Dotnet([Shell.Assembly(Mutants, "mutants"), .. arguments]);
-        }
-        finally
-        {
-            if (!keepsCompiler) await CompilerServer.Stop(shell);
-        }
-    }
+        return shell.Dotnet([Shell.Assembly(Mutants, "mutants"), .. arguments]);
+    });
 
     public static void Tune(bool compileNodesAhead)
     {

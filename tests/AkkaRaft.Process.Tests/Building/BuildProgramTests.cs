@@ -20,8 +20,10 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
 
         (await checkout.Run(line)).ExitCode.ShouldBe(7);
 
-        // A verb that has started the compiler server stops it afterwards.
-        checkout.Calls.Last(made => !made.Contains("[-shutdown]", StringComparison.Ordinal)).ShouldEndWith(call);
+        // Only "mutants" starts the compiler server, and may stop it afterwards.
+        var mayStopCompiler = line.StartsWith("mutants", StringComparison.Ordinal);
+        checkout.Calls.Last(made => !(mayStopCompiler && made.Contains("[-shutdown]", StringComparison.Ordinal)))
+            .ShouldEndWith(call);
     });
 
     [TheoryWith(Needs.Shell)]
