@@ -21,8 +21,10 @@ internal sealed class CombinedSource(string original)
 
     readonly IReadOnlyList<MemberBody> _bodies = MemberBody.AllIn(original);
 
+    string OriginalOutline => field ??= Outline(original, _bodies);
+
     /// <summary>False if the mutant changes more than members' bodies, such as a constant or a signature.</summary>
-    public bool CanHold(string mutated) => Outline(mutated, MemberBody.AllIn(mutated)) == Outline(original, _bodies);
+    public bool CanHold(string mutated) => Outline(mutated, MemberBody.AllIn(mutated)) == OriginalOutline;
 
     /// <param name="mutants">The file as each mutant leaves it. <see cref="CanHold"/> must accept each.</param>
     public string With(IEnumerable<(string Name, string Source)> mutants)

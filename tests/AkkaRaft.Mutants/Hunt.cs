@@ -60,6 +60,12 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         if (open.Length == 0) return InOrder(found);
 
         if (!options.Built) await BuildModel(stop);
+        if (options.Stages.FirstOrDefault(stage => !_model.IsBuilt(stage.Project)) is { } unbuilt)
+        {
+            throw new MutantsException($"{unbuilt.Project} is not built in {_model.Root}. Build the solution first "
+                + "(Release), or leave --built out.");
+        }
+
         if (open.Length > 1)
         {
             _combined = await CombinedBuild.Of(
@@ -129,9 +135,6 @@ internal sealed class Hunt(Tree repository, string folder, Options options, Resu
         {
             if (await tree.Restore(stage.Library, LongestBuild, stop) is { Succeeded: false } failed)
                 throw new MutantsException($"The packages cannot be restored in {tree.Root}:\n{failed.LastLines(5)}");
-            if (!_model.IsBuilt(stage.Project))
-                throw new MutantsException($"{stage.Project} is not built in {_model.Root}. Build the solution first (Release), or leave --built out.");
-            tree.CopyTests(_model, stage.Project);
         }
 
         return tree;
