@@ -152,9 +152,32 @@ public sealed class PowerCuts
     {
         _waiting.Clear();
         var isCut = _random.Chance(0.9);
-        if (isCut) _folder.CutPower();
+        if (isCut) CutPower();
         else _folder.Crash();
         return isCut;
+    }
+
+    /// <summary>
+    /// Cuts the power, but never so that a file loses exactly one bit. That happens if the only lost sector had a
+    /// single bit set. The file then has the same bytes as after a flipped bit in an acknowledged write, so the log
+    /// must report corruption (docs/repair.md, "Limits"), while this run treats any such report as a failure.
+    /// </summary>
+    void CutPower()
+    {
+        var unsynced = _folder.List().Select(_folder.Find).OfType<SimulatedFile>().Where(file => !file.IsDurable)
+            .Select(file => (File: file, Written: file.Bytes.ToArray())).ToList();
+        _folder.CutPower();
+        foreach (var (file, written) in unsynced)
+        {
+            if (DifferInOneBit(file.Bytes, written)) file.WriteDurably(written);
+        }
+    }
+
+    static bool DifferInOneBit(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    {
+        var at = first.CommonPrefixLength(second);
+        return at < first.Length && int.IsPow2(first[at] ^ second[at])
+            && first[(at + 1)..].SequenceEqual(second[(at + 1)..]);
     }
 
     /// <summary>Lets the disk work until then. False: the power is cut before.</summary>

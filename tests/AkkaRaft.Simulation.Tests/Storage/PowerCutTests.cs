@@ -14,4 +14,9 @@ public sealed class PowerCutTests(ITestOutputHelper output)
         (cuts + fresh).ShouldBeGreaterThanOrEqualTo(4000);
         events.ShouldBeGreaterThan(10_000, "the logs were not empty");
     }
+
+    /// <summary>One cut of this seed would lose only a sector with a single bit set, like a flipped bit.</summary>
+    [Fact]
+    public void A_cut_that_no_log_could_tell_from_corruption_does_not_fail_the_run() =>
+        PowerCuts.Run(seed: 23015399000008).Events.ShouldBePositive();
 }
