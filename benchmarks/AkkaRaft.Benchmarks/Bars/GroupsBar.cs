@@ -19,7 +19,8 @@ internal static class GroupsBar
     const double WantedShare = 0.5;
     const int InFlight = 1000;
 
-    static readonly TimeSpan s_idleWarmUp = TimeSpan.FromSeconds(30);
+    // The groups are idle only once their leaders have spread over the processes, which begins after 30 s.
+    static readonly TimeSpan s_idleWarmUp = TimeSpan.FromSeconds(60);
     static readonly TimeSpan s_firstWarmUp = TimeSpan.FromSeconds(15);
     static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(1);
 

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Benchmarks.Comparing;
-using AkkaRaft.Benchmarks.Contenders;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Coordination;
 
@@ -15,7 +14,9 @@ internal static class LeasesBar
     /// <summary>Each client has its own ActorSystem, and so its own connections.</summary>
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run)
     {
-        await using var ours = await RunningContender.Start(AllContenders.Coordination, run.Folder);
+        var contender = new RaftContender(CoordinationClient.Machine,
+            $"{RaftHocon.NoRehearsal}bench.machine = {CoordinationClient.Machine}");
+        await using var ours = await RunningContender.Start(contender, run.Folder);
         ours.Client.Kill();
         List<RaftStoreClient> clients = [];
         try

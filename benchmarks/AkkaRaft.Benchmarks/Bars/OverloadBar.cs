@@ -4,7 +4,7 @@ using AkkaRaft.Benchmarks.Load;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>Offers three nodes more than their handlers can do, with default settings and timeouts.</summary>
+/// <summary>Offers three nodes more than their handlers can do, with default limits and timeouts.</summary>
 internal sealed class OverloadBar(BarRun run, RaftCluster cluster)
 {
     /// <summary>The work in a burst, of the timeout of 5 s. The rest allows for a drift of the capacity.</summary>
@@ -14,8 +14,8 @@ internal sealed class OverloadBar(BarRun run, RaftCluster cluster)
 
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run)
     {
-        await using var cluster = (RaftCluster)await new RaftContender(settings: $"bench.machine = {SlowMachine.Name}")
-            .Start(run.Folder, nodes: 3);
+        var contender = new RaftContender(settings: $"{RaftHocon.NoRehearsal}bench.machine = {SlowMachine.Name}");
+        await using var cluster = (RaftCluster)await contender.Start(run.Folder, nodes: 3);
         var (bar, client) = (new OverloadBar(run, cluster), cluster.Client);
         await Capacity(Quick, 1000, run.Measured);   // for the JIT
         return

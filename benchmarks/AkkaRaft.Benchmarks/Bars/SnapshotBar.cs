@@ -21,7 +21,7 @@ internal static class SnapshotBar
     const int BlockBytes = 1_000_000;
     const int InFlight = 1000;
 
-    const string Settings = "bench.machine = bulk\n";
+    const string Settings = RaftHocon.NoRehearsal + "bench.machine = bulk\n";
     static readonly TimeSpan s_window = TimeSpan.FromSeconds(1);
     static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
 

@@ -56,6 +56,12 @@ internal static class RaftHocon
 {
     public const string SystemName = "bench";
 
+    /// <summary>
+    /// For a benchmark that measures 15 s after a node's start. The node would rehearse a failover just then. That
+    /// would add a one-time cost to the measured work, or warm up a node that is meant to be new.
+    /// </summary>
+    public const string NoRehearsal = "akka.raft.rehearse-after = 1h\n";
+
     public static readonly ClusterId Cluster = ClusterId.Parse("bench");
 
     public static Config Client { get; } = Remoting("127.0.0.1:0");
