@@ -14,20 +14,23 @@ env:
 
 jobs:
   linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        verb: [demo, test, test slow]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # the tests build the released commits
+          fetch-depth: 0 # the tests build the last release
       - uses: actions/setup-dotnet@v4
         env:
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
         with:
           dotnet-version: ${{ env.SDK }}
       # As root, so that no test is skipped: with CI=true a skip is a failure.
-      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" CI=true ./build.sh test
-      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" ./build.sh demo
+      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" CI=true ./build.sh ${{ matrix.verb }}
 
   smoke:
     runs-on: ubuntu-24.04

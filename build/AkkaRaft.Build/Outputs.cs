@@ -7,28 +7,37 @@ internal static class Outputs
 {
     static readonly string[] ProjectFolders = ["src", "samples", "tests", "benchmarks", "build"];
 
+    static string Packages => Path.GetFullPath("artifacts/packages");
+
     /// <summary>The project files one level below a folder, with forward slashes.</summary>
     public static IEnumerable<string> Projects(string folder, string pattern) => Directory.GetDirectories(folder)
         .SelectMany(project => Directory.GetFiles(project, pattern))
         .Select(file => file.Replace('\\', '/')).Order(StringComparer.Ordinal);
 
-    public static async Task Pack(Shell shell)
+    /// <summary>Returns the path of a new solution. One run of MSBuild for all projects saves much time.</summary>
+    public static string Solution(string name, IEnumerable<string> projects)
     {
-        var packages = Path.GetFullPath("artifacts/packages");
-        Delete(packages);
-        Directory.CreateDirectory(packages);
-        // One run of MSBuild for all projects saves most of the time.
-        const string Solution = "artifacts/packages.slnx";
-        new XElement("Solution", Projects("src", "*.csproj")
-            .Select(project => new XElement("Project", new XAttribute("Path", $"../{project}")))).Save(Solution);
-        await shell.Dotnet(
-            ["pack", Solution, "-c", "Release", "-p:RunAnalyzers=false", $"-p:PackageOutputPath={packages}"]);
+        var file = $"{Directory.CreateDirectory("artifacts").Name}/{name}.slnx";
+        new XElement("Solution", projects.Select(path => new XElement("Project", new XAttribute("Path", $"../{path}"))))
+            .Save(file);
+        return file;
+    }
 
-        // NuGet never reads a version again that it has installed, so it would use its copy of an earlier build.
+    public static Task Pack(Shell shell)
+    {
+        Delete(Packages);
+        Directory.CreateDirectory(Packages);
+        return shell.Dotnet(["pack", Solution("packages", Projects("src", "*.csproj")), "-c", "Release",
+            "-p:RunAnalyzers=false", $"-p:PackageOutputPath={Packages}"]);
+    }
+
+    /// <summary>NuGet never reads an installed version again, so it would use its copy of an earlier build.</summary>
+    public static async Task DropFromNuGetCache(Shell shell)
+    {
         using var locals = new StringWriter();
         await shell.Dotnet(["nuget", "locals", "global-packages", "--list"], locals);
         var cache = locals.ToString().Split(':', 2)[1].Trim();
-        foreach (var file in Directory.GetFiles(packages, "*.nupkg"))
+        foreach (var file in Directory.GetFiles(Packages, "*.nupkg"))
         {
             var parts = Path.GetFileNameWithoutExtension(file).ToLowerInvariant().Split('.');
             var version = Array.FindIndex(parts, part => part.All(char.IsAsciiDigit));

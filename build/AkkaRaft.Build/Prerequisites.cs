@@ -4,8 +4,6 @@ namespace AkkaRaft.Build;
 /// <param name="root">The repository's root folder.</param>
 public sealed class Prerequisites(string root)
 {
-    const string FirstRelease = "4e755a83c4b0a1d68a71956e593e23fb42489d07";
-
     // Bits of CapEff. In a container root has only some capabilities.
     const int NetAdmin = 12, SysPtrace = 19, SysAdmin = 21;
 
@@ -83,7 +81,7 @@ public sealed class Prerequisites(string root)
 
     bool HasFirstRelease()
     {
-        using var git = System.Diagnostics.Process.Start("git", ["-C", root, "cat-file", "-e", FirstRelease]);
+        using var git = System.Diagnostics.Process.Start("git", ["-C", root, "cat-file", "-e", Releases.All[0].Commit]);
         git.WaitForExit();
         return git.ExitCode == 0;
     }

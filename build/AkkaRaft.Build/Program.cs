@@ -14,6 +14,8 @@ if (Environment.GetEnvironmentVariable(PowerShellArguments) is { } json)
 var (verb, arguments) = args is [var first, .. var rest] ? (first, rest) : ("help", []);
 using var shell = new Shell();
 var installer = new Installer(shell);
+using var progress = new TestProgress();
+var tests = new TestRun(shell, installer, progress);
 var targets = new Targets();
 string[] verbs = ["demo", "test", "smoke", "bench", "soak", "simulate", "mutants", "models", "pack", "clean"];
 
@@ -24,17 +26,18 @@ targets.Add("launcher", () =>
 });
 targets.Add("simulator", () => shell.Build(Soak.Simulator));
 targets.Add("mutator", () => shell.Build(TestRun.Mutants));
+targets.Add("packages", () => Outputs.Pack(shell));
 
 targets.Add("demo", ["launcher"],
     () => shell.Dotnet([Shell.Assembly("samples/ClusterLauncher", "launcher"), "demo", .. arguments]));
-targets.Add("test", () => new TestRun(shell, installer).Test(arguments));
-targets.Add("smoke", () => new TestRun(shell, installer).Smoke());
+targets.Add("test", () => tests.Test(arguments));
+targets.Add("smoke", () => tests.Smoke());
 targets.Add("bench", () => new Benchmarks(shell, installer).Run(arguments));
 targets.Add("soak", () => new Soak(shell, installer).Run(arguments));
 targets.Add("simulate", ["simulator"], () => shell.Dotnet([Shell.Assembly(Soak.Simulator), .. arguments]));
-targets.Add("mutants", ["mutator"], () => new TestRun(shell, installer).Mutate(arguments));
+targets.Add("mutants", ["mutator"], () => tests.Mutate(arguments));
 targets.Add("models", () => new Models(shell, installer).Run(arguments));
-targets.Add("pack", () => Outputs.Pack(shell));
+targets.Add("pack", ["packages"], () => Outputs.DropFromNuGetCache(shell));
 targets.Add("clean", Outputs.Clean);
 
 try

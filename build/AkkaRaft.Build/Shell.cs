@@ -31,9 +31,12 @@ internal sealed class Shell : IDisposable
     /// <summary>The folder that a project is built into.</summary>
     public static string Output(string project) => $"{project}/bin/Release/net10.0";
 
+    /// <summary>The arguments of <c>dotnet</c> that build without analyzers, which <c>test slow</c> runs.</summary>
+    public static string[] QuickBuild(string project) =>
+        ["build", project, "-c", "Release", "--verbosity", "quiet", "-p:RunAnalyzers=false"];
+
     /// <summary>Builds a project; its output goes to stderr.</summary>
-    public Task Build(string project) =>
-        Dotnet(["build", project, "-c", "Release", "--verbosity", "quiet"], Console.Error);
+    public Task Build(string project) => Dotnet(QuickBuild(project), Console.Error);
 
     /// <summary>Runs <c>dotnet</c>, and ends the build with its exit code if it fails.</summary>
     public async Task Dotnet(IEnumerable<string> arguments, TextWriter? output = null)

@@ -22,6 +22,8 @@ internal sealed class Soak(Shell shell, Installer installer)
         ["properties", .. var options] => Properties(Numbers(options, "--times").GetValueOrDefault("--times", 100)),
         ["leases", .. var options] => Leases(Numbers(options, "--rounds").GetValueOrDefault("--rounds", 20)),
         ["persistence", .. var options] => Persistence(Numbers(options, "--events", "--faults", "--seed")),
+        ["releases"] => AllReleases(),
+        ["releases", ..] => throw BuildException.Usage("soak releases takes no arguments"),
         [] => Simulate(["--hours", "1"]),
         _ => Simulate(arguments),
     };
@@ -77,6 +79,28 @@ internal sealed class Soak(Shell shell, Installer installer)
         await shell.Dotnet([.. ProcessTests, "--filter", "Category=Downing", "--logger", "console;verbosity=normal"]);
     }
 
+    /// <summary>The rolling upgrades from each release, and its samples. The verb test has only the last.</summary>
+    async Task AllReleases()
+    {
+        // The tests would be skipped, and so pass.
+        if (installer.Machine.Missing(Needs.Shell | Needs.History) is { } missing)
+            throw new BuildException(1, $"this soak {missing}");
+        TestRun.Tune(compileNodesAhead: true);
+        await BuildAllReleases();
+        await shell.Build(TestSelection.ProcessTests);
+        Environment.SetEnvironmentVariable("AKKARAFT_SOAK", "1");
+        await shell.Dotnet([.. ProcessTests, "--filter", "Category=Releases", "--logger", "console;verbosity=normal"]);
+    }
+
+    async Task BuildAllReleases()
+    {
+        if (installer.Machine.Missing(Needs.Shell | Needs.History) is not null) return;
+        foreach (var (number, commit, _) in Releases.All)
+        {
+            if (!await Releases.Build(shell, commit)) throw new BuildException(1, $"release {number} does not build");
+        }
+    }
+
     /// <summary>A journal whose nodes are killed and paused, and lose power.</summary>
     async Task Persistence(Dictionary<string, decimal> options)
     {
@@ -106,6 +130,7 @@ internal sealed class Soak(Shell shell, Installer installer)
     async Task Rounds(decimal rounds, decimal hours)
     {
         await installer.Provide(TestSelection.ForProcessTests);
+        await BuildAllReleases();
         // Larger than the defaults that the verb test uses.
         foreach (var (name, value) in ((string, string)[])
             [("AKKARAFT_KILL_ROUNDS", "10"), ("AKKARAFT_CHAOS_OPERATIONS", "4000"), ("AKKARAFT_SOAK", "1")])
@@ -119,6 +144,7 @@ internal sealed class Soak(Shell shell, Installer installer)
             UseChaosSeed(0);
             results.Add(report, await Logged(Path.Combine(folder, "output.log"),
                 [.. ProcessTests, "--filter", TestSelection.WithoutSmoke, "--logger", $"trx;LogFileName={report}"]));
+            results.PrintRetries();
             results.PrintSkipped();
             var hasPassed = results.Failed == 0;
             Console.WriteLine(hasPassed ? $"round {round}: passed" : $"round {round}: FAILED, see {folder}");

@@ -7,17 +7,21 @@ namespace AkkaRaft.Build;
 /// <param name="verb">The verb that runs these tests.</param>
 internal sealed partial class TestResults(string verb = "test")
 {
-    const int LongestMessage = 2000;
+    const int LongestMessage = 2000, SlowestShown = 10;
 
     static readonly XNamespace Trx = "http://microsoft.com/schemas/VisualStudio/TeamTest/2010";
 
     readonly List<(string Test, string Reason)> _skipped = [];
     readonly List<string> _failures = [];
-    readonly bool _isCi = "true".Equals(Environment.GetEnvironmentVariable("CI"), StringComparison.OrdinalIgnoreCase);
+    readonly List<(string Test, TimeSpan Took)> _durations = [];
+    readonly List<(string Test, string Cause)> _retries = [];
     int _passed;
 
+    public static bool IsCi { get; } =
+        "true".Equals(Environment.GetEnvironmentVariable("CI"), StringComparison.OrdinalIgnoreCase);
+
     /// <summary>In CI this includes the skipped tests.</summary>
-    public int Failed => _failures.Count + (_isCi ? _skipped.Count : 0);
+    public int Failed => _failures.Count + (IsCi ? _skipped.Count : 0);
 
     public bool IsEmpty => _passed + _failures.Count + _skipped.Count == 0;
 
@@ -54,6 +58,11 @@ internal sealed partial class TestResults(string verb = "test")
                     break;
             }
 
+            if (TimeSpan.TryParse((string?)result.Attribute("duration"), CultureInfo.InvariantCulture, out var took))
+                _durations.Add((test, took));
+            var output = result.Descendants(Trx + "StdOut").FirstOrDefault()?.Value ?? "";
+            _retries.AddRange(Retry().Matches(output).Select(retry => (test, retry.Groups["cause"].Value)));
+
             // The seeds that the simulation used, and their statistics.
             foreach (Match hunt in Hunt().Matches(result.Value)) Console.WriteLine(hunt.Value);
         }
@@ -65,11 +74,27 @@ internal sealed partial class TestResults(string verb = "test")
     /// <summary>Ends the build with exit code 1 if a test has failed.</summary>
     public void Print()
     {
+        PrintRetries();
         // Last, because a CI service may show only the end of the output.
         foreach (var failure in _failures) Console.WriteLine($"failed: {failure.ReplaceLineEndings("\n  ")}");
         PrintSkipped();
         Console.WriteLine($"{_passed} passed, {Failed} failed");
         if (Failed > 0) throw new BuildException(1);
+    }
+
+    public void PrintSlowest()
+    {
+        if (_durations.Count > 0) Console.WriteLine("the slowest tests:");
+        foreach (var (test, took) in _durations.OrderByDescending(one => one.Took).Take(SlowestShown))
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{took.TotalSeconds,7:0.0} s  {test}"));
+    }
+
+    /// <summary>A retry is no failure, but it may hide an error that the product should not have returned.</summary>
+    public void PrintRetries()
+    {
+        if (_retries.Count > 0) Console.WriteLine("retried requests, whose errors are in the reports of the tests:");
+        foreach (var ((test, cause), count) in _retries.Order().CountBy(retry => retry))
+            Console.WriteLine($"{count,9}  {cause} in {test}");
     }
 
     public void PrintSkipped()
@@ -81,7 +106,7 @@ internal sealed partial class TestResults(string verb = "test")
         }
 
         if (_skipped.Count > 0)
-            Console.WriteLine($"{_skipped.Count} skipped{(_isCi ? ", and counted as failed because CI=true" : "")}");
+            Console.WriteLine($"{_skipped.Count} skipped{(IsCi ? ", and counted as failed because CI=true" : "")}");
     }
 
     /// <summary>A theory's name ends with its arguments, which a filter cannot select.</summary>
@@ -98,6 +123,10 @@ internal sealed partial class TestResults(string verb = "test")
             return [];
         }
     }
+
+    // Written by Patiently, in the process tests.
+    [GeneratedRegex(@"^retry after (?<cause>\w+)", RegexOptions.Multiline)]
+    private static partial Regex Retry();
 
     [GeneratedRegex(@"hunt: [^\r\n]*")]
     private static partial Regex Hunt();

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace AkkaRaft.Build;
 
 /// <summary>The verbs <c>test</c>, <c>smoke</c> and <c>mutants</c>.</summary>
-internal sealed class TestRun(Shell shell, Installer installer)
+internal sealed class TestRun(Shell shell, Installer installer, TestProgress progress)
 {
     public const string Mutants = "tests/AkkaRaft.Mutants";
 
@@ -11,21 +11,15 @@ internal sealed class TestRun(Shell shell, Installer installer)
 
     /// <summary>
     /// The longest comes first. The simulation only computes, so it runs beside the last tests that wait for timeouts.
-    /// The mutant is built while the compiler server is still warm.
     /// </summary>
     static readonly string[] Order =
     [
-        "Process.Tests", Mutants, "Cluster.Tests", "Coordination.Tests", "Persistence.Tests", "AkkaRaft.Tests",
+        "Process.Tests", "Cluster.Tests", "Coordination.Tests", "Persistence.Tests", "AkkaRaft.Tests",
         "Simulation.Tests", "Dashboard.Tests", "Hosting.Tests",
     ];
 
-    /// <summary>The process tests start these from their own folders.</summary>
-    static readonly string[] StartedPrograms =
-        ["samples/Ledger", "samples/Quickstart", "samples/Singleton", "samples/Tickets", "src/AkkaRaft.Tool"];
-
+    readonly TestBuild _build = new(shell, progress);
     readonly TestResults _results = new();
-
-    static string Reports => Directory.CreateDirectory(Path.Combine("artifacts", "test")).FullName;
 
     public async Task Test(string[] arguments)
     {
@@ -33,29 +27,13 @@ internal sealed class TestRun(Shell shell, Installer installer)
         await installer.Provide(selection.Needs);
         await CompilerServer.StopAfter(shell, () => Run(selection));
         shell.ThrowIfInterrupted();
-        _results.Print();
-    }
+        if (selection.Name is null)
+        {
+            progress.PrintTimes();
+            _results.PrintSlowest();
+        }
 
-    async Task Run(TestSelection selection)
-    {
-        var projects = selection.Projects;
-        // Compiling ahead pays off only for the whole suite.
-        Tune(compileNodesAhead: selection.Name is null && projects.Contains(ProcessTests));
-        if (selection is { Part: "unit" } or { Name: not null })
-        {
-            await RunWhatBuilds(selection);
-            if (_results.IsEmpty) _results.Fail(selection.NoMatch());
-        }
-        else if (await shell.Run("dotnet", ["build", "AkkaRaft.sln", "-c", "Release"]) == 0)
-        {
-            if (projects.Contains(ProcessTests)) ShareWhatIsCompiledAhead(projects);
-            foreach (var phase in PhasesOf(projects)) await RunInTwoLanes(selection, phase);
-        }
-        else
-        {
-            await RunWhatBuilds(selection);
-            if (_results.Failed == 0) _results.Fail("AkkaRaft.sln does not build");
-        }
+        _results.Print();
     }
 
     public async Task Smoke()
@@ -66,8 +44,7 @@ internal sealed class TestRun(Shell shell, Installer installer)
         await Outputs.Pack(shell);
         await shell.Build(ProcessTests);
         var results = new TestResults("smoke");
-        results.Add(ReportOf(ProcessTests), await RunProject(ProcessTests, "Category=Smoke"));
-        shell.ThrowIfInterrupted();
+        await RunProject(ProcessTests, "Category=Smoke", "smoke", results);
         results.Print();
     }
 
@@ -92,28 +69,37 @@ internal sealed class TestRun(Shell shell, Installer installer)
         if (compileNodesAhead) Environment.SetEnvironmentVariable("CompileNodesAhead", "true");
     }
 
-    static string ReportOf(string project) => Path.Combine(Reports, $"{Path.GetFileNameWithoutExtension(project)}.trx");
-
-    static void ShareWhatIsCompiledAhead(List<string> projects)
+    async Task Run(TestSelection selection)
     {
-        var source = Shell.Output(Path.GetDirectoryName(ProcessTests)!);
-        var programs = projects.Select(project => Path.GetDirectoryName(project)!).Concat(StartedPrograms);
-        foreach (var folder in programs.Select(Shell.Output).Where(Directory.Exists))
-            CompiledAhead.Into(folder, source);
+        // Compiling ahead pays off only for the whole suite.
+        Tune(compileNodesAhead: selection.Name is null && selection.Projects.Contains(ProcessTests));
+        if (selection.Needs.HasFlag(Needs.History) && installer.Machine.Missing(Needs.Shell | Needs.History) is null
+            && !await _build.LastRelease())
+            _results.Fail("the last release does not build");
+
+        if (selection is { Part: "unit" } or { Name: not null })
+        {
+            await RunWhatBuilds(selection);
+            if (_results.IsEmpty) _results.Fail(selection.NoMatch());
+        }
+        else if (await _build.Everything(selection))
+        {
+            foreach (var phase in PhasesOf(selection.Projects)) await RunInTwoLanes(selection, phase);
+            if (selection.Part != TestSelection.Quick) await RunOneMutant();
+        }
+        else
+        {
+            await RunWhatBuilds(selection);
+            if (_results.Failed == 0) _results.Fail("AkkaRaft.sln does not build");
+        }
     }
 
     async Task RunWhatBuilds(TestSelection selection)
     {
         foreach (var project in selection.Projects)
         {
-            if (await shell.Run("dotnet", ["build", project, "-c", "Release", "--verbosity", "quiet"]) != 0)
-            {
-                _results.Fail($"{project} does not build");
-                continue;
-            }
-
-            var exitCode = await RunProject(project, selection.FilterOf(project));
-            _results.Add(ReportOf(project), exitCode, mayBeEmpty: selection.Name is not null);
+            if (await _build.One(project)) await RunProject(project, selection);
+            else _results.Fail($"{project} does not build");
         }
     }
 
@@ -123,8 +109,8 @@ internal sealed class TestRun(Shell shell, Installer installer)
     /// </summary>
     static IEnumerable<string>[] PhasesOf(List<string> projects) =>
         Environment.ProcessorCount < 4 && projects.Contains(ProcessTests)
-            ? [[ProcessTests, Mutants], projects.Except([ProcessTests])]
-            : [projects.Append(Mutants)];
+            ? [[ProcessTests], projects.Except([ProcessTests])]
+            : [projects];
 
     /// <summary>A free lane takes the next project. A third one would make tests time out on two cores.</summary>
     Task RunInTwoLanes(TestSelection selection, IEnumerable<string> projects)
@@ -135,58 +121,52 @@ internal sealed class TestRun(Shell shell, Installer installer)
 
         async Task Lane()
         {
-            while (queue.TryDequeue(out var project))
-            {
-                // A file, so that the output of an interrupted run is not lost.
-                var log = Path.Combine(Reports, $"{Path.GetFileName(project).Replace(".csproj", "")}.log");
-                int? exitCode;
-                await using (var output = new StreamWriter(log) { AutoFlush = true })
-                {
-                    exitCode = project == Mutants
-                        ? await RunOneMutant(output)
-                        : await RunProject(project, selection.FilterOf(project), output);
-                }
-
-                lock (_results)
-                {
-                    Console.Write(File.ReadAllText(log));
-                    if (project != Mutants) _results.Add(ReportOf(project), exitCode!.Value);
-                    else if (exitCode is null) _results.Skip("mutants", installer.Machine.Missing(Needs.Git)!);
-                    else if (exitCode == 0) _results.Pass();
-                    else _results.Fail("the mutant test has failed");
-                }
-            }
+            while (queue.TryDequeue(out var project)) await RunProject(project, selection);
         }
     }
 
-    async Task<int> RunProject(string project, string? filter, TextWriter? output = null)
+    Task RunProject(string project, TestSelection selection) =>
+        RunProject(project, selection.FilterOf(project), selection.Part, _results, selection.Name is not null);
+
+    async Task RunProject(string project, string? filter, string part, TestResults results, bool mayBeEmpty = false)
     {
-        await (output ?? Console.Out).WriteLineAsync($"== {Path.GetFileNameWithoutExtension(project)}");
-        File.Delete(ReportOf(project));
-        string[] test = ["test", project, "-c", "Release", "--no-build", "--logger",
-            $"trx;LogFileName={ReportOf(project)}"];
+        var name = Path.GetFileNameWithoutExtension(project);
+        var files = Path.Combine(Directory.CreateDirectory(Path.Combine("artifacts", "test", part)).FullName, name);
+        var report = $"{files}.trx";
+        File.Delete(report);
+        string[] test = ["test", TestBuild.AssemblyOf(project), "--logger", $"trx;LogFileName={report}",
+            "--logger", "console;verbosity=normal"];
         if (filter is not null) test = [.. test, "--filter", filter];
         // One of the sample's fifty seeds. The soak runs all, in ReleasedSamplesTests.
-        if (project.Contains("AccountTests", StringComparison.Ordinal)
-            && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("AKKARAFT_SEED")))
+        if (name == "AccountTests" && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("AKKARAFT_SEED")))
             test = [.. test, "-e", "AKKARAFT_SEED=1"];
+        // RunnerOutput reads the runner's English words.
+        (string, string)[] variables = [("DOTNET_CLI_UI_LANGUAGE", "en")];
         // Nodes live for seconds, and most of their code is compiled ahead. The rest is compiled once, as fast as
         // possible. The soak runs them with the default JIT.
-        var exitCode = await (project == ProcessTests
-            ? shell.Run("dotnet", test, output, ("DOTNET_TieredCompilation", "0"), ("DOTNET_JITMinOpts", "1"))
-            : shell.Run("dotnet", test, output));
+        if (project == ProcessTests)
+            variables = [.. variables, ("DOTNET_TieredCompilation", "0"), ("DOTNET_JITMinOpts", "1")];
+
+        await using var output = new RunnerOutput($"{files}.log");
+        var exitCode = await progress.Of(name, () => shell.Run("dotnet", test, output, variables), () => output.Counts);
         shell.ThrowIfInterrupted();
-        return exitCode;
+        lock (results)
+        {
+            if (exitCode != 0) Console.Write(output.Notable);
+            Console.WriteLine($"== {name}: {output.Counts}");
+            results.Add(report, exitCode, mayBeEmpty);
+        }
     }
 
-    /// <summary>All mutants must apply, and one, chosen in rotation, must be caught. Null without git.</summary>
-    async Task<int?> RunOneMutant(TextWriter output)
+    /// <summary>One mutant, chosen in rotation, must be caught. It runs alone, since it compiles the library.</summary>
+    async Task RunOneMutant()
     {
-        await output.WriteLineAsync("== mutants");
         string[] one =
         [
             Shell.Assembly(Mutants, "mutants"), "--rotate", "--built", "--first-catch", "--budget", "90", "--jobs", "1",
         ];
-        return installer.Machine.Missing(Needs.Git) is null ? await shell.Run("dotnet", one, output) : null;
+        if (installer.Machine.Missing(Needs.Git) is { } missing) _results.Skip("mutants", missing);
+        else if (await progress.Of("one mutant", () => shell.Run("dotnet", one)) == 0) _results.Pass();
+        else _results.Fail("the mutant test has failed");
     }
 }

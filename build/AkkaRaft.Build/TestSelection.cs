@@ -5,15 +5,20 @@ namespace AkkaRaft.Build;
 /// <summary>The tests that the arguments of <c>test</c> select, and their prerequisites.</summary>
 /// <param name="Projects">The project files to build and run.</param>
 /// <param name="Needs">What to install first.</param>
-/// <param name="Part"><c>all</c>, <c>unit</c>, <c>process</c> or <c>portable</c>.</param>
+/// <param name="Part">
+/// <see cref="Quick"/>, <c>slow</c>, <c>all</c>, <c>unit</c>, <c>process</c> or <c>portable</c>.
+/// </param>
 /// <param name="Name">Only tests whose full name contains this text are selected; null selects the whole part.</param>
 internal sealed partial record TestSelection(List<string> Projects, Needs Needs, string Part, string? Name)
 {
     public const string ProcessTests = "tests/AkkaRaft.Process.Tests/AkkaRaft.Process.Tests.csproj";
     public const string WithoutSmoke = "Category!=Smoke";
 
+    /// <summary>The part of <c>test</c> without arguments: all tests that are not marked as slow.</summary>
+    public const string Quick = "quick";
+
     public const Needs ForProcessTests = Needs.Strace | Needs.IpRoute | Needs.Compose | Needs.Systemd
-        | Needs.NpmValidators | Needs.Curl | Needs.DiskImages | Needs.SeaweedFs | Needs.Spin;
+        | Needs.NpmValidators | Needs.Curl | Needs.DiskImages | Needs.SeaweedFs | Needs.Spin | Needs.History;
 
     const string LibraryTests = "tests/AkkaRaft.Tests/AkkaRaft.Tests.csproj";
     const string AnalyzerTests = "tests/AkkaRaft.Analyzers.Tests/AkkaRaft.Analyzers.Tests.csproj";
@@ -21,13 +26,17 @@ internal sealed partial record TestSelection(List<string> Projects, Needs Needs,
     const Needs ForUnitTests = Needs.Promtool | Needs.OpenSsl;
     const Needs ForIntegrationTests = Needs.PostgreSql | Needs.Chromium;
 
+    // A quick test that needs more is skipped on a fresh machine, which fails CI.
+    const Needs ForQuickTests = Needs.OpenSsl | Needs.Curl | Needs.History;
+
     // The library tests that start a group or PostgreSQL: all in the folder Groups, and others by their trait.
     const string Integration = "FullyQualifiedName~Tests.Groups.|Category=Integration";
     const string NoIntegration = "FullyQualifiedName!~Tests.Groups.&Category!=Integration";
 
     public static TestSelection Parse(string[] arguments)
     {
-        var (part, rest) = arguments is ["all" or "unit" or "process" or "portable", ..]
+        if (arguments is []) return OfPart(Quick);
+        var (part, rest) = arguments is ["slow" or "all" or "unit" or "process" or "portable", ..]
             ? (arguments[0], arguments[1..])
             : ("all", arguments);
         var whole = OfPart(part);
@@ -35,8 +44,8 @@ internal sealed partial record TestSelection(List<string> Projects, Needs Needs,
         {
             [] => whole,
             [var name] when TestName().IsMatch(name) => whole.Only(name),
-            _ => throw BuildException.Usage("test takes unit, process or portable, and then a part of a test's name, "
-                + $"such as Class or Class.Method; not '{string.Join(' ', arguments)}'"),
+            _ => throw BuildException.Usage("test takes slow, all, unit, process or portable, and then a part of a "
+                + $"test's name, such as Class or Class.Method; not '{string.Join(' ', arguments)}'"),
         };
     }
 
@@ -45,6 +54,10 @@ internal sealed partial record TestSelection(List<string> Projects, Needs Needs,
     {
         var ofPart = (project, Part) switch
         {
+            (ProcessTests, Quick) => $"{WithoutSmoke}&Category!=Slow",
+            (ProcessTests, "slow") => $"{WithoutSmoke}&Category=Slow",
+            (_, Quick) => "Category!=Slow",
+            (_, "slow") => "Category=Slow",
             (ProcessTests, _) => WithoutSmoke,
             (LibraryTests, "unit") => NoIntegration,
             (LibraryTests, "process") => Integration,
@@ -56,17 +69,21 @@ internal sealed partial record TestSelection(List<string> Projects, Needs Needs,
 
     public string NoMatch() => $"no test{(Part == "all" ? "" : $" of the part {Part}")} has '{Name}' in its name";
 
-    /// <summary>The parts <c>unit</c> and <c>process</c> together are all tests.</summary>
+    /// <summary>Quick and slow together are all tests, and so are <c>unit</c> and <c>process</c>.</summary>
     static TestSelection OfPart(string part)
     {
         List<string> all =
             [.. Outputs.Projects("tests", "*Tests.csproj"), .. Outputs.Projects("samples", "*Tests.csproj")];
+        const Needs ForAll = ForUnitTests | ForIntegrationTests | ForProcessTests;
         return part switch
         {
+            Quick => new(all, ForQuickTests, part, null),
+            "slow" => new([.. all.Where(project => TestSource.Of(project).Any(source => source.HasSlowTests))],
+                ForAll, part, null),
             "unit" => new([LibraryTests, AnalyzerTests], ForUnitTests, part, null),
             "process" => new([.. all.Except([AnalyzerTests])], ForIntegrationTests | ForProcessTests, part, null),
             "portable" => new([.. all.Except([ProcessTests])], ForUnitTests | ForIntegrationTests, part, null),
-            _ => new(all, ForUnitTests | ForIntegrationTests | ForProcessTests, part, null),
+            _ => new(all, ForAll, part, null),
         };
     }
 

@@ -14,6 +14,8 @@ internal sealed partial class TestSource(string project, string text)
     public Needs Needs => Need().Matches(text).Aggregate(Needs.None,
         (needs, match) => Enum.TryParse<Needs>(match.Groups["name"].Value, out var need) ? needs | need : needs);
 
+    public bool HasSlowTests => SlowAttribute().IsMatch(text);
+
     public static IEnumerable<TestSource> Of(string project)
     {
         var folder = Path.GetDirectoryName(project)!;
@@ -51,6 +53,9 @@ internal sealed partial class TestSource(string project, string text)
     [GeneratedRegex(@"[\[ ](?:Fact|Theory)(?:With)?[\](,].*?\bpublic (?:\w+ )+(?<name>\w+)[(<]",
         RegexOptions.Singleline)]
     private static partial Regex TestMethod();
+
+    [GeneratedRegex(@"(\[|, )Slow[\],]")]
+    private static partial Regex SlowAttribute();
 
     [GeneratedRegex(@"\bNeeds\.(?<name>\w+)")]
     private static partial Regex Need();

@@ -8,9 +8,11 @@ internal static class Usage
 
           demo [OPTIONS]         start three nodes, kill the leader under load, and read everything back;
                                  the last line says what was lost
-          test [PART] [FILTER]   build, and run all tests or one part; the last line is "N passed, N failed".
-                                 unit: the quick tests of single components; process: all others; portable: all
-                                 but AkkaRaft.Process.Tests, which is written for Linux.
+          test                   build once, and run the quick tests of every kind; the last line is
+                                 "N passed, N failed"
+          test slow              build with the analyzers, and run all other tests and one mutant
+          test [PART] [FILTER]   run quick and slow tests together. PART: all; unit, the tests of single components;
+                                 process, all others; portable, all but AkkaRaft.Process.Tests, which needs Linux.
                                  FILTER: only the tests whose full name contains it, such as Class or Class.Method;
                                  builds only their projects, and runs no mutant.
                                  Tests that need root or a missing program are skipped and listed; with CI=true
@@ -41,6 +43,7 @@ internal static class Usage
                                  repeat the process tests; logs of failed rounds stay in artifacts/soak
           soak process --operations N [--seed S]
                                  kill, pause and overload one real cluster under N operations, and check the history
+          soak releases          upgrade a cluster from each earlier release, and run that release's samples
           soak leases [--rounds N]
                                  kill two of five Akka.Cluster members in turn; three must stay up (default: 20)
           soak persistence [--events N] [--faults N] [--seed S]
@@ -64,7 +67,8 @@ internal static class Usage
     public static bool IsAskedBy(string verb, string[] arguments) => (verb, arguments) switch
     {
         ("test" or "smoke" or "models" or "pack" or "clean", _)
-            or ("soak", ["process" or "properties" or "leases" or "persistence", ..]) => arguments.Any(IsHelp),
+            or ("soak", ["process" or "properties" or "leases" or "persistence" or "releases", ..])
+            => arguments.Any(IsHelp),
         _ => verb == "help" || IsHelp(verb),
     };
 }

@@ -58,7 +58,7 @@ public sealed class ReachTests
         found[0].GetMessage(CultureInfo.InvariantCulture).ShouldStartWith("'Guid.NewGuid()' in the handler of Do ");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Code_that_is_being_typed_does_not_crash_the_analyzer()
     {
         var source = WithTables("""
@@ -71,7 +71,7 @@ public sealed class ReachTests
             await Snippet.AnalyzeBroken(source.Remove(at, 5));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Nor_does_a_transactional_machine_that_is_being_typed()
     {
         var source = Transactional("""

@@ -33,7 +33,7 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
         tokens.ShouldBeUnique();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_owner_that_renews_is_a_refusal_and_the_same_name_is_not_the_same_owner()
     {
         var (first, restarted) = (Lease("alive"), Lease("alive"));
@@ -46,7 +46,7 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
         (await restarted.Acquire(), told).ShouldBe((true, false));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_dead_owner_is_waited_for()
     {
         var dead = await host.Client.Propose(new GrantLease(TimeSpan.FromSeconds(1)));
@@ -58,7 +58,7 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
         lease.FencingToken.ShouldNotBeNull().ShouldBeGreaterThan(old.Token);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_lost_lease_is_reported_and_can_be_acquired_again()
     {
         var lease = Lease("lost", timeout: 21);
@@ -74,7 +74,7 @@ public sealed class AkkaLeaseTests(AkkaLeaseTests.ClusterHost host) : IClassFixt
         (await lease.Acquire()).ShouldBeTrue();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_singleton_manager_stops_its_singleton_even_if_the_loss_overtakes_the_grant()
     {
         var cluster = Akka.Cluster.Cluster.Get(_system);

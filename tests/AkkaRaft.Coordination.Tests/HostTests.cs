@@ -41,7 +41,7 @@ public sealed class HostTests
         boss.HolderAtTheEnd.ShouldNotBeNull().Name.ShouldBe("boss");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_wait_for_a_group_without_a_leader_is_logged()
     {
         var log = new Lines();

@@ -101,7 +101,7 @@ public sealed class LeaseSetupTests : IAsyncLifetime
         (await tokens.Reader.ReadAsync().AsTask().WaitAsync(Patience)).ShouldBeGreaterThan(0);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_callback_that_throws_at_a_loss_is_logged()
     {
         var (system, lease) = await NewLease();
@@ -133,7 +133,7 @@ public sealed class LeaseSetupTests : IAsyncLifetime
             actor is ActorRefWithCell parent ? parent.Children.SelectMany(Below).Prepend(parent) : [];
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Health_follows_the_group_and_names_a_wrong_one()
     {
         var (right, wrong) = (Client("coordination"), Client("cordination"));
@@ -158,7 +158,7 @@ public sealed class LeaseSetupTests : IAsyncLifetime
                 .CheckHealthAsync(check => check.Tags.Contains("lease"))).Entries["raft-lease"];
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_a_host_a_singleton_runs_on_a_voter_and_a_client_is_refused_its_lease()
     {
         var config = ConfigurationFactory.ParseString(
@@ -186,7 +186,7 @@ public sealed class LeaseSetupTests : IAsyncLifetime
             .Acquire()).ShouldBeFalse();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_a_host_a_wrong_group_fails_the_check_and_is_logged()
     {
         var system = NewSystem(Node + Impatient + "akka.coordination.lease.raft.group = cordination",
@@ -201,7 +201,7 @@ public sealed class LeaseSetupTests : IAsyncLifetime
         (await errors.Reader.ReadAsync().AsTask().WaitAsync(Patience)).ShouldMatch("^No Raft lease .*cordination");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_a_host_a_group_that_does_not_answer_fails_the_check()
     {
         var system = NewSystem(AnyPort + Impatient + $$"""

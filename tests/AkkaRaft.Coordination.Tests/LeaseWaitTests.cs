@@ -10,7 +10,7 @@ namespace AkkaRaft.Coordination.Tests;
 /// <summary>It has a group of its own, so that it can count the entries.</summary>
 public sealed class LeaseWaitTests(CoordinationHost host) : IClassFixture<CoordinationHost>
 {
-    [Fact]
+    [Fact, Slow]
     public async Task A_wait_for_a_dead_owner_does_not_write_an_entry_for_each_poll()
     {
         var group = await host.Services.GetRequiredService<IRaft<CoordinationMachine>>().GetGroup();

@@ -86,7 +86,7 @@ public sealed class RaftLockContractTests(CoordinationHost host) : IClassFixture
 
 public sealed class PostgresLockContractTests(PostgresServer server) : IClassFixture<PostgresServer>
 {
-    [TheoryWith(Needs.PostgreSql), MemberData(nameof(LockContract.Names), MemberType = typeof(LockContract))]
+    [TheoryWith(Needs.PostgreSql), MemberData(nameof(LockContract.Names), MemberType = typeof(LockContract)), Slow]
     public Task Holds(string rule) =>
         LockContract.Check(new PostgresDistributedSynchronizationProvider(server.ConnectionString("postgres")), rule);
 }

@@ -114,7 +114,7 @@ public sealed class LockTests(CoordinationHost host) : IClassFixture<Coordinatio
         (await host.Client.Propose(again)).State.ShouldBe(ClaimState.Granted);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_lock_that_is_granted_to_a_stopped_actor_becomes_free()
     {
         using var holder = host.NewLocks();

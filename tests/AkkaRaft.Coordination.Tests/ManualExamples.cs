@@ -56,7 +56,7 @@ public sealed class ManualExamples(CoordinationHost host, PostgresServer server)
         }
     }
 
-    [FactWith(Needs.PostgreSql)]
+    [FactWith(Needs.PostgreSql), Slow]
     public async Task A_table_refuses_the_write_of_an_earlier_holder()
     {
         var name = server.CreateDatabase();

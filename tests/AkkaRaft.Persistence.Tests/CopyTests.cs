@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace AkkaRaft.Persistence.Tests;
 
-[Collection(nameof(SqlPlugins))]
+[Collection(nameof(SqlPlugins)), Slow]
 public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
 {
     const int Many = 1100;

@@ -100,7 +100,7 @@ public sealed class HostTests : IAsyncLifetime
         (await Should.ThrowAsync<ConfigurationException>(start)).Message.ShouldContain("cannot keep its own log");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Shardings_coordinator_and_remembered_entities_survive_a_restart()
     {
         var started = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -103,7 +103,7 @@ public sealed class MachineTests : IDisposable
         Read(AllEvents with { After = lost }).Count.ShouldBe(2);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_command_publishes_one_small_change_and_a_refusal_spares_its_other_operations()
     {
         Apply(Append("a", [1]), Append("a", [1]), Append("b", [1])).ShouldBe([1]);

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace AkkaRaft.Persistence.Tests;
 
 /// <summary>The tool's commands for a journal, as the manual has them.</summary>
+[Slow]
 public sealed class OperatorTests
 {
     const string Personal = "born on the 29th of February";

@@ -3,6 +3,7 @@ using Akka.Streams.Dsl;
 
 namespace AkkaRaft.Persistence.Tests;
 
+[Slow]
 public sealed class OutageTests
 {
     const string Impatient = "akka.persistence.raft.request-timeout = 1s";

@@ -35,7 +35,7 @@ public sealed class QueryTests(RaftPlugins plugins) : IClassFixture<RaftPlugins>
             ofId.Select(envelope => envelope.Event).ShouldBe(Streams.Texts(Each));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_live_query_fails_when_another_cluster_has_replaced_its_own()
     {
         await using var group = new Group();

@@ -8,6 +8,7 @@ using AkkaRaft.Tool;
 namespace AkkaRaft.Process.Tests;
 
 /// <summary><c>status</c>, <c>explain</c> and <c>dashboard</c>, while nodes are killed.</summary>
+[Slow]
 public sealed class AccountTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Process.Tests;
 
+[Slow]
 public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(output)
 {
     static readonly TimeSpan s_stopLimit = TimeSpan.FromSeconds(5);

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Process.Tests;
 
+[Slow]
 public sealed class DriveTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const int Operations = 10_000;

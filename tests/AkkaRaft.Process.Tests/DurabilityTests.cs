@@ -1,5 +1,6 @@
 namespace AkkaRaft.Process.Tests;
 
+[Slow]
 public sealed class DurabilityTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const int WritesPerPhase = 10;

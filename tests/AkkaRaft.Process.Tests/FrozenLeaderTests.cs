@@ -14,7 +14,7 @@ public sealed class FrozenLeaderTests(ITestOutputHelper output) : ClusterTest(ou
         Freeze(s_threeElectionTimeouts, []);
 
     /// <summary>Check-quorum comes too late: only each read's heartbeat round prevents a stale answer.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task Leader_that_still_believes_that_it_leads_gives_no_stale_answer()
     {
         var patient = Path.Combine(Path.GetTempPath(), $"akkaraft-{Guid.NewGuid():N}.conf");

@@ -34,7 +34,7 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
             await book.Verify(session);
         });
 
-    [FactWith(Needs.Mounts)]
+    [FactWith(Needs.Mounts), Slow]
     public Task Leader_with_a_full_disk_hands_over_and_no_write_fails() =>
         WithSmallDisk("unlimited", async (cluster, disk, session, book) =>
         {
@@ -55,7 +55,7 @@ public sealed class FullDiskTests(ITestOutputHelper output) : ClusterTest(output
             await book.Verify(session);
         });
 
-    [FactWith(Needs.Mounts)]
+    [FactWith(Needs.Mounts), Slow]
     public Task Follower_whose_disk_stays_full_stops_after_its_retries_and_can_be_restarted() =>
         WithSmallDisk("2", async (cluster, disk, session, book) =>
         {

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>From an empty folder, by the manual alone.</summary>
-[Collection(ReadmeUser.Packages)]
+[Collection(Compiling.Alone), Slow]
 public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const string Mistakes = """

@@ -2,7 +2,7 @@ namespace AkkaRaft.Process.Tests;
 
 public sealed class LauncherTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [FactWith(Needs.Linux)]
+    [FactWith(Needs.Linux), Slow]
     public async Task Demo_loses_nothing_and_says_so()
     {
         await using var demo = ChildProcess.Start(LauncherProgram.WithArguments("demo"));
@@ -24,7 +24,7 @@ public sealed class LauncherTests(ITestOutputHelper output) : ClusterTest(output
         launcher.Errors.Lines.ShouldHaveSingleItem().ShouldContain("launcher demo");
     }
 
-    [FactWith(Needs.Linux)]
+    [FactWith(Needs.Linux), Slow]
     public async Task Nodes_die_with_a_launcher_that_is_killed()
     {
         var folder = Directory.CreateTempSubdirectory("akkaraft-test-");

@@ -1,6 +1,7 @@
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>The WAL of a data folder on a real disk, and the migration to it from SQLite.</summary>
+[Slow]
 public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Strace)]

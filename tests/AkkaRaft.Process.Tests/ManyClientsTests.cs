@@ -3,6 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaRaft.Process.Tests;
 
+[Slow]
 public sealed class ManyClientsTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>A thousand ActorSystems do not fit in a test, so each socket sends only the handshake of one.</summary>

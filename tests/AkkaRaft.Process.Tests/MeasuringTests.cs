@@ -1,6 +1,7 @@
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>docs/performance.md has the real figures; none is judged here.</summary>
+[Slow]
 public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>The leader compacts its log before the voter's first start, and again during its absence.</summary>

@@ -4,6 +4,7 @@ using System.Net.Http.Json;
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>samples/Orders, started by its one command.</summary>
+[Slow]
 public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Shell)]

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Process.Tests;
 
+[Slow]
 public sealed class QuietClientsTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>Only at debug level does the sample show Akka.Remote's errors, as an application's log does.</summary>

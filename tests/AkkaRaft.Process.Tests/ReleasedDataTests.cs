@@ -9,11 +9,24 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
     // As in the released data.
     static readonly string[] Members = ["1=127.0.0.1:4701", "2=127.0.0.1:4702", "3=127.0.0.1:4703"];
 
-    public static TheoryData<string> Formats =>
+    static readonly string[] Folders =
     [
         .. new DirectoryInfo(RepositoryRoot.PathOf("tests", "released")).GetDirectories("format-*")
             .Select(folder => folder.Name),
     ];
+
+    /// <summary>The data of each format as it was published.</summary>
+    public static TheoryData<string> Formats => [.. Folders.Where(folder => !IsPreview(folder))];
+
+    /// <summary>Data of the commits that introduced a format, which their release has written again.</summary>
+    public static TheoryData<string> Previews => [.. Folders.Where(IsPreview)];
+
+    [TheoryWith(Needs.Shell), MemberData(nameof(Previews)), Slow]
+    public async Task Data_from_before_a_release_opens_intact_too(string format)
+    {
+        await Data_folders_of_each_format_open_intact(format);
+        await A_backup_of_each_format_is_restored_intact(format);
+    }
 
     [TheoryWith(Needs.Shell), MemberData(nameof(Formats))]
     public Task Data_folders_of_each_format_open_intact(string format) => WithFolder(async folder =>
@@ -52,6 +65,9 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
 
         await HoldsAll(format, client);
     });
+
+    static bool IsPreview(string folder) =>
+        Folders.Any(other => other.StartsWith($"{folder}-", StringComparison.Ordinal));
 
     static ChildProcess Serve(string folder, int node, string cluster, params string[] members) => ChildProcess.Start(
         HashmapProgram.WithArguments(

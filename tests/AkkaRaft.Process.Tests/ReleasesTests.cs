@@ -5,14 +5,17 @@ using AkkaRaft.Tool;
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>docs/formats.md.</summary>
+[Trait("Category", "Releases")]
 public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    public static TheoryData<string> Releases => ReleasedPrograms.Since("0.1");
+
     /// <summary>At the end the group switches to the new format.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases))]
     public Task A_rolling_upgrade_and_rollback_lose_nothing(string from) => WithCluster(3, async cluster =>
     {
         var release = Release.Of(from);
-        var released = await Build(release);
+        var released = await ReleasedPrograms.Of(release);
         foreach (var node in cluster.Nodes) node.Program = released;
         await cluster.Start(Patience);
         await using var load = JudgedLoad.Start(cluster);
@@ -63,12 +66,12 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
     });
 
     /// <summary>Each start writes an event that release 0.1 does not know.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases)), Slow]
     public Task A_node_with_its_journals_in_a_database_upgrades_and_rolls_back(string to) => WithFolder(async folder =>
     {
         const string Only = "1=127.0.0.1:4711";
         var release = Release.Of(to);
-        var released = await Build(release);
+        var released = await ReleasedPrograms.Of(release);
         var visits = 0;
         foreach (var build in new[] { null, released, null, released })
         {
@@ -154,15 +157,5 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         node.Start();
         await node.WhenReady(Patience);
         await load.MakesProgress();
-    }
-
-    internal static async Task<string> Build(Release release, string sample = "Hashmap")
-    {
-        var folder = RepositoryRoot.PathOf("artifacts", "released", release.Number, sample);
-        var program = Path.Combine(folder, $"{sample.ToLowerInvariant()}.dll");
-        if (File.Exists(program)) return program;
-        await ReleasedScript.Run("build-program.sh", release.Commit, sample, folder);
-        CompiledAhead.Into(folder);
-        return program;
     }
 }

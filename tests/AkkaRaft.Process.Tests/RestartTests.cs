@@ -1,5 +1,6 @@
 namespace AkkaRaft.Process.Tests;
 
+[Slow]
 public sealed class RestartTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const int Clients = 8;

@@ -3,6 +3,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Process.Tests;
 
+[Slow]
 public sealed class RollingRestartTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>Thesis 3.10. Election timeouts are long, because transfers are slow on a busy machine.</summary>

@@ -16,7 +16,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         "a=b:c", "\\u00e9", string.Concat(Enumerable.Repeat("😀", 250)),
     ];
 
-    [Fact]
+    [Fact, Slow]
     public Task Keys_and_values_are_read_back_as_they_were_given_after_a_restart_too() =>
         WithCluster(1, async cluster =>
     {
@@ -37,7 +37,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         static string Json(string text) => $"\"{text.Replace("\\", "\\\\")}\"";
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task Drive_stores_nothing_of_a_line_in_an_old_code_page_and_reads_utf_16() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);
@@ -58,7 +58,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         wide[1]["value"]!.GetValue<string>().ShouldBe("café");
     });
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public Task Argument_with_invalid_utf_8_is_refused_and_u_fffd_is_not() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);

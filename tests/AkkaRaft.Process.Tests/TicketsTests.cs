@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>samples/Tickets, by its README.</summary>
+[Slow]
 public sealed class TicketsTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]

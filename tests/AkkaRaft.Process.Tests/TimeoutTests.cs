@@ -29,7 +29,7 @@ public sealed class TimeoutTests(ITestOutputHelper output) : ClusterTest(output)
             .Concat(command.Options.Any(option => option.Name == "--timeout") ? [command.Name] : []);
     }
 
-    [Fact]
+    [Fact, Slow]
     public Task Every_verb_gives_up_at_its_timeout_when_no_node_answers() => WithFolder(async folder =>
     {
         var nobody = $"1=127.0.0.1:{FreePorts.InARow(1)}";

@@ -38,7 +38,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     /// <summary>Each program first checks its own certificate as a peer would.</summary>
-    [Theory]
+    [Theory, Slow]
     [InlineData("expired", "has expired on ")]
     [InlineData("foreign", "was issued by \"CN=foreign\", which is not a certificate authority (CA) in ")]
     [InlineData("other-host", "names other.invalid, and not 127.0.0.1. That is this system's own address.")]
@@ -77,7 +77,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     /// <summary>It has a foreign certificate, or speaks no TLS.</summary>
-    [Theory, InlineData(true), InlineData(false)]
+    [Theory, InlineData(true), InlineData(false), Slow]
     public Task Node_that_the_others_refuse_takes_no_part_and_they_continue_without_it(bool speaksTls) =>
         WithTls(async (cluster, authority) =>
     {
@@ -125,7 +125,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         cluster["2"].IsAlive.ShouldBeTrue();
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task Client_without_TLS_gets_no_answer_and_is_told_that_nothing_was_applied() =>
         WithTls(async (cluster, _) =>
     {
@@ -140,7 +140,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     /// <summary>The default is 127.0.0.1.</summary>
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, InlineData(false), InlineData(true), Slow]
     public Task Server_warns_when_it_listens_at_more_than_this_machine(bool wider) => WithCluster(1, async cluster =>
     {
         var node = cluster["1"];

@@ -3,17 +3,16 @@ using System.Text.Json.Nodes;
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>By docs/tool.md.</summary>
-[Collection(ReadmeUser.Packages)]
+[Collection(Compiling.Alone), Slow]
 public sealed class ToolTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Shell)]
     public Task Installed_from_its_package_it_shows_a_clusters_status() => WithFolder(async folder =>
     {
-        await using var cluster = new HashmapCluster(3, folder);
-        var start = cluster.Start(Patience);
         var user = await ReadmeUser.WithTool(folder);
         await user.Shell(new ManualPage("docs/tool.md")["install"]);
-        await start;
+        await using var cluster = new HashmapCluster(3, folder);
+        await cluster.Start(Patience);
         var runtime = Directory.GetFiles(
             Path.Combine(user.Folder, "tools"), "AkkaRaft.Tool.runtimeconfig.json", SearchOption.AllDirectories)[0];
         // So it also starts on a machine that has only a newer .NET.

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>docs/trace.md.</summary>
+[Slow]
 public sealed partial class TraceFileTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const int Writes = 30;

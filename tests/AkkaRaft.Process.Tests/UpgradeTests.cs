@@ -1,22 +1,22 @@
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>samples/Upgrade, by its README.</summary>
-[Collection(ReadmeUser.Packages)]
-public sealed class UpgradeTests(ITestOutputHelper output) : ClusterTest(output)
+[Collection(Compiling.Alone), Slow]
+public sealed class UpgradeTests(BuiltPackages packages, ITestOutputHelper output) : ClusterTest(output)
 {
     static readonly ManualPage Page = new("samples/Upgrade/README.md");
 
     [FactWith(Needs.Shell)]
     public Task A_new_version_takes_over_node_by_node_and_loses_nothing() => WithFolder(async folder =>
     {
-        var user = await ReadmeUser.WithPackages(folder);
+        var user = await ReadmeUser.With(packages, folder);
         await Install(user);
         await Build(user, 1);
+        await Build(user, 2);
         StockNode[] nodes = [.. Enumerable.Range(1, 3).Select(node => new StockNode(user, Page["node"], node))];
         try
         {
             foreach (var node in nodes) node.Start("version1");
-            await Build(user, 2);
             foreach (var node in nodes) await node.WhenReady();
             var book = new Deliveries();
             var writing = Task.WhenAll(nodes.Select(book.Write));

@@ -35,7 +35,7 @@ public sealed class Hunt
     }
 
     /// <summary>
-    /// The start of a range of a million new seeds, from the clock. Tests use the commit's seeds instead.
+    /// The start of a range of a million new seeds, from the clock. Tests use fixed seeds instead.
     /// </summary>
     public static ulong FreshSeed() => (ulong)(DateTime.UtcNow - new DateTime(2026, 1, 1)).TotalSeconds * 1_000_000;
 

@@ -9,12 +9,7 @@ namespace AkkaRaft.TestSupport;
 internal sealed record Release(string Number, string Commit, int Format)
 {
     public static IReadOnlyList<Release> All { get; } =
-    [
-        new("0.1", "4e755a83c4b0a1d68a71956e593e23fb42489d07", Format: 1),
-        new("0.2", "ca6aa1c4952fb3424a1f2ba0e73688cd157b0440", Format: 4),
-        new("0.3", "25f1dcc29ddd6372913c97651e1cef7407410624", Format: 5),
-        new("0.4", "bb44afb664a9d2482777620ff934e0a5268e95de", Format: 6),
-    ];
+        [.. Build.Releases.All.Select(release => new Release(release.Number, release.Commit, release.Format))];
 
     /// <summary>One row of a theory for each release.</summary>
     public static IEnumerable<object[]> Numbers => All.Select(release => new object[] { release.Number });

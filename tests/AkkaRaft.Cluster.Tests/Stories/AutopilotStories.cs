@@ -4,6 +4,7 @@ using AkkaRaft.Events;
 namespace AkkaRaft.Cluster.Tests.Stories;
 
 /// <summary>Real Akka.Cluster, Akka.Remote and SQLite.</summary>
+[Slow]
 public sealed class AutopilotStories
 {
     [Fact]

@@ -38,7 +38,7 @@ public sealed class ClusterStories
         await story.Holds("the address book has forgotten it", () => other.Attached!.Status.Members.Count == 2);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_node_that_has_moved_is_found_by_the_address_book_before_the_configuration_says_so()
     {
         await using var story = new Clustered();
@@ -73,7 +73,7 @@ public sealed class ClusterStories
         (await story.Configuration(leader)).ShouldBe(before, "only people, or the autopilot, move a member");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Two_members_that_claim_one_node_are_ignored_and_reported_until_one_is_gone()
     {
         await using var story = new Clustered();

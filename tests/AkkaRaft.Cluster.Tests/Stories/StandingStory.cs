@@ -24,7 +24,7 @@ public sealed class StandingStory : IAsyncLifetime
         await _clustered.DisposeAsync();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_blocked_handler_and_disk_cause_no_election_and_no_unreachable_member()
     {
         await _clustered.Holds("all are in the cluster",

@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace AkkaRaft.Dashboard.Tests.Browser;
 
-[Collection(nameof(Chromium))]
+[Collection(nameof(Chromium)), Slow]
 public sealed class FailOverTests(Chromium chromium)
 {
     [FactWith(Needs.Chromium)]

@@ -8,7 +8,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace AkkaRaft.Dashboard.Tests.Browser;
 
-[Collection(nameof(Chromium))]
+[Collection(nameof(Chromium)), Slow]
 public sealed class PageTests(Chromium chromium)
 {
     const string Hostile =

@@ -44,7 +44,7 @@ public sealed class RowsTests(Chromium chromium)
         rows.ShouldNotContain('<');
     }
 
-    [FactWith(Needs.Chromium)]
+    [FactWith(Needs.Chromium), Slow]
     public async Task Rows_are_shown_in_pages_as_text()
     {
         await using var cluster = new LocalCluster(1, "dashboard-rows");

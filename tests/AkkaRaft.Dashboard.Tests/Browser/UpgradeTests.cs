@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 namespace AkkaRaft.Dashboard.Tests.Browser;
 
 /// <summary>The page of a real group whose application is being upgraded.</summary>
-[Collection(nameof(Chromium))]
+[Collection(nameof(Chromium)), Slow]
 public sealed class UpgradeTests(Chromium chromium)
 {
     [FactWith(Needs.Chromium)]

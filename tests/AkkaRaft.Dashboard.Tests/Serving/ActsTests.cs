@@ -8,7 +8,7 @@ namespace AkkaRaft.Dashboard.Tests.Serving;
 
 public sealed class ActsTests(OneNode one) : IClassFixture<OneNode>
 {
-    [Fact]
+    [Fact, Slow]
     public async Task Leadership_is_transferred_with_the_pages_token()
     {
         await using var cluster = new LocalCluster(3, "dashboard-transfer");

@@ -17,7 +17,7 @@ public sealed class DataTests
         (await page.Data())["groups"]!.AsArray().ShouldBeEmpty();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_data_report_the_leader_and_silent_nodes()
     {
         await using var cluster = new LocalCluster(3, "dashboard-data");
@@ -39,7 +39,7 @@ public sealed class DataTests
         nodes.ShouldAllBe(node => node!["isVoter"]!.GetValue<bool>());
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_groups_of_the_process_are_found_as_long_as_they_run()
     {
         await using var page = await ServedPage.Start();

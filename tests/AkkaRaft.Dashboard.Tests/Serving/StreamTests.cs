@@ -27,7 +27,7 @@ public sealed class StreamTests
 
     /// <summary>In a rolling restart a host still answers for a while, until the load balancer stops routing to
     /// it.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task The_stream_outlasts_the_drain_of_its_host()
     {
         var drain = new SlowStop();

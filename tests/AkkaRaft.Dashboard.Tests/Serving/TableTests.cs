@@ -10,7 +10,7 @@ public sealed class TableTests(OneNode one) : IClassFixture<OneNode>
 {
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_holders_of_a_coordination_group_are_shown_also_after_it_has_stopped()
     {
         await using var cluster = new LocalCluster(1, "dashboard-locks");

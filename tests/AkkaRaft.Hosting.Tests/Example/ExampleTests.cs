@@ -10,7 +10,7 @@ public sealed class ExampleTests : IDisposable
 
     int _sent;
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public async Task Three_nodes_fail_no_request_in_a_rolling_restart_and_tolerate_the_loss_of_one()
     {
         string[] members = [.. Enumerable.Range(1, 3).Select(id => $"{id}=127.0.0.1:{FreePort.Next()}")];

@@ -5,7 +5,7 @@ namespace AkkaRaft.Hosting.Tests.Example;
 /// <summary>Runs Program.cs in namespaces whose host names have only IPv6 addresses.</summary>
 public sealed class Ipv6Tests : HostedTest
 {
-    [FactWith(Needs.Networks | Needs.IpRoute | Needs.Shell | Needs.Curl)]
+    [FactWith(Needs.Networks | Needs.IpRoute | Needs.Shell | Needs.Curl), Slow]
     public async Task A_cluster_starts_with_the_setting_that_its_error_names()
     {
         await File.WriteAllTextAsync(Path.Combine(App.Folder, "run.sh"), $$"""

@@ -87,7 +87,7 @@ public sealed class ScheduledBackupTests : HostedTest
         Files.Count().ShouldBe(6);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_archive_that_lags_shows_in_the_metric_and_the_health_check_until_its_store_works_again()
     {
         File.WriteAllText(Folder, "a file is in the way");

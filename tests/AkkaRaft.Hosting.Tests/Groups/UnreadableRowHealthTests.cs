@@ -6,7 +6,7 @@ namespace AkkaRaft.Hosting.Tests.Groups;
 
 public sealed class UnreadableRowHealthTests
 {
-    [Fact]
+    [Fact, Slow]
     public async Task A_node_is_degraded_but_ready_while_it_cannot_read_a_converted_key()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);

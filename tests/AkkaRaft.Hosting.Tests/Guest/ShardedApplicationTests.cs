@@ -29,7 +29,7 @@ public sealed class ShardedApplicationTests : HostedTest
         foreach (var link in _links) link.Dispose();
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(false, "server-socket-worker-pool.pool-size-max = 4")]
     [InlineData(true, "server-socket-worker-pool.pool-size-max = 4")]
     [InlineData(true, "tcp-keepalive = on")]

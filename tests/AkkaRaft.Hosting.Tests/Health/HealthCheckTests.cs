@@ -22,7 +22,7 @@ public sealed class HealthCheckTests : HostedTest
         await BecomesReady(host);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Nodes_start_one_after_the_other_each_when_the_last_one_is_ready()
     {
         string[] members = [.. Enumerable.Range(1, 3).Select(node => $"{node}=127.0.0.1:{FreePort.Next()}")];
@@ -80,7 +80,7 @@ public sealed class HealthCheckTests : HostedTest
         await Tells(joins, "Node 2 was removed from its group.");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_node_with_a_full_disk_is_alive_and_becomes_ready_when_space_is_freed()
     {
         using var disk = new FaultyDisk();

@@ -19,7 +19,7 @@ public sealed class HungMachineTests : HostedTest
         await Becomes(host, HealthStatus.Healthy);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_host_stops_if_no_probe_restarts_its_hung_node()
     {
         var host = await StartHanging(stopsHost: true);

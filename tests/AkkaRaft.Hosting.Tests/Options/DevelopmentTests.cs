@@ -40,7 +40,7 @@ public sealed class DevelopmentTests : HostedTest
         _warnings.Told.ShouldBeEmpty("the exception is the report");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Members_and_an_address_in_later_HOCON_stay_as_they_are()
     {
         var host = await App.Start(akka => akka.WithRaft<Tally>().AddHocon($$"""
@@ -55,7 +55,7 @@ public sealed class DevelopmentTests : HostedTest
     }
 
     /// <summary>The program's appsettings.json names three members at fixed ports, and no node.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task Web_tests_have_groups_in_memory_and_run_in_parallel() =>
         await Task.WhenAll(Enumerable.Range(1, 3).Select(amount => Task.Run(async () =>
         {

@@ -51,7 +51,7 @@ public sealed class OneConfigurationTests : HostedTest
             .ShouldBe(Environment.MachineName.Split('.')[0], StringCompareShould.IgnoreCase);
 
     /// <summary>The fourth node's list of initial members is out of date, and the client has none.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task A_joining_node_and_a_client_find_the_cluster_through_discovery()
     {
         int[] ports = [.. Enumerable.Range(0, 7).Select(_ => FreePort.Next())];

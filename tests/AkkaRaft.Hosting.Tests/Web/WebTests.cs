@@ -19,7 +19,7 @@ public sealed class WebTests : HostedTest
 
     string Url => $"http://{_address}";
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_a_leader_a_request_may_be_retried()
     {
         var alone = App.Alone();
@@ -76,7 +76,7 @@ public sealed class WebTests : HostedTest
         (await events.Content.ReadAsStringAsync()).ShouldBe("data: first\n\n");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_request_that_reads_a_feed_ends_too_although_it_passes_no_token()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

@@ -20,6 +20,6 @@ public sealed class RaftContractTests(RaftPlugins plugins) : IClassFixture<RaftP
 [Collection(nameof(SqlPlugins))]
 public sealed class SqlContractTests(SqlPlugins plugins)
 {
-    [TheoryWith(Needs.PostgreSql), MemberData(nameof(Contracts.Names), MemberType = typeof(Contracts))]
+    [TheoryWith(Needs.PostgreSql), MemberData(nameof(Contracts.Names), MemberType = typeof(Contracts)), Slow]
     public Task Holds(string rule) => Contracts.Check(plugins, rule);
 }

@@ -3,6 +3,7 @@ using AkkaRaft.Process.Tests.Deploy;
 namespace AkkaRaft.Process.Tests.Archive;
 
 /// <summary>The folds of docs/restore.md, on pods with the environment of the manifest and an S3 server.</summary>
+[Slow]
 public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(output)
 {
     static readonly ManualPage Manual = new("docs/restore.md");

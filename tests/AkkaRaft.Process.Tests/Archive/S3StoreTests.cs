@@ -6,7 +6,7 @@ namespace AkkaRaft.Process.Tests.Archive;
 /// <summary>AkkaRaft.S3 against a real server. One test, because the server takes long to start.</summary>
 public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [FactWith(Needs.SeaweedFs)]
+    [FactWith(Needs.SeaweedFs), Slow]
     public Task A_bucket_keeps_the_contract_of_a_store_as_a_folder_does() => WithFolder(async folder =>
     {
         await using var server = new S3Server(folder);

@@ -32,6 +32,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     [InlineData("clean all", 2), InlineData("soak process --rounds", 2), InlineData("soak properties --times x", 2)]
     [InlineData("test unit A B", 2), InlineData("test Name~A", 2)]
     [InlineData("soak persistence --help", 0), InlineData("soak persistence --faults 0", 2)]
+    [InlineData("soak releases --help", 0), InlineData("soak releases 0.1", 2)]
     public Task Help_and_mistakes_change_nothing(string line, int exitCode) => WithCheckout(async checkout =>
     {
         var built = Directory.CreateDirectory(Path.Combine(checkout.Folder, "src", "A", "bin")).FullName;
@@ -42,7 +43,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
         Directory.Exists(built).ShouldBeTrue();
     });
 
-    [TheoryWith(Needs.Shell | Needs.DiskImages)]
+    [TheoryWith(Needs.Shell | Needs.DiskImages), Slow]
     [InlineData("soak persistence", "^1000000 100 [0-9]+$")]
     [InlineData("soak persistence --events 500 --faults 3 --seed 9", "^500 3 9$")]
     public Task The_soak_of_the_journal_gives_its_test_the_sizes(string line, string sizes) =>
@@ -72,14 +73,10 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     public Task Skipped_tests_are_listed_and_fail_only_in_CI(bool isCi, int exitCode, string end) =>
         WithCheckout(async checkout =>
     {
-        checkout.Stub("dotnet", """
-            [ $1 != test ] || cat >artifacts/test/A.Tests.trx <<END
-            <TestRun xmlns="http://microsoft.com/schemas/VisualStudio/TeamTest/2010"><Results>
+        checkout.StubResults("""
             <UnitTestResult testName="A.Runs" outcome="Passed" />
             <UnitTestResult testName="A.Mounts" outcome="NotExecuted">
             <Output><ErrorInfo><Message>needs root</Message></ErrorInfo></Output></UnitTestResult>
-            </Results></TestRun>
-            END
             """);
 
         var run = await checkout.Run("test portable", isCi);
@@ -93,14 +90,10 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     [FactWith(Needs.Shell)]
     public Task The_summary_names_each_failed_test_and_its_error() => WithCheckout(async checkout =>
     {
-        checkout.Stub("dotnet", """
-            [ $1 != test ] || cat >artifacts/test/A.Tests.trx <<END
-            <TestRun xmlns="http://microsoft.com/schemas/VisualStudio/TeamTest/2010"><Results>
+        checkout.StubResults("""
             <UnitTestResult testName="A.Adds" outcome="Failed">
             <Output><ErrorInfo><Message>expected 2
             but was 3</Message></ErrorInfo></Output></UnitTestResult>
-            </Results></TestRun>
-            END
             """);
 
         var run = await checkout.Run("test portable");
@@ -121,13 +114,13 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
         run.ExitCode.ShouldBe(1);
     });
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public Task The_parts_unit_and_process_together_are_all_tests() => WithCheckout(async checkout =>
     {
         foreach (var name in (string[])["AkkaRaft.Tests", "AkkaRaft.Analyzers.Tests", "AkkaRaft.Process.Tests"])
             checkout.AddProject(name);
 
-        var (all, unit, process) = (await Tested("test"), await Tested("test unit"), await Tested("test process"));
+        var (all, unit, process) = (await Tested("test all"), await Tested("test unit"), await Tested("test process"));
 
         all.Count.ShouldBe(4);
         unit.Intersect(process).ShouldBeEmpty();
@@ -139,12 +132,13 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
         {
             var before = checkout.Calls.Length;
             await checkout.Run(line);
-            return [.. checkout.Calls.Skip(before).Where(call => call.Contains("[test]", StringComparison.Ordinal))];
+            return [.. checkout.Calls.Skip(before).Where(call => call.Contains("[test]", StringComparison.Ordinal))
+                .Select(call => call.Replace($"/artifacts/{line.Replace(' ', '/')}/", "/", StringComparison.Ordinal))];
         }
     });
 
     /// <summary>The child ignores the signal, and has left a process behind whose parent has ended.</summary>
-    [TheoryWith(Needs.Shell | Needs.Linux), InlineData(130), InlineData(143)]
+    [TheoryWith(Needs.Shell | Needs.Linux), InlineData(130), InlineData(143), Slow]
     public Task A_signal_ends_every_child(int exitCode) => WithCheckout(async checkout =>
     {
         checkout.Stub("dotnet", """
@@ -164,7 +158,7 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
         foreach (var id in build.Output.Lines) await Eventually.Holds($"process {id} has ended", () => HasEnded(id));
     });
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public Task Every_build_command_of_the_manual_is_accepted() => WithCheckout(async checkout =>
     {
         var lines = ManualPage.All.SelectMany(page => Command().Matches(page.Text))

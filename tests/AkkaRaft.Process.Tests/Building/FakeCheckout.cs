@@ -8,6 +8,10 @@ internal sealed class FakeCheckout
         Folder = folder;
         foreach (var part in (string[])["src", "samples", "stubs"])
             Directory.CreateDirectory(Path.Combine(folder, part));
+        File.WriteAllText(Path.Combine(folder, "AkkaRaft.sln"), """
+            Project("{1}") = "A.Tests", "tests\A.Tests\A.Tests.csproj", "{2}"
+            Project("{1}") = "Timings", "benchmarks\Timings\Timings.csproj", "{3}"
+            """);
         AddProject("A.Tests");
         Stub("apt-get");
         Stub("dotnet");
@@ -49,6 +53,14 @@ internal sealed class FakeCheckout
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute
             | UnixFileMode.UserWrite);
     }
+
+    /// <summary>Each <c>dotnet test</c> then reports these <c>UnitTestResult</c> elements.</summary>
+    public void StubResults(string results) => Stub("dotnet", $$"""
+        [ $1 != test ] || cat >"${4#*=}" <<END
+        <TestRun xmlns="http://microsoft.com/schemas/VisualStudio/TeamTest/2010">
+        <Results>{{results}}</Results></TestRun>
+        END
+        """);
 
     public ChildProcess Start(string arguments, bool isCi = false)
     {

@@ -7,16 +7,24 @@ namespace AkkaRaft.Process.Tests.Building;
 public sealed partial class ModelTests
 {
     const string Complete = "State-vector 88 byte, depth reached 9, errors: 0\n   1.2e+07 states, stored\n";
+    const string Smallest = "tests/models/bootstrap.pml";
 
     public static TheoryData<string> Models => [.. RepositoryRoot.Files("tests/models", "*.pml")];
 
-    [TheoryWith(Needs.Spin | Needs.Shell), MemberData(nameof(Models))]
-    public async Task A_model_holds_with_its_rules_and_fails_without_each(string model)
+    /// <summary>
+    /// A search depends on no code of the product, so its verdict stands until its model changes. The smallest model is
+    /// always searched, which tests the verb itself.
+    /// </summary>
+    [FactWith(Needs.Spin | Needs.Shell), Slow]
+    public async Task Each_model_that_changed_since_the_last_release_holds_with_its_rules_and_fails_without_each()
     {
-        var said = await Bash.Succeeds(RepositoryRoot.Folder,
-            $"./build.sh models --quick {Path.GetFileNameWithoutExtension(model)}", minutes: 20);
-
-        said.ShouldEndWith($"{Rule().Count(RepositoryRoot.Read(model)) + 2} passed, 0 failed\n");
+        foreach (var model in RepositoryRoot.Files("tests/models", "*.pml"))
+        {
+            // Without history git fails too, and the model counts as changed.
+            var comparison = await Bash.Run(RepositoryRoot.Folder, $"git cat-file -e {Release.All[^1].Commit}:{model}; "
+                + $"git diff --quiet {Release.All[^1].Commit} -- {model} tests/models/rules.h");
+            if (comparison.ExitCode != 0 || model == Smallest || Soak.IsRunning) await Search(model);
+        }
     }
 
     [Theory, MemberData(nameof(Models))]
@@ -50,6 +58,14 @@ public sealed partial class ModelTests
         (real with { Without = "RULE" }).Judge(Complete).IsRight.ShouldBeFalse();
         real.Judge(output).IsRight.ShouldBeFalse();
         (real with { Without = "RULE" }).Judge(output).IsRight.ShouldBeFalse();
+    }
+
+    static async Task Search(string model)
+    {
+        var said = await Bash.Succeeds(RepositoryRoot.Folder,
+            $"./build.sh models --quick {Path.GetFileNameWithoutExtension(model)}", minutes: 20);
+
+        said.ShouldEndWith($"{Rule().Count(RepositoryRoot.Read(model)) + 2} passed, 0 failed\n");
     }
 
     [GeneratedRegex(@"^#define \w+ \d+ +/\* (?<type>\w+)\.(?<member>\w+):", RegexOptions.Multiline)]

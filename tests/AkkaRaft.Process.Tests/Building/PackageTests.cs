@@ -5,11 +5,10 @@ using System.Xml.Linq;
 namespace AkkaRaft.Process.Tests.Building;
 
 /// <summary>What NuGet and a package gallery see of this build.</summary>
-public sealed partial class PackageTests(PackageTests.Packed packed) : IClassFixture<PackageTests.Packed>
+[Collection(Compiling.Alone)]
+public sealed partial class PackageTests(BuiltPackages packages, ITestOutputHelper output) : ClusterTest(output)
 {
-    static readonly List<string> s_projects = [.. Directory.GetDirectories(RepositoryRoot.PathOf("src"))
-        .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
-        .Where(project => XDocument.Load(project).Descendants("IsPackable").Any())];
+    static readonly IReadOnlyList<string> s_projects = BuiltPackages.Projects;
 
     [Fact]
     public void A_library_depends_only_on_packages_that_its_project_names()
@@ -35,66 +34,52 @@ public sealed partial class PackageTests(PackageTests.Packed packed) : IClassFix
     [Fact]
     public void No_readme_has_a_relative_link()
     {
-        s_projects.Select(project => packed.Read(Path.GetFileNameWithoutExtension(project), "README.md"))
+        s_projects.Select(project => Read(Path.GetFileNameWithoutExtension(project), "README.md"))
             .SelectMany(readme => RelativeLink().Matches(readme).Select(link => link.Value)).ShouldBeEmpty();
-        packed.Read("AkkaRaft.Tool", "README.md").ShouldContain("hocon/node.conf");
+        Read("AkkaRaft.Tool", "README.md").ShouldContain("hocon/node.conf");
     }
 
-    [Fact]
-    public async Task A_readme_links_to_the_packed_commit_if_the_repository_is_known()
+    [Fact, Slow]
+    public Task A_readme_links_to_the_packed_commit_if_the_repository_is_known() => WithFolder(async folder =>
     {
-        await packed.Pack(RepositoryRoot.PathOf("src", "AkkaRaft.TestKit"), "997.0.0",
+        await BuiltPackages.Pack(RepositoryRoot.PathOf("src", "AkkaRaft.TestKit"), folder,
             "-p:RepositoryUrl=https://github.com/example/raft.git", "-p:RepositoryCommit=abc");
 
-        packed.Read("AkkaRaft.TestKit", "README.md", "997.0.0")
+        Read("AkkaRaft.TestKit", "README.md", folder)
             .ShouldContain("](https://github.com/example/raft/blob/abc/docs/state-machines.md)");
+    });
+
+    [Fact]
+    public void No_package_accepts_a_later_minor_version_of_Akka()
+    {
+        // The template's projects get Akka through the other packages, and the tool contains its dependencies.
+        var libraries = s_projects.Select(project => Path.GetFileNameWithoutExtension(project))
+            .Except(["AkkaRaft.Templates", "AkkaRaft.Tool"]).ToList();
+
+        libraries.Count.ShouldBeGreaterThanOrEqualTo(6);
+        foreach (var library in libraries)
+        {
+            var ranges = DependenciesOf(library).Where(one => one.Key.Split('.')[0] == "Akka")
+                .Select(one => one.Value).ToList();
+            // The others inherit the limit from this one.
+            if (library == "AkkaRaft") ranges.ShouldNotBeEmpty();
+            ranges.ShouldAllBe(range => range.EndsWith(", 1.6.0)", StringComparison.Ordinal), library);
+        }
+    }
+
+    string Read(string package, string file, string? folder = null)
+    {
+        using var zip = ZipFile.OpenRead(
+            Path.Combine(folder ?? packages.Folder, $"{package}.{BuiltPackages.Version}.nupkg"));
+        using var reader = new StreamReader(zip.GetEntry(file).ShouldNotBeNull(package).Open());
+        return reader.ReadToEnd();
     }
 
     Dictionary<string, string> DependenciesOf(string package) =>
-        XDocument.Parse(packed.Read(package, $"{package}.nuspec")).Descendants()
+        XDocument.Parse(Read(package, $"{package}.nuspec")).Descendants()
             .Where(element => element.Name.LocalName == "dependency")
             .ToDictionary(element => element.Attribute("id")!.Value, element => element.Attribute("version")!.Value);
 
     [GeneratedRegex(@"\]\((?!#|https://)[^)]*\)")]
     private static partial Regex RelativeLink();
-
-    /// <summary>With a version of their own, since other tests pack the same projects meanwhile.</summary>
-    public sealed class Packed : IAsyncLifetime
-    {
-        const string Version = "998.0.0";
-
-        readonly string _folder = Directory.CreateTempSubdirectory("akkaraft-packed-").FullName;
-
-        public Task InitializeAsync()
-        {
-            var solution = Path.Combine(_folder, "all.slnx");
-            new XElement("Solution", s_projects.Select(path => new XElement("Project", new XAttribute("Path", path))))
-                .Save(solution);
-            // Publishing the tool would take longer than all the rest.
-            return Pack(solution, Version, "-p:PackAsTool=false");
-        }
-
-        public Task DisposeAsync()
-        {
-            Directory.Delete(_folder, recursive: true);
-            return Task.CompletedTask;
-        }
-
-        internal async Task Pack(string project, string version, params string[] options)
-        {
-            await using var pack = ChildProcess.Start(new("dotnet",
-            [
-                "pack", project, "-c", ReadmeUser.Configuration, "--no-build", "-m:1", "-p:IncludeSymbols=false",
-                $"-p:PackageVersion={version}", $"-p:PackageOutputPath={_folder}", .. options,
-            ]));
-            (await pack.Exited.WaitAsync(3 * ClusterTest.Patience)).ShouldBe(0, string.Join('\n', pack.Output.Lines));
-        }
-
-        internal string Read(string package, string file, string version = Version)
-        {
-            using var zip = ZipFile.OpenRead(Path.Combine(_folder, $"{package}.{version}.nupkg"));
-            using var reader = new StreamReader(zip.GetEntry(file).ShouldNotBeNull(package).Open());
-            return reader.ReadToEnd();
-        }
-    }
 }

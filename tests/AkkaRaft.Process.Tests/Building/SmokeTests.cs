@@ -101,11 +101,11 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
     });
 
     [FactWith(Needs.Actionlint)]
-    public async Task Actionlint_accepts_the_workflow() =>
-        (await Run(RepositoryRoot.Folder, "actionlint", ".github/workflows/ci.yml")).ShouldBeEmpty();
+    public Task Actionlint_accepts_the_workflow() => WithFolder(async folder =>
+        (await Run(folder, "actionlint", RepositoryRoot.PathOf(".github", "workflows", "ci.yml"))).ShouldBeEmpty());
 
     static ProcessStartInfo In(string folder, string program, params string[] arguments) =>
-        new(ThisMachine.PathOf(program), arguments)
+        new PrivateNuGetCache(folder).UsedBy(new(ThisMachine.PathOf(program), arguments)
         {
             WorkingDirectory = folder,
             Environment =
@@ -117,7 +117,7 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
                 // With W^X the runtime can crash under wine 8.
                 ["DOTNET_EnableWriteXorExecute"] = "0",
             },
-        };
+        });
 
     static async Task<IReadOnlyList<string>> Run(string folder, string program, params string[] arguments)
     {

@@ -3,13 +3,6 @@ namespace AkkaRaft.Process.Tests.Building;
 /// <summary><c>./build.sh test FILTER</c>, with a <c>dotnet</c> that only records its arguments.</summary>
 public sealed class TestFilterTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    const string OnePasses = """
-        [ $1 != test ] || cat >"${7#*=}" <<END
-        <TestRun xmlns="http://microsoft.com/schemas/VisualStudio/TeamTest/2010"><Results>
-        <UnitTestResult testName="Passes" outcome="Passed" /></Results></TestRun>
-        END
-        """;
-
     [TheoryWith(Needs.Shell)]
     [InlineData("SumTests"), InlineData("Adds_two"), InlineData("adds_TWO"), InlineData("SumTests.Adds")]
     [InlineData("Lib.Sums"), InlineData("Lib.Sums.SumTests.Adds_two_numbers"), InlineData("DerivedTests.Inherited")]
@@ -72,7 +65,7 @@ public sealed class TestFilterTests(ITestOutputHelper output) : ClusterTest(outp
         run.ExitCode.ShouldBe(1);
     });
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public async Task Each_checkout_uses_and_stops_only_its_own_compiler_server()
     {
         var servers = new List<string>();
@@ -108,7 +101,7 @@ public sealed class TestFilterTests(ITestOutputHelper output) : ClusterTest(outp
     Task WithCheckout(Func<FakeCheckout, Task> test) => WithFolder(folder =>
     {
         var checkout = new FakeCheckout(folder);
-        checkout.Stub("dotnet", OnePasses);
+        checkout.StubResults("""<UnitTestResult testName="Passes" outcome="Passed" />""");
         checkout.AddProject("AkkaRaft.Analyzers.Tests");
         checkout.AddSource("AkkaRaft.Tests", """
             namespace Lib.Sums;

@@ -5,7 +5,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
 {
     static readonly string s_tools = ThisMachine.Prerequisites.Tools;
 
-    [TheoryWith(Needs.Compose | Needs.Systemd | Needs.NpmValidators)]
+    [TheoryWith(Needs.Compose | Needs.Systemd | Needs.NpmValidators), Slow]
     [InlineData("Dockerfile", "WORKDIR /app", "WORKDIRR /app")]
     [InlineData("compose.yaml", "hostname: orders-1", "host-name: orders-1")]
     [InlineData("kubernetes.yaml", "replicas: 3", "replicas: three")]
@@ -32,7 +32,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
             string.Join(' ', script.Split([' ', '\n', '\\'], StringSplitOptions.RemoveEmptyEntries));
     }
 
-    [FactWith(Needs.Mounts)]
+    [FactWith(Needs.Mounts), Slow]
     public Task The_environment_of_the_compose_file_forms_a_cluster() => WithFolder(async folder =>
     {
         await using var containers = new Machines(folder, DeployFiles.OfCompose(), "");
@@ -43,7 +43,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         await FormsACluster(containers);
     });
 
-    [FactWith(Needs.Mounts)]
+    [FactWith(Needs.Mounts), Slow]
     public Task The_environment_of_the_unit_forms_a_cluster_and_is_restored() => WithFolder(async folder =>
     {
         await using var hosts = new Machines(folder, DeployFiles.OfUnit(), ".example.internal");

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace AkkaRaft.Process.Tests.Deploy;
 
 /// <summary>A pod of samples/deploy/kubernetes.yaml that its peers cannot reach.</summary>
+[Slow]
 public sealed class LostPodTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Mounts)]

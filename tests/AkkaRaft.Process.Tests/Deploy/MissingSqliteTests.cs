@@ -1,5 +1,6 @@
 namespace AkkaRaft.Process.Tests.Deploy;
 
+[Slow]
 public sealed class MissingSqliteTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]

@@ -6,7 +6,7 @@ namespace AkkaRaft.Process.Tests.Deploy;
 /// <summary>The life of samples/deploy/kubernetes.yaml, on real processes with its environment.</summary>
 public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [FactWith(Needs.Mounts)]
+    [FactWith(Needs.Mounts), Slow]
     public Task One_configuration_serves_from_the_first_start_to_a_restore() => WithFolder(async folder =>
     {
         await using var pods = await Machines.OfStatefulSet(folder);

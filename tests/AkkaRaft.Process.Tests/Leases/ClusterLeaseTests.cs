@@ -20,7 +20,7 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
 
     public static TheoryData<int> Rounds => [.. Enumerable.Range(1, Soak.DowningRounds)];
 
-    [Theory, MemberData(nameof(Rounds)), Trait("Category", "Downing")]
+    [Theory, MemberData(nameof(Rounds)), Trait("Category", "Downing"), Slow]
     public Task Three_of_five_stay_up_when_one_is_killed_and_then_the_holder_of_the_resolvers_lease(int round) =>
         WithFolder(async folder =>
     {
@@ -45,7 +45,7 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
         ShopNode? Holder() => cluster.Members.Find(node => node.Last("resolver") == $"shop@127.0.0.1:{node.Port}");
     }, $"downing-{round}");
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public Task A_paused_owner_is_replaced_and_ends_when_it_wakes_and_can_join_again() => WithFolder(async folder =>
     {
         await using var cluster = new ShopCluster(s_program, 3, folder, fastFailover: true, Times);
@@ -62,7 +62,7 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
         ShouldHaveHadOneOwnerAtATime(cluster);
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task An_owner_that_is_cut_off_stops_its_workers_and_downs_itself() => WithFolder(async folder =>
     {
         using var network = new Switchboard();
@@ -93,7 +93,7 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
         ShouldHaveHadOneOwnerAtATime(cluster);
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task The_sample_kills_an_owner_and_shows_successors_with_greater_tokens() => WithFolder(async folder =>
     {
         new ManualPage("docs/leases.md")["the sample"].ShouldBe("dotnet run --project samples/Singleton\n");

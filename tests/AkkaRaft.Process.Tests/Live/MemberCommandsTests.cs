@@ -2,6 +2,7 @@ using AkkaRaft.Samples.ClusterLauncher.Live;
 
 namespace AkkaRaft.Process.Tests.Live;
 
+[Slow]
 public sealed class MemberCommandsTests(ITestOutputHelper output) : ClusterTest(output)
 {
     readonly List<string> _said = [];

@@ -1,6 +1,7 @@
 namespace AkkaRaft.Process.Tests.Manual;
 
 /// <summary>The commands of the operators' pages, as they are printed, on a real cluster.</summary>
+[Slow]
 public sealed class OperatorPagesTests(ITestOutputHelper output) : ClusterTest(output)
 {
     static readonly ManualPage Recovery = new("docs/recovery.md");

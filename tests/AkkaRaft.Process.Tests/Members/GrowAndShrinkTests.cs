@@ -3,6 +3,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 namespace AkkaRaft.Process.Tests.Members;
 
 /// <summary>Raft 6, thesis 4.</summary>
+[Slow]
 public sealed class GrowAndShrinkTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>

@@ -1,6 +1,7 @@
 namespace AkkaRaft.Process.Tests.Members;
 
 /// <summary>docs/recovery.md, when all else fails.</summary>
+[Slow]
 public sealed class LastResortTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact, Trait("RaftBug", "B71")]

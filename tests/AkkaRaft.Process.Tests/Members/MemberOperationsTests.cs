@@ -5,7 +5,7 @@ namespace AkkaRaft.Process.Tests.Members;
 /// <summary>docs/membership.md, also with interruptions.</summary>
 public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [Fact, Slow]
     public Task A_moved_node_is_found_by_the_others_and_by_itself_when_all_are_started_again() =>
         WithCluster(3, async cluster =>
     {
@@ -39,7 +39,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         (await Patiently.Get(again, "before")).ShouldBe("1");
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task A_replacement_resumes_after_kills_of_the_command_the_new_node_and_the_leader() =>
         WithCluster(3, async cluster =>
     {
@@ -83,7 +83,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
     });
 
     /// <summary>A node that lost its disk lost what it acknowledged.</summary>
-    [Fact, Trait("RaftBug", "B71")]
+    [Fact, Trait("RaftBug", "B71"), Slow]
     public Task A_node_with_a_wiped_disk_is_refused_and_says_why_until_it_is_removed_and_added_again() =>
         WithCluster(3, async cluster =>
     {
@@ -151,7 +151,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         (await Patiently.Get(client, "before")).ShouldBe("1");
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task Initial_members_with_different_lists_form_no_common_cluster_and_report_it() =>
         WithCluster(3, async cluster =>
     {

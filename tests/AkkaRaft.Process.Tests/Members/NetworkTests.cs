@@ -3,6 +3,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Process.Tests.Members;
 
+[Slow]
 public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
 {
     // Long timeouts prevent spurious elections, since a leader on a busy machine may stall.

@@ -2,6 +2,7 @@ using AkkaRaft.Process.Tests.Chaos;
 
 namespace AkkaRaft.Process.Tests.Mistakes;
 
+[Slow]
 public sealed class MistakesTests(ITestOutputHelper output) : ClusterTest(output)
 {
     static readonly Type[] Failing = [typeof(ReturnsATask), typeof(ThrowsHalfway)];

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 namespace AkkaRaft.Process.Tests.Persisting;
 
 /// <summary>Tables on a small file system. The group has one node, so no peer can make up for a loss.</summary>
+[Slow]
 public sealed class DiskSpaceTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Mounts)]

@@ -1,6 +1,7 @@
 namespace AkkaRaft.Process.Tests.Persisting;
 
 /// <summary>Sharded persistent actors and projections, in processes of samples/Ledger.</summary>
+[Slow]
 public sealed class LedgerSampleTests(ITestOutputHelper output) : ClusterTest(output)
 {
     // A busy machine pauses processes for seconds.

@@ -3,6 +3,7 @@ using AkkaRaft.Process.Tests.Chaos;
 namespace AkkaRaft.Process.Tests.Persisting;
 
 /// <summary><c>./build.sh soak persistence</c> makes it longer.</summary>
+[Slow]
 public sealed class OutageTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.DiskImages)]

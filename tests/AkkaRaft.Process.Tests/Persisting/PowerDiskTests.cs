@@ -1,5 +1,6 @@
 namespace AkkaRaft.Process.Tests.Persisting;
 
+[Slow]
 public sealed class PowerDiskTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.DiskImages)]

@@ -8,7 +8,7 @@ public sealed class CertsCommandTests(ITestOutputHelper output) : ServedTest(out
 {
     static readonly string[] IssueNode = ["certs", "issue", "n", "--role", "node", "--host", "::1", "--host", "*.a.b"];
 
-    [FactWith(Needs.Shell), UnsupportedOSPlatform("windows")]
+    [FactWith(Needs.Shell), UnsupportedOSPlatform("windows"), Slow]
     public Task Keys_are_private_and_nothing_is_replaced_without_force() => InFolder(async user =>
     {
         await user.Succeeds("certs", "ca");
@@ -26,7 +26,7 @@ public sealed class CertsCommandTests(ITestOutputHelper output) : ServedTest(out
             .ShouldBe(Enumerable.Repeat(UnixFileMode.UserRead | UnixFileMode.UserWrite, 2));
     });
 
-    [FactWith(Needs.Shell | Needs.OpenSsl)]
+    [FactWith(Needs.Shell | Needs.OpenSsl), Slow]
     public Task A_renewal_keeps_role_and_hosts_and_needs_the_CA_that_issued_it() => InFolder(async user =>
     {
         await Bash.Succeeds(user.Path, "mkdir tls; openssl req -x509 -newkey rsa:2048 -nodes -days 30 -subj /CN=old "
@@ -56,7 +56,7 @@ public sealed class CertsCommandTests(ITestOutputHelper output) : ServedTest(out
         }
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task Explain_says_why_a_certificate_would_be_refused() => InFolder(async user =>
     {
         using var authority = new TestAuthority(user.Path, "ca");

@@ -5,15 +5,18 @@ using static AkkaRaft.Process.Tests.Served.ServedFolder;
 namespace AkkaRaft.Process.Tests.Roles;
 
 /// <summary>Clusters of real processes that enforce roles, with certificates of <c>akkaraft certs</c>.</summary>
+[Slow]
 public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(output)
 {
     const string Issue = "akkaraft certs issue --force";
 
-    [FactWith(Needs.Shell | Needs.History)]
-    public Task A_TLS_cluster_of_release_0_3_reaches_enforce_without_a_failed_request() =>
+    public static TheoryData<string> Releases => ReleasedPrograms.Since("0.3");
+
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases)), Trait("Category", "Releases")]
+    public Task A_TLS_cluster_of_an_earlier_release_reaches_enforce_without_a_failed_request(string release) =>
         WithCluster(3, async cluster =>
     {
-        var (folder, released) = (cluster.DataFolder, await ReleasesTests.Build(Release.Of("0.3")));
+        var (folder, released) = (cluster.DataFolder, await ReleasedPrograms.Of(Release.Of(release)));
         using var authority = new TestAuthority(Directory.CreateDirectory(Path.Combine(folder, "tls")).FullName, "ca");
         await File.WriteAllTextAsync(Path.Combine(folder, "tls", "ca.key"), authority.KeyPem);
         foreach (var name in (string[])["node", "shop"]) authority.Issue(name);

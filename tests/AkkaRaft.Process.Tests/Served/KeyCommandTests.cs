@@ -4,6 +4,7 @@ using static AkkaRaft.Process.Tests.Served.ServedFolder;
 
 namespace AkkaRaft.Process.Tests.Served;
 
+[Slow]
 public sealed class KeyCommandTests(ITestOutputHelper output) : ServedTest(output)
 {
     [FactWith(Needs.Shell)]

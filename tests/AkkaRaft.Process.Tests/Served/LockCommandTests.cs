@@ -2,6 +2,7 @@ using static AkkaRaft.Process.Tests.Served.ServedFolder;
 
 namespace AkkaRaft.Process.Tests.Served;
 
+[Slow]
 public sealed class LockCommandTests(ITestOutputHelper output) : ServedTest(output)
 {
     const string SaysToken = "echo token $AKKARAFT_FENCING_TOKEN";

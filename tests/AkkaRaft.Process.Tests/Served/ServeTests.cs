@@ -3,6 +3,7 @@ using static AkkaRaft.Process.Tests.Served.ServedFolder;
 
 namespace AkkaRaft.Process.Tests.Served;
 
+[Slow]
 public sealed class ServeTests(ITestOutputHelper output) : ServedTest(output)
 {
     [FactWith(Needs.Shell)]

@@ -9,7 +9,7 @@ public abstract class ClusterTest(ITestOutputHelper output)
     /// <summary>Much more than needed: a busy machine is slow.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    internal ITestOutputHelper Report { get; } = output;
+    internal ITestOutputHelper Report { get; } = Patiently.ReportsTo(output);
 
     /// <summary>The nodes are not started yet. <paramref name="configFile"/> gets the test's folder.</summary>
     internal Task WithCluster(

@@ -7,8 +7,8 @@ public sealed class LongestFirst : ITestCollectionOrderer
 {
     static readonly string[] s_long =
     [
-        nameof(Members.GrowAndShrinkTests), ReadmeUser.Packages, nameof(Deploy.StatefulSetTests),
-        nameof(Leases.ClusterLeaseTests), nameof(ReleasesTests), nameof(ReleasedSamplesTests),
+        nameof(ReleasedDataTests), nameof(Members.GrowAndShrinkTests), nameof(Deploy.StatefulSetTests),
+        nameof(Leases.ClusterLeaseTests), nameof(ReleasesTests),
         nameof(MeasuringTests), nameof(LeaderKillTests), nameof(Transactional.ArchivedUpgradeTests),
     ];
 

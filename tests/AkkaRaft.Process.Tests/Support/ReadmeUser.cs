@@ -1,13 +1,10 @@
+using System.Xml.Linq;
+
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>Follows a page from an empty folder, with a home folder of its own.</summary>
+/// <summary>Follows a page from an empty folder, with a home folder and a NuGet cache of its own.</summary>
 internal sealed class ReadmeUser
 {
-    /// <summary>These tests must not overlap: NuGet keeps one copy of a version, and each test replaces it.</summary>
-    public const string Packages = "packages";
-
-    static readonly TimeSpan s_patience = TimeSpan.FromMinutes(8);
-
     readonly string _home;
     readonly string _url;
 
@@ -16,18 +13,19 @@ internal sealed class ReadmeUser
         Folder = Directory.CreateDirectory(Path.Combine(folder, "work")).FullName;
         _home = Directory.CreateDirectory(Path.Combine(folder, "home")).FullName;
         _url = Path.Combine(folder, "origin");
+        Cache = new PrivateNuGetCache(folder);
         var settings = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "NuGet",
             "NuGet.Config");
-        if (File.Exists(settings))
-        {
-            File.Copy(settings, Path.Combine(Directory.CreateDirectory(Path.Combine(_home, ".nuget", "NuGet")).FullName,
-                "NuGet.Config"));
-        }
+        if (!File.Exists(settings)) return;
+        var ours = Directory.CreateDirectory(Path.Combine(_home, ".nuget", "NuGet")).FullName;
+        WithoutAkkaRaft(XDocument.Load(settings)).Save(Path.Combine(ours, "NuGet.Config"));
     }
 
     public static string Configuration => new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
 
     public string Folder { get; }
+
+    public PrivateNuGetCache Cache { get; }
 
     /// <summary>Installs from this checkout's files, committed or not.</summary>
     public static async Task<ReadmeUser> In(string folder)
@@ -45,15 +43,10 @@ internal sealed class ReadmeUser
     }
 
     /// <summary>Has the tested build's packages already.</summary>
-    public static async Task<ReadmeUser> WithPackages(string folder)
+    public static async Task<ReadmeUser> With(BuiltPackages packages, string folder)
     {
         var user = new ReadmeUser(folder);
-        // NuGet never looks again at an installed version.
-        await user.Shell($"""
-            dotnet pack '{RepositoryRoot.Folder}/src/AkkaRaft/AkkaRaft.csproj' -c {Configuration} --no-build -o ../packages
-            rm -rf "$NUGET_PACKAGES/akkaraft/$(basename ../packages/AkkaRaft.*[0-9].nupkg .nupkg | cut -d . -f 2-)"
-            dotnet nuget add source "$PWD/../packages" --name AkkaRaft
-            """);
+        await user.Shell($"dotnet nuget add source '{packages.Folder}' --name AkkaRaft");
         return user;
     }
 
@@ -68,13 +61,27 @@ internal sealed class ReadmeUser
         return user;
     }
 
+    /// <summary>
+    /// The user's NuGet settings may name a mirror that the tests need. But a user who has followed the README also has
+    /// a source of AkkaRaft, which takes the name of ours, and may offer an earlier build of the same version.
+    /// </summary>
+    public static XDocument WithoutAkkaRaft(XDocument settings)
+    {
+        settings.Descendants("packageSources").Elements("add")
+            .Where(source => "AkkaRaft".Equals((string?)source.Attribute("key"), StringComparison.OrdinalIgnoreCase)
+                || ((string?)source.Attribute("value") is { } folder && Directory.Exists(folder)
+                    && Directory.EnumerateFiles(folder, "AkkaRaft.*.nupkg").Any()))
+            .Remove();
+        return settings;
+    }
+
     public void Save(string file, string text) => File.WriteAllText(Path.Combine(Folder, file), text);
 
     /// <summary>Returns the output.</summary>
     public async Task<string> Shell(string commands)
     {
         await using var shell = ChildProcess.Start(Typed(commands));
-        var exitCode = await shell.Exited.WaitAsync(s_patience);
+        var exitCode = await shell.Exited.WaitAsync(TimeSpan.FromMinutes(Compiling.MostMinutes));
         var output = string.Join('\n', shell.Output.Lines);
         return exitCode == 0 ? output
             : throw new InvalidOperationException(
@@ -85,16 +92,13 @@ internal sealed class ReadmeUser
     public ProcessStartInfo Typed(string commands) =>
         Start("bash", "-e", "-o", "pipefail", "-c", commands.Replace("URL", _url, StringComparison.Ordinal).TrimEnd());
 
-    public ProcessStartInfo Start(string program, params string[] arguments) => new(program, arguments)
+    public ProcessStartInfo Start(string program, params string[] arguments) => Cache.UsedBy(new(program, arguments)
     {
         WorkingDirectory = Folder,
         Environment =
         {
             ["HOME"] = _home,
             ["PATH"] = $"{_home}/.dotnet/tools:{Environment.GetEnvironmentVariable("PATH")}",
-            // Reuses this machine's packages.
-            ["NUGET_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
-                ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages"),
             // git takes submodules from a folder only when told to.
             ["GIT_CONFIG_COUNT"] = "1",
             ["GIT_CONFIG_KEY_0"] = "protocol.file.allow",
@@ -102,6 +106,9 @@ internal sealed class ReadmeUser
             // Settings of this test run's own build must not reach the user's.
             ["MSBUILDNODEHANDSHAKESALT"] = null,
             ["CI"] = null,
+            // These would lead out of the home folder.
+            ["DOTNET_CLI_HOME"] = null,
+            ["XDG_DATA_HOME"] = null,
         },
-    };
+    });
 }

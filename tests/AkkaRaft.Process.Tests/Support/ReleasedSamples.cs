@@ -1,33 +1,28 @@
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>The samples of all releases, unchanged, built against this build's packages.</summary>
-public sealed class ReleasedSamples : IAsyncLifetime
+/// <summary>The samples of earlier releases, unchanged, built against this build's packages.</summary>
+public sealed class ReleasedSamples(BuiltPackages packages) : IDisposable
 {
     readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkaraft-samples-");
+    readonly Dictionary<string, Task<string>> _built = [];
 
-    internal string Packages => Path.Combine(_folder.FullName, "packages");
+    /// <inheritdoc />
+    public void Dispose() => _folder.Delete(recursive: true);
 
-    /// <summary>The path of a sample's assembly.</summary>
-    internal string Program(string release, string sample, string assembly)
+    /// <summary>The path of a sample's assembly. The first call for a release builds all its samples.</summary>
+    internal async Task<string> Program(string release, string sample, string assembly)
     {
-        var folder = Path.Combine(
-            _folder.FullName, Release.Of(release).Commit, "samples", sample, "bin", "Release", "net10.0");
+        if (!_built.TryGetValue(release, out var samples)) _built[release] = samples = Build(Release.Of(release));
+        var folder = Path.Combine(await samples, sample, "bin", "Release", "net10.0");
         CompiledAhead.Into(folder);
         return Path.Combine(folder, $"{assembly}.dll");
     }
 
-    /// <inheritdoc />
-    public async Task InitializeAsync()
+    async Task<string> Build(Release release)
     {
-        if (!ThisMachine.Has(Needs.Shell | Needs.History)) return;
-        await ReleasedScript.Run("build-samples.sh",
-            [ReadmeUser.Configuration, _folder.FullName, .. Release.All.Select(release => release.Commit)]);
-    }
-
-    /// <inheritdoc />
-    public Task DisposeAsync()
-    {
-        _folder.Delete(recursive: true);
-        return Task.CompletedTask;
+        var user = await ReadmeUser.With(packages, Path.Combine(_folder.FullName, release.Number));
+        var script = RepositoryRoot.PathOf("tests", "released", "build-samples.sh");
+        await user.Shell($"bash '{script}' {release.Commit} . {BuiltPackages.Version}");
+        return Path.Combine(user.Folder, "samples");
     }
 }

@@ -9,7 +9,7 @@ internal static class Soak
 
     public static int ChaosOperations => Number("AKKARAFT_CHAOS_OPERATIONS", 1_500);
 
-    public static int ChaosSeed => Number("AKKARAFT_CHAOS_SEED", TestSeed.OfCommit);
+    public static int ChaosSeed => Number("AKKARAFT_CHAOS_SEED", TestSeed.Fixed);
 
     /// <summary>The variables that repeat this run's faults and requests, though not their timing.</summary>
     public static string Repeat => "To repeat the plan, run this test with " + string.Join(' ',

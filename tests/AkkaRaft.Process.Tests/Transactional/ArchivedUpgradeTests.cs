@@ -4,12 +4,15 @@ using System.Text.Json.Nodes;
 namespace AkkaRaft.Process.Tests.Transactional;
 
 /// <summary>A transactional machine with tables, timers, an outbox, a feed and idempotency keys.</summary>
+[Slow]
 public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest(output)
 {
     // The acknowledged booking of each seat, from seat 1 on.
     readonly List<string> _bookings = [];
 
-    [TheoryWith(Needs.Shell | Needs.History), InlineData("0.4")]
+    public static TheoryData<string> Releases => ReleasedPrograms.Since("0.4");
+
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases)), Trait("Category", "Releases")]
     public Task An_upgrade_and_a_rollback_lose_nothing_and_their_archive_restores(string from) =>
         WithFolder(async folder =>
     {
@@ -44,7 +47,7 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
 
     async Task UpgradeTwice(TicketShop shop, Release release, string folder)
     {
-        var released = await ReleasesTests.Build(release, "Tickets");
+        var released = await ReleasedPrograms.Of(release, "Tickets");
         await Task.WhenAll(shop.Nodes.Select(node => shop.Deploy(node, released)));
         await shop.Send(HttpMethod.Put, "shows/hamlet?seats=2000");
         await Sell(shop);

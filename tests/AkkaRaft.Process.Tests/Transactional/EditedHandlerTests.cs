@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 
 namespace AkkaRaft.Process.Tests.Transactional;
 
+[Slow]
 public sealed class EditedHandlerTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const string First = nameof(FirstPayments);

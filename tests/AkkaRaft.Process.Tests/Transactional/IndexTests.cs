@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.Process.Tests.Transactional;
 
+[Slow]
 public sealed class IndexTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]

@@ -7,7 +7,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : ClusterTest(outpu
     // What each visitor was told last. Each one visits as another member.
     readonly MemberView[] _acknowledged = [.. Enumerable.Repeat(new MemberView(0, null), 4)];
 
-    [Fact]
+    [Fact, Slow]
     public Task A_failing_migration_is_rolled_back_and_corrected_under_load() => WithFolder(async folder =>
     {
         await using var cluster = new PaymentsCluster(folder);

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Process.Tests.Transactional;
 
+[Slow]
 public sealed class StackOverflowTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const string Fatal = "in one run of";

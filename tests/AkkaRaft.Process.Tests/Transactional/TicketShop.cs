@@ -66,7 +66,7 @@ internal sealed class TicketShop(string folder, string cluster, int size) : IAsy
             {
                 return (Status: HttpStatusCode.ServiceUnavailable, Body: down.Message);
             }
-        }, answer => Patiently.IsFinal(answer.Status));
+        }, answer => Patiently.IsFinal(answer.Status, $"{path}: {answer.Body}"));
 
     public async ValueTask DisposeAsync()
     {

@@ -18,7 +18,7 @@ public sealed class AutoJoinTests
         Voters(cluster).Count().ShouldBe(5);
     }
 
-    [Theory, InlineData(1), InlineData(2)]
+    [Theory, InlineData(1), InlineData(2), Slow]
     public void A_lost_disk_is_replaced_after_long_quiescence_and_not_before_its_time(int node)
     {
         using var cluster = Serving();

@@ -6,7 +6,7 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 
 public sealed class BackupTests
 {
-    [Fact]
+    [Fact, Slow]
     public void Backup_under_writes_and_crashes_is_what_the_log_up_to_its_last_entry_makes()
     {
         var startedOver = 0;

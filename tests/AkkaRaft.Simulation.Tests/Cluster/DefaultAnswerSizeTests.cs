@@ -26,7 +26,7 @@ public sealed class DefaultAnswerSizeTests
         }
     }
 
-    [Theory, InlineData(6), InlineData(7)]
+    [Theory, InlineData(6), InlineData(7), Slow]
     public void They_reach_a_remote_client_and_one_in_any_node(int format)
     {
         using var cluster = Start(settings => settings.WithMaxFormat(format));
@@ -47,7 +47,7 @@ public sealed class DefaultAnswerSizeTests
         ShouldArrive(cluster, LostReply.Propose(cluster, new Print(Noise.Length), new Print(0), fromSnapshot));
     }
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, InlineData(false), InlineData(true), Slow]
     public void A_query_runs_again_if_its_node_is_lost_during_the_download(bool crashes)
     {
         using var cluster = Start(settings => settings);

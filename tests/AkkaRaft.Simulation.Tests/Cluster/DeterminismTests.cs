@@ -18,7 +18,7 @@ public sealed class DeterminismTests
     public static TheoryData<ulong> Seeds => PropertyHunt.IsLong ? [1, 2, 3, 5, 16] : [1, 16];
 
     /// <summary>Another process has other string hash codes.</summary>
-    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties")]
+    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties"), Slow]
     public void Another_process_does_the_same_with_the_same_seed(ulong seed)
     {
         var scenario = Simulate.Defined(Hunts.Of("map", Hunts.Profiles[nameof(Faults.All)]));

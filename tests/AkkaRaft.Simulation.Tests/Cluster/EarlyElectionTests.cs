@@ -11,7 +11,7 @@ public sealed class EarlyElectionTests
     static readonly TimeSpan Promise = 600.Milliseconds();
     static readonly TimeSpan Heartbeat = 100.Milliseconds();
 
-    [Theory, InlineData(3, false), InlineData(3, true), InlineData(5, false), InlineData(5, true)]
+    [Theory, InlineData(3, false), InlineData(3, true), InlineData(5, false), InlineData(5, true), Slow]
     public void A_write_follows_a_crash_of_the_leader_within_a_heartbeat_interval(int nodes, bool isIdle)
     {
         for (var seed = 1ul; seed <= 10; seed++)

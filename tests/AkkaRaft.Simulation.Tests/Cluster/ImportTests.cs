@@ -6,7 +6,7 @@ public sealed class ImportTests
 {
     const int Limit = 100_000;
 
-    [Fact]
+    [Fact, Slow]
     public void Snapshots_keep_up_with_an_import_that_outruns_their_rate()
     {
         using var cluster = new SimulatedCluster(1, new ClusterOptions

@@ -24,7 +24,7 @@ public sealed class LeadershipTests
     }
 
     /// <summary>Thesis 3.10.</summary>
-    [Fact, Trait("RaftBug", "B81")]
+    [Fact, Trait("RaftBug", "B81"), Slow]
     public void Leadership_is_transferred_under_load_and_no_write_fails()
     {
         for (var seed = 1ul; seed <= 5; seed++)
@@ -132,7 +132,7 @@ public sealed class LeadershipTests
         (cluster.Now - began).ShouldBeInRange(1900.Milliseconds(), 4.Seconds());
     }
 
-    [Fact, Trait("Category", "Properties")]
+    [Fact, Trait("Category", "Properties"), Slow]
     public void Repeated_leadership_transfers_break_nothing()
     {
         var counters = Simulate.Seeds(PropertyHunt.IsLong ? 10 : 4, cluster => cluster

@@ -5,7 +5,7 @@ public sealed class LostHistoryTests
 {
     /// <summary>It was removed before the majority was lost, and has other entries under the same indexes.</summary>
     [Theory, Trait("RaftBug", "B71"), InlineData(false), InlineData(true)]
-    [Trait("Category", "Properties")]
+    [Trait("Category", "Properties"), Slow]
     public void A_node_with_data_of_the_lost_history_is_not_a_replica_of_the_recovered_one(bool restarts)
     {
         for (var seed = 1ul; seed <= PropertyHunt.Seeds(3, 10); seed++)
@@ -36,7 +36,7 @@ public sealed class LostHistoryTests
 
     /// <summary>The old entries do not mention the recovery.</summary>
     [Theory, InlineData(1000), InlineData(25)]
-    [Trait("Category", "Properties")]
+    [Trait("Category", "Properties"), Slow]
     public void A_newcomer_that_starts_again_in_the_middle_of_the_old_entries_goes_on(int snapshotEntries)
     {
         for (var seed = 1ul; seed <= PropertyHunt.Seeds(5, 10); seed++)

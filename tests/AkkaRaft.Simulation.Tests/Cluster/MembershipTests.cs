@@ -29,7 +29,7 @@ public sealed class MembershipTests
     }
 
     [Fact, Trait("RaftBug", "B67"), Trait("RaftBug", "B68")]
-    [Trait("Category", "Properties")]
+    [Trait("Category", "Properties"), Slow]
     public void A_joint_configuration_survives_a_crash_of_all()
     {
         for (var seed = 1ul; seed <= PropertyHunt.Seeds(6, 20); seed++)

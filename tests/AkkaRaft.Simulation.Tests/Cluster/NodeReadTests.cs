@@ -53,7 +53,7 @@ public sealed class NodeReadTests
 
     /// <summary>Else the leader that they cut off gives stale answers.</summary>
     [Fact, Trait("RaftBug", "B78")]
-    [Trait("Category", "Properties")]
+    [Trait("Category", "Properties"), Slow]
     public void A_lease_is_kept_by_voters_that_start_again_at_once()
     {
         var (byLease, overwritten) = (0, 0);

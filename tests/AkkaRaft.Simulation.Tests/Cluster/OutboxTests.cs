@@ -3,7 +3,7 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 /// <summary>Outbox deliveries in whole clusters on virtual time.</summary>
 public sealed class OutboxTests
 {
-    [Fact]
+    [Fact, Slow]
     public void A_result_waits_until_all_members_can_apply_it()
     {
         var received = 0;

@@ -12,7 +12,7 @@ public sealed class OverloadTests
 
     const int Seconds = 30;
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(true, 2, 4096, 5), InlineData(true, 10, 4096, 5), InlineData(true, 10, 40, 5)]
     [InlineData(false, 2, 4096, 5), InlineData(false, 10, 4096, 5), InlineData(false, 10, 40, 5)]
     [InlineData(true, 10, 4096, 1), InlineData(false, 10, 4096, 1)]
@@ -42,7 +42,7 @@ public sealed class OverloadTests
         refused[^1].Error.ShouldBeOfType<OverloadedException>().RetryAfter.ShouldNotBeNull();
     }
 
-    [Theory, InlineData(true, 5), InlineData(false, 5), InlineData(true, 20), InlineData(false, 20)]
+    [Theory, InlineData(true, 5), InlineData(false, 5), InlineData(true, 20), InlineData(false, 20), Slow]
     public void A_burst_that_fits_into_its_timeout_is_served_and_its_retries_become_no_entries(bool isTransactional,
         int timeout)
     {
@@ -133,7 +133,7 @@ public sealed class OverloadTests
         Total(cluster).ShouldBeInRange(writes.Answered, writes.Answered + writes.OtherErrors.Count());
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Callers_that_cancel_long_before_their_timeout_are_served_and_so_are_patient_ones_afterwards()
     {
         using var cluster = Slow(isTransactional: true);

@@ -30,7 +30,7 @@ public sealed class QuiescenceTests
         (cluster.Now - begun).ShouldBeLessThan(50.Milliseconds());
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_dead_leader_of_a_quiescent_group_is_replaced_as_soon_as_of_any_other()
     {
         List<double> quiescent = [], busy = [];

@@ -6,7 +6,7 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 /// <summary>Node 1 has the highest priority.</summary>
 public sealed class RebalancingTests
 {
-    [Fact]
+    [Fact, Slow]
     public void The_leadership_returns_to_the_preferred_node_and_stays_there()
     {
         using var cluster = Started();
@@ -18,7 +18,7 @@ public sealed class RebalancingTests
         cluster.StatusOf(1)!.Term.ShouldBe(term);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_node_that_fails_whenever_it_leads_gets_its_turn_ever_more_rarely()
     {
         using var cluster = Started();

@@ -1,6 +1,7 @@
 namespace AkkaRaft.Simulation.Tests.Cluster;
 
 /// <summary>The lost majority returns after the recovery.</summary>
+[Slow]
 public sealed class RecoveryTests
 {
     /// <summary>Each comes back with its old data, then empty and added.</summary>

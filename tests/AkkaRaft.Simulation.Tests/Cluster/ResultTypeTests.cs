@@ -85,7 +85,7 @@ public sealed class ResultTypeTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Results_of_own_types_come_back_whatever_happens() => Simulate.Seeds(10, cluster => cluster
         .Nodes(3).StateMachine(() => new Shop())
         .Clients(3, random => random.Pick<object>(new Reserve("a", 1), new Reserve("b", 9), new Cancel(2), new Find(1),

@@ -223,7 +223,7 @@ public sealed class ScriptTests
         Should.Throw<ObjectDisposedException>(cluster.Start);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_client_whose_time_is_over_between_two_tries_fails_as_one_whose_time_is_over()
     {
         for (var late = 0; late <= 2400; late += 200)

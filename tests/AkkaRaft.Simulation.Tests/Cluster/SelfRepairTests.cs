@@ -94,7 +94,7 @@ public sealed class SelfRepairTests : IDisposable
     }
 
     [Fact]
-    [Trait("Category", "Properties")]
+    [Trait("Category", "Properties"), Slow]
     public void A_crash_at_any_step_of_a_repair_keeps_the_floor()
     {
         for (var messages = 1; messages < 140; messages += PropertyHunt.IsLong ? 3 : 9)
@@ -202,7 +202,7 @@ public sealed class SelfRepairTests : IDisposable
         List<string> Files() => [.. folder.List().Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_single_node_starts_after_a_crash_at_any_step_that_follows_its_rewrite()
     {
         for (var messages = 1; messages < 60; messages += 2)
@@ -296,7 +296,7 @@ public sealed class SelfRepairTests : IDisposable
 
     /// <summary>All cases: <c>./build.sh simulate --corruption-sweep</c>.</summary>
     [Fact]
-    [Trait("Category", "Properties")]
+    [Trait("Category", "Properties"), Slow]
     public void No_fault_of_one_block_is_refused_or_loses_a_write()
     {
         var results = CorruptionSweep.Run(stride: PropertyHunt.IsLong ? 5 : 13, threads: 1);

@@ -80,7 +80,7 @@ public sealed class SnapshotTests
 
     /// <summary>It starts with its old state.</summary>
     [Fact, Trait("RaftBug", "B60")]
-    [Trait("Category", "Properties")]
+    [Trait("Category", "Properties"), Slow]
     public void A_node_that_dies_in_the_middle_of_an_install_gets_the_snapshot_again()
     {
         var (begunAgain, step) = (0, PropertyHunt.IsLong ? 8 : 32);

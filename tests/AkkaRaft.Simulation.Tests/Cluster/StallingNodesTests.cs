@@ -27,7 +27,7 @@ public sealed class StallingNodesTests
 
     /// <summary>At most election-timeout-min less two heartbeat intervals.</summary>
     [Theory, InlineData(1ul, 3), InlineData(2ul, 3), InlineData(3ul, 5), InlineData(4ul, 5)]
-    [Trait("RaftBug", "B91")]
+    [Trait("RaftBug", "B91"), Slow]
     public void Short_pauses_bring_no_election(ulong seed, int nodes)
     {
         using var cluster = Started(seed, nodes);

@@ -48,7 +48,7 @@ public sealed class TablesOnDiskTests
         ((Shelf)corrupt.Machine!).Items.Values.Count().ShouldBe(100);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_leader_that_cannot_flush_transfers_leadership_and_keeps_a_bounded_log()
     {
         using var cluster = Started(nodes: 3);

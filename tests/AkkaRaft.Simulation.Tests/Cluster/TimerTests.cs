@@ -5,7 +5,7 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 /// <summary>When timers fire, in whole clusters on virtual time.</summary>
 public sealed class TimerTests
 {
-    [Fact, Trait("Category", "Properties")]
+    [Fact, Trait("Category", "Properties"), Slow]
     public void A_long_timer_fires_although_all_nodes_restart_every_hour()
     {
         var hours = PropertyHunt.IsLong ? 24 : 3;

@@ -57,7 +57,7 @@ public sealed class IndexDeploymentTests
         ended.Error!.ShouldContain("\"mail\" of \"people\", which is still being built");
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_waiting_command_does_not_fill_its_session_although_it_was_sent_to_two_leaders()
     {
         using var group = new PeopleCluster(null, WithMail, 4 * Rows, all => all.WithMaxSessionResults(4));

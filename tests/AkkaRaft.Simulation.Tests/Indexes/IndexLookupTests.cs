@@ -4,7 +4,7 @@ namespace AkkaRaft.Simulation.Tests.Indexes;
 
 public sealed class IndexLookupTests
 {
-    [Fact]
+    [Fact, Slow]
     public void An_index_follows_each_kind_of_write_and_leaves_null_out()
     {
         TableIndex<int, Person> byAge = null!;

@@ -8,6 +8,7 @@ public sealed class WholeRunTests(ITestOutputHelper output)
     [Theory, Trait("Category", "Properties")]
     [InlineData(1, false), InlineData(3, false), InlineData(5, false), InlineData(1, true), InlineData(3, true),
         InlineData(5, true)]
+    [Slow]
     public void Nothing_is_wrong_with_real_cores_to_which_anything_happens(int nodes, bool snapshots)
     {
         var (elections, crashes, taken, installed, committed, unknown, answered) = (0, 0, 0, 0, 0, 0, 0);
@@ -132,7 +133,7 @@ public sealed class WholeRunTests(ITestOutputHelper output)
         Assert.Fail($"{by.Name} never noticed {lie}.");
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Checking_costs_no_memory_while_nothing_changes()
     {
         var cluster = new LoopCluster(3, 1, ClusterInvariants.All());

@@ -3,6 +3,7 @@ using System.Diagnostics;
 
 namespace AkkaRaft.Simulation.Tests.Checking;
 
+[Slow]
 public sealed class BigHistoryTests(ITestOutputHelper output)
 {
     const int Count = 10_000;

@@ -51,7 +51,7 @@ public sealed class ActionStateTests
         tester.Changes<string>("log").ShouldBeEmpty();
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_timer_or_a_result_whose_handler_throws_is_consumed()
     {
         using var tester = new MachineTester<Actor>();

@@ -104,7 +104,7 @@ public sealed class ManualExampleTests
         stock.Query(new TotalPieces()).ShouldBe(3);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_migration_keeps_all_invariants_in_rolling_upgrades() =>
         Simulate.Seeds(10, cluster => cluster
             .StateMachine(() => new Stock()).NextStateMachine(() => new StockWithTotal())

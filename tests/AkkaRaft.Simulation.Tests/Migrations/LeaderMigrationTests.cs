@@ -25,7 +25,7 @@ public sealed class LeaderMigrationTests
         group.Send(new WhichVersion()).ShouldBe("new handler in 3");
     }
 
-    [Theory, InlineData(RaftTableStore.Memory), InlineData(RaftTableStore.Disk)]
+    [Theory, InlineData(RaftTableStore.Memory), InlineData(RaftTableStore.Disk), Slow]
     public void A_step_may_write_more_than_a_command_and_is_appended_with_backpressure(RaftTableStore store)
     {
         using var group = new Deployment(shelf => shelf.Fill(90),

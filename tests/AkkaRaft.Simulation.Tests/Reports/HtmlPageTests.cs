@@ -196,7 +196,7 @@ public sealed partial class HtmlPageTests
     }
 
     /// <summary>Browsers are still quick with that.</summary>
-    [Fact]
+    [Fact, Slow]
     public void Two_hundred_thousand_messages_take_less_than_a_hundred_bytes_each()
     {
         var record = InventedRun.Of(9, nodes: 5, clients: 20, Second * 60, heartbeat: TimeSpan.FromMicroseconds(2400));

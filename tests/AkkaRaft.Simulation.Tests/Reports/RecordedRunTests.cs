@@ -30,7 +30,7 @@ public sealed class RecordedRunTests
 
     public static TheoryData<ulong> Seeds => PropertyHunt.IsLong ? [1, 2, 3, 4] : [1, 2];
 
-    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties")]
+    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties"), Slow]
     public void A_run_that_is_recorded_is_the_same_run(ulong seed)
     {
         var alone = new ScenarioRun(Scenario, RunPlanner.Plan(Scenario, seed)).Go();
@@ -42,7 +42,7 @@ public sealed class RecordedRunTests
     }
 
     [Fact]
-    [Trait("Category", "Properties")]
+    [Trait("Category", "Properties"), Slow]
     public void The_record_counts_what_the_run_counted()
     {
         var all = new RunCounters();

@@ -3,7 +3,7 @@ using AkkaRaft.TestKit.Scenarios;
 
 namespace AkkaRaft.Simulation.Tests.Scenarios;
 
-/// <summary>Randomized runs with this commit's seeds. The AKKARAFT_HUNT_* variables are for mutants.</summary>
+/// <summary>Randomized runs with fixed seeds. The AKKARAFT_HUNT_* variables are for mutants.</summary>
 [Trait("Category", "Hunt")]
 public sealed class HuntTests(ITestOutputHelper output)
 {
@@ -42,7 +42,7 @@ public sealed class HuntTests(ITestOutputHelper output)
             return;
         }
 
-        var (total, seed) = (new RunCounters(), CommitSeeds.First(output));
+        var (total, seed) = (new RunCounters(), HuntSeeds.First(output));
         for (var round = 1; round <= MostRounds && (round <= FewestRounds || Missing(total).Count > 0); round++)
         {
             foreach (var (machine, faults) in Hunted)
@@ -57,20 +57,20 @@ public sealed class HuntTests(ITestOutputHelper output)
         Missing(total).ShouldBeEmpty();
     }
 
-    [Theory, Trait("Category", "Properties")]
+    [Theory, Trait("Category", "Properties"), Slow]
     [InlineData("map", nameof(Faults.All)), InlineData("tables", nameof(Faults.Upgrades))]
     [InlineData("actions-on-disk", nameof(Faults.Recoveries)), InlineData("coordination", nameof(Faults.Members))]
     [InlineData("bank-on-disk", nameof(Faults.All)), InlineData("switch-actions", nameof(Faults.Upgrades))]
     public void No_seed_folds_another_state_than_the_group_had(string machine, string faults)
     {
-        var (folds, seed) = (0L, CommitSeeds.First(output));
+        var (folds, seed) = (0L, HuntSeeds.First(output));
         for (var round = 1; round <= MostRounds && (round <= FewestRounds || folds < 2); round++)
             folds += RunnerOf($"{machine}-archived", faults).Run(++seed, 1).Folds;
 
         folds.ShouldBePositive();
     }
 
-    [Theory, Trait("Category", "Properties")]
+    [Theory, Trait("Category", "Properties"), Slow]
     [InlineData("bank", nameof(Faults.All)), InlineData("reminders-on-disk", nameof(Faults.All))]
     [InlineData("switch-on-disk", nameof(Faults.Upgrades)), InlineData("switch-actions", nameof(Faults.Upgrades))]
     public void No_seed_breaks_a_group_whose_handlers_differ_by_node(string machine, string faults)
@@ -84,12 +84,12 @@ public sealed class HuntTests(ITestOutputHelper output)
         (total.TimersFired + total.RepeatedKeys).ShouldBePositive();
     }
 
-    [Theory, Trait("Category", "Properties")]
+    [Theory, Trait("Category", "Properties"), Slow]
     [InlineData("migration", nameof(Faults.Upgrades)), InlineData("migration-on-disk-archived", nameof(Faults.All))]
     public void No_seed_breaks_a_group_whose_steps_throw_hang_and_differ_by_node(string machine, string faults)
     {
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
-        var (total, seed) = (new RunCounters(), CommitSeeds.First(output));
+        var (total, seed) = (new RunCounters(), HuntSeeds.First(output));
         while (total.Runs < ManyRuns && !HasSeenAll()) total.Add(RunnerOf(machine, faults).Run(++seed, 1));
 
         HasSeenAll().ShouldBeTrue($"{total}");
@@ -97,12 +97,12 @@ public sealed class HuntTests(ITestOutputHelper output)
         bool HasSeenAll() => total is { FailedMigrations: > 0, StepHangs: > 0, Rollbacks: > 0, VersionsRaised: > 0 };
     }
 
-    [Theory, Trait("Category", "Properties")]
+    [Theory, Trait("Category", "Properties"), Slow]
     [InlineData("indexes", nameof(Faults.Upgrades)), InlineData("indexes-on-disk-archived", nameof(Faults.Recoveries))]
     public void No_seed_makes_an_index_differ_from_its_rows(string machine, string faults)
     {
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
-        var (total, seed) = (new RunCounters(), CommitSeeds.First(output));
+        var (total, seed) = (new RunCounters(), HuntSeeds.First(output));
         while (total.Runs < ManyRuns && !HasSeenAll()) total.Add(RunnerOf(machine, faults).Run(++seed, 1));
 
         HasSeenAll().ShouldBeTrue($"{total}");
@@ -111,7 +111,7 @@ public sealed class HuntTests(ITestOutputHelper output)
     }
 
     /// <summary>One disk is wiped in six runs of changing members: too few for a short hunt.</summary>
-    [Fact, Trait("Category", "Properties")]
+    [Fact, Trait("Category", "Properties"), Slow]
     public void Rare_faults_happen_too()
     {
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
@@ -134,7 +134,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         }
     }
 
-    [Theory, InlineData("tables"), InlineData("bank-on-disk-archived"), InlineData("reminders-archived")]
+    [Theory, InlineData("tables"), InlineData("bank-on-disk-archived"), InlineData("reminders-archived"), Slow]
     public void Groups_of_the_previous_format_switch_under_faults(string machine)
     {
         var hasSwitched = false;

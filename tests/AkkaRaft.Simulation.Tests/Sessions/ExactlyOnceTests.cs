@@ -10,7 +10,7 @@ public sealed class ExactlyOnceTests
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     /// <summary>No session ends, so every command is applied in the end.</summary>
-    [Fact, Trait("RaftBug", "B85")]
+    [Fact, Trait("RaftBug", "B85"), Slow]
     public void Under_lost_and_duplicated_messages_and_crashing_leaders_the_sum_is_what_was_asked_for()
     {
         const int Clients = 3;
@@ -78,7 +78,7 @@ public sealed class ExactlyOnceTests
         void Answers(bool cut) => cluster.World.Network.SetCut($"n{leader}", "c1", cut);
     }
 
-    [Fact, Trait("RaftBug", "B50"), Trait("RaftBug", "B85")]
+    [Fact, Trait("RaftBug", "B50"), Trait("RaftBug", "B85"), Slow]
     public void A_command_in_the_log_of_a_leader_that_dies_is_done_once_by_the_next_one()
     {
         var repeated = 0;
@@ -104,7 +104,7 @@ public sealed class ExactlyOnceTests
     }
 
     /// <summary>By an hour.</summary>
-    [Fact, Trait("RaftBug", "B84")]
+    [Fact, Trait("RaftBug", "B84"), Slow]
     public void A_leader_change_to_a_clock_far_ahead_ends_sessions_and_applies_nothing_twice()
     {
         for (var seed = 1ul; seed <= 10; seed++)

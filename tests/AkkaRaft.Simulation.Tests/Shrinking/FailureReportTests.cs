@@ -7,7 +7,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
 {
     readonly string _folder = Path.Combine(Path.GetTempPath(), $"akkaraft-report-{Guid.NewGuid():N}");
 
-    [Fact]
+    [Fact, Slow]
     public void A_report_says_what_failed_how_to_repeat_it_and_gives_a_small_script()
     {
         var (failed, failure) = Report("stale reads", new ShrinkBudget());
@@ -26,7 +26,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
         lines.Count.ShouldBeLessThan(350);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_whole_run_the_script_and_the_picture_are_in_files_that_the_report_names()
     {
         var (failed, failure) = Report("stale reads", new ShrinkBudget());

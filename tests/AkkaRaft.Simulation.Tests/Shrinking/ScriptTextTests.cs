@@ -11,7 +11,7 @@ public sealed class ScriptTextTests
 
     public static TheoryData<ulong> Seeds => PropertyHunt.IsLong ? [1, 2, 3, 4, 5, 6] : [1, 2];
 
-    [Theory, MemberData(nameof(Bugs))]
+    [Theory, MemberData(nameof(Bugs)), Slow]
     public void The_script_of_a_shrunk_run_fails_with_the_same_problem_at_the_same_time(string name)
     {
         var bug = PlantedBug.All.Single(bug => bug.Name == name);
@@ -42,7 +42,7 @@ public sealed class ScriptTextTests
         script.ShouldBe(run.TraceHash);
     }
 
-    [Theory, InlineData(2), InlineData(3), InlineData(5)]
+    [Theory, InlineData(2), InlineData(3), InlineData(5), Slow]
     public void The_script_of_a_run_with_recoveries_does_the_same_step_by_step(ulong seed)
     {
         var scenario = Simulate.Defined(cluster => cluster

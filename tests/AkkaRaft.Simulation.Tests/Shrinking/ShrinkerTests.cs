@@ -63,7 +63,7 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
     }
 
     /// <summary>With fewer than five operations the check reports another problem.</summary>
-    [Fact]
+    [Fact, Slow]
     public void A_failure_with_another_problem_does_not_count()
     {
         var bug = new PlantedBug("five operations", "history", cluster => cluster
@@ -74,7 +74,7 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
         Shrink(bug).Plan.Operations().ShouldBe(5);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void The_same_failure_is_shrunk_alike_each_time()
     {
         var bug = Bug("stale reads");
@@ -97,7 +97,7 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
         new ScenarioRun(bug.Scenario, shrunk.Plan!).Go().Failure!.Problem.ShouldBe("history");
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Shrinking_ends_when_its_time_is_over_and_says_so()
     {
         var bug = Bug("stale reads");

@@ -16,7 +16,7 @@ public sealed class SnapshotPowerCutTests : IDisposable
     public void Dispose() => _system.Dispose();
 
     /// <summary>AKKARAFT_POWER_CUTS names more seeds.</summary>
-    [Fact, Trait("RaftBug", "B60")]
+    [Fact, Trait("RaftBug", "B60"), Slow]
     public void An_acknowledged_snapshot_is_there_and_intact_after_any_power_cut()
     {
         var seeds = int.Parse(Environment.GetEnvironmentVariable("AKKARAFT_POWER_CUTS") ?? "60",

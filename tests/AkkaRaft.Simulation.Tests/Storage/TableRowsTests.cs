@@ -28,7 +28,7 @@ public sealed class TableRowsTests : IDisposable
         from seed in Enumerable.Range(1, (int)PropertyHunt.Seeds(1, 2))
         select new object[] { isReal, seed };
 
-    [Theory, MemberData(nameof(FilesAndSeeds)), Trait("Category", "Properties")]
+    [Theory, MemberData(nameof(FilesAndSeeds)), Trait("Category", "Properties"), Slow]
     public void Buffers_and_file_act_as_a_sorted_dictionary_and_old_versions_never_change(bool isReal, int seed)
     {
         var (random, file) = (new Random(seed), Open(isReal));

@@ -22,7 +22,7 @@ public sealed class S3AnswerTests
         sizes.Sum().ShouldBe(bytes);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_huge_backup_has_equal_parts_that_are_large_enough_from_the_start()
     {
         const long length = 160L << 30;

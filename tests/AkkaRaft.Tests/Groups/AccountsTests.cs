@@ -9,7 +9,7 @@ public sealed class AccountsTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_leaders_status_reports_its_disk_and_its_peers()
     {
         await using var cluster = new LocalCluster(3);

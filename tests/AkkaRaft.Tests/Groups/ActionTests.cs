@@ -57,7 +57,7 @@ public sealed class ActionTests : IDisposable
 
     public void Dispose() => _limit.Dispose();
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_reader_follows_a_feed_through_the_loss_of_its_node()
     {
         await using var cluster = new LocalCluster(3, more: Patient);
@@ -161,7 +161,7 @@ public sealed class ActionTests : IDisposable
             .ShouldBe([new(id, 1), new(id, 2), new(id, 3), new(id, 1)]);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_handler_that_hangs_is_canceled_and_one_that_returns_no_command_fails()
     {
         await using var cluster = new LocalCluster(1, more: Patient + "akka.raft.outbox { max-attempts = 1 }");
@@ -239,7 +239,7 @@ public sealed class ActionTests : IDisposable
             .ShouldBe([("never held", RaftActionState.Pending), ("resumed", RaftActionState.Pending)]);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_reader_fails_when_another_cluster_answers_at_the_addresses_of_its_own()
     {
         await using var cluster = new LocalCluster(1, "restored", Patient);
@@ -300,7 +300,7 @@ public sealed class ActionTests : IDisposable
         _postman.Calls.Select(call => call.Context.Attempt).ShouldBe([1, 1, 1]);
     }
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public async Task The_commands_of_the_manual_list_retry_and_drop()
     {
         await using var cluster = new LocalCluster(1, more: Patient + "akka.raft.outbox.max-attempts = 1");

@@ -16,7 +16,7 @@ public sealed class ChangedKeyTests
 
     enum ExtendedOtherwise { Eur, Dollar, Chf, Jpy }
 
-    [Theory, InlineData(""), InlineData(OnDisk)]
+    [Theory, InlineData(""), InlineData(OnDisk), Slow]
     public async Task A_renumbered_enum_is_refused_before_the_first_snapshot(string settings)
     {
         await using var group = new DeployedGroup(1, settings);
@@ -72,7 +72,7 @@ public sealed class ChangedKeyTests
     }
 
     /// <summary>Node 2 starts without data, so nothing can refuse it. Every commit needs both nodes.</summary>
-    [Theory, InlineData(""), InlineData(Format6)]
+    [Theory, InlineData(""), InlineData(Format6), Slow]
     public async Task A_running_node_with_other_keys_stores_the_rows_and_never_uses_them(string settings)
     {
         await using var group = new DeployedGroup(2, settings);
@@ -91,7 +91,7 @@ public sealed class ChangedKeyTests
         (await first.Propose(new Deposit())).ShouldBe(200);
     }
 
-    [Theory, InlineData(""), InlineData(OnDisk), InlineData(Format6)]
+    [Theory, InlineData(""), InlineData(OnDisk), InlineData(Format6), Slow]
     public async Task A_renamed_member_of_a_key_works_in_both_builds(string settings)
     {
         await using var group = new DeployedGroup(2, settings);
@@ -119,7 +119,7 @@ public sealed class ChangedKeyTests
         (await DepositWith(group, Build(new FinalId(7)))).ShouldBe(300);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_node_joins_a_deterministic_group_after_a_former_name_was_removed()
     {
         await using var cluster = new LocalCluster(2, more: "akka.raft.client.request-timeout = 60s");

@@ -53,7 +53,7 @@ public sealed class ChangedReplayTests
         (await cluster.Start<Wallet>(1).Query(new Funds(), timeout: Patience)).ShouldBe(0);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_group_that_was_killed_loses_its_majority_until_the_handler_has_a_version()
     {
         await using var cluster = await Paid(nodes: 3);
@@ -162,7 +162,7 @@ public sealed class ChangedReplayTests
         await Refusal(joining);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_diverged_replica_restarts_and_is_repaired_by_a_resync()
     {
         await using var cluster = await Paid(nodes: 3);

@@ -1,5 +1,6 @@
 namespace AkkaRaft.Tests.Groups;
 
+[Slow]
 public sealed class CommandTypesTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

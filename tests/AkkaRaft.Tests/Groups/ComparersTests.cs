@@ -20,7 +20,7 @@ public sealed class ComparersTests
     }
 
     /// <summary>Format 1 stores no comparers, so a restored node would differ.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task Where_comparers_cannot_be_stored_there_are_no_snapshots_and_the_status_says_so()
     {
         await using var cluster = new LocalCluster(2, more: "akka.raft { max-format = 1, snapshot.entries = 2 }");

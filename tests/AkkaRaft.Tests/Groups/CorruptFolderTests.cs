@@ -76,7 +76,7 @@ public sealed class CorruptFolderTests
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(Marker + 8);
     }
 
-    [Theory, InlineData(1), InlineData(3)]
+    [Theory, InlineData(1), InlineData(3), Slow]
     public async Task Recover_refuses_a_node_whose_state_is_lost_with_its_snapshot(int nodes)
     {
         await using var cluster = await Written(nodes: nodes);
@@ -121,7 +121,7 @@ public sealed class CorruptFolderTests
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(2);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_node_that_has_lost_both_copies_of_its_vote_refuses()
     {
         await using var cluster = await Written(nodes: 3);
@@ -131,7 +131,7 @@ public sealed class CorruptFolderTests
         (await Refusal(cluster)).ShouldContain("add it again");
     }
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, InlineData(false), InlineData(true), Slow]
     public async Task A_node_repairs_its_log_and_is_needed_for_the_majority_afterwards(bool isLogGone)
     {
         await using var cluster = await Written(nodes: 3);

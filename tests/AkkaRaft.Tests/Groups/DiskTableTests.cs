@@ -12,7 +12,7 @@ public sealed class DiskTableTests
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_group_switches_to_disk_and_back_node_by_node()
     {
         await using var cluster = new LocalCluster(3, more: Small);
@@ -35,7 +35,7 @@ public sealed class DiskTableTests
         }
     }
 
-    [Theory, InlineData("disk", "disk"), InlineData("disk", "memory"), InlineData("memory", "disk")]
+    [Theory, InlineData("disk", "disk"), InlineData("disk", "memory"), InlineData("memory", "disk"), Slow]
     public async Task A_node_that_is_far_behind_gets_a_snapshot_during_writes(string ofOthers, string ofLate)
     {
         await using var cluster = new LocalCluster(3, more: $"{Small}akka.raft.table-store = {ofOthers}");
@@ -67,7 +67,7 @@ public sealed class DiskTableTests
         (await (await cluster.StartAll<Warehouse>()).Query(new Inventory(), timeout: Patience)).ShouldBe(2990);
     }
 
-    [Theory, InlineData("disk"), InlineData("memory")]
+    [Theory, InlineData("disk"), InlineData("memory"), Slow]
     public async Task A_backup_is_restored_into_either_store(string store)
     {
         await using var original = new LocalCluster(1, more: OnDisk);
@@ -89,7 +89,7 @@ public sealed class DiskTableTests
         (await (await copy.StartAll<Warehouse>()).Query(new Inventory(), timeout: Patience)).ShouldBe(20_100);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_large_backup_is_restored_as_a_file_of_tables_whatever_the_setting()
     {
         await using var original = new LocalCluster(1, more: OnDisk);
@@ -108,7 +108,7 @@ public sealed class DiskTableTests
         (await (await copy.StartAll<Warehouse>()).Query(new Inventory(), timeout: Patience)).ShouldBe(140);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_node_is_resynced_and_restarts_from_its_new_file()
     {
         await using var cluster = new LocalCluster(3, more: OnDisk);
@@ -145,7 +145,7 @@ public sealed class DiskTableTests
         (await data.Rows().CountAsync()).ShouldBe(renames ? 3001 : 1);
     }
 
-    [Theory, InlineData(true), InlineData(false)]
+    [Theory, InlineData(true), InlineData(false), Slow]
     public async Task Removed_rows_give_their_space_back(bool atOnce)
     {
         await using var cluster = new LocalCluster(1, more: "akka.raft { table-store = disk, snapshot.bytes = 8MiB }");
@@ -161,7 +161,7 @@ public sealed class DiskTableTests
         long Size() => FileSizes.Under(cluster.FolderOf(1), "tables-*");
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("flipped", "a read"), InlineData("flipped", "the scrub"), InlineData("hidden", "the scrub")]
     [InlineData("older", "the start"), InlineData("foreign", "the start"), InlineData("missing", "the start")]
     [InlineData("truncated", "the scrub")]

@@ -5,7 +5,7 @@ public sealed class DivergenceTests
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     /// <summary>With 300 rows the search for the key takes two rounds.</summary>
-    [Theory, InlineData(true), InlineData(false)]
+    [Theory, InlineData(true), InlineData(false), Slow]
     public async Task It_is_found_in_the_background_with_its_key_and_ended_by_a_resync(bool atLeader)
     {
         await using var cluster = new LocalCluster(3, more: "akka.raft.state-check-interval = 200ms");
@@ -43,7 +43,7 @@ public sealed class DivergenceTests
             check => check.AreAllEqual);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_member_that_is_down_or_has_other_tables_is_skipped_and_no_alarm()
     {
         await using var cluster = new LocalCluster(3);
@@ -60,7 +60,7 @@ public sealed class DivergenceTests
         check.Divergence.ShouldBeNull();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_member_that_was_away_is_checked_also_in_an_idle_group()
     {
         await using var cluster = new LocalCluster(3, more: "akka.raft.state-check-interval = 200ms");
@@ -74,7 +74,7 @@ public sealed class DivergenceTests
         await Eventually.Holds("an alarm", async () => (await late.GetStatus()).StateCheck.Divergence is not null);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Different_initial_values_of_a_cell_are_a_divergence()
     {
         await using var cluster = new LocalCluster(2);
@@ -85,7 +85,7 @@ public sealed class DivergenceTests
         check.Divergence!.Table.ShouldBe("seed");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Fields_are_compared_on_request()
     {
         await using var cluster = new LocalCluster(2);

@@ -18,7 +18,7 @@ public sealed class EarlyElectionTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
-    [Theory, InlineData(""), InlineData(Transport.TlsSystems.Akkas)]
+    [Theory, InlineData(""), InlineData(Transport.TlsSystems.Akkas), Slow]
     public async Task A_leader_whose_port_refuses_is_replaced_without_a_timeout(string transport)
     {
         _cluster.Configure(transport);

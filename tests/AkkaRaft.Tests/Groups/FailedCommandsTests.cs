@@ -7,7 +7,7 @@ public sealed class FailedCommandsTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_handler_that_throws_fails_its_command_and_the_group_serves_on()
     {
         await using var cluster = new LocalCluster(3);
@@ -29,7 +29,7 @@ public sealed class FailedCommandsTests
         (await client.Verify()).Divergence.ShouldBeNull();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_build_that_fixes_the_handler_does_not_apply_the_failed_command()
     {
         await using var cluster = new LocalCluster(3);
@@ -46,7 +46,7 @@ public sealed class FailedCommandsTests
         (await late.Query(new Balances(), own, Patience)).ShouldBe("[ann, 10][cy, 1]");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_follower_whose_fixed_handler_has_applied_it_replays_its_log()
     {
         await using var cluster = new LocalCluster(3);
@@ -83,7 +83,7 @@ public sealed class FailedCommandsTests
         (await client.Propose<long>(new Increase(1), Patience)).ShouldBe(3);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_stopped_node_answers_a_sender_that_has_cached_its_former_actor()
     {
         await using var cluster = new LocalCluster(2);

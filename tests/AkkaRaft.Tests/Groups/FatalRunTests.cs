@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaRaft.Tests.Groups;
 
+[Slow]
 public sealed class FatalRunTests
 {
     // Long election timeouts keep a busy machine from adding leaders that these tests do not count on.

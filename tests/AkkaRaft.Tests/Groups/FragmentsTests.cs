@@ -6,7 +6,7 @@ public sealed class FragmentsTests
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_command_and_an_answer_of_nearly_16_MiB_arrive_intact()
     {
         await using var cluster = new LocalCluster(3, more: "akka.raft.max-payload-size = 16MiB");

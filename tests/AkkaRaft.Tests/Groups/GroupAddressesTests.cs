@@ -1,5 +1,6 @@
 namespace AkkaRaft.Tests.Groups;
 
+[Slow]
 public sealed class GroupAddressesTests : IAsyncLifetime
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

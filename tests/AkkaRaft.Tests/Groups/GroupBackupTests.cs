@@ -20,7 +20,7 @@ public sealed class GroupBackupTests : IDisposable
     static RaftSettings InPieces(RaftSettings settings) =>
         settings.WithSnapshotStoreChunkBytes(7).WithSnapshotChunkBytes(5).WithSnapshotWindowBytes(15);
 
-    [Fact]
+    [Fact, Slow]
     public async Task Backup_under_writes_has_all_that_was_acknowledged_before_and_is_the_log_up_to_its_last_entry()
     {
         await using var cluster = new LocalCluster(3);
@@ -53,7 +53,7 @@ public sealed class GroupBackupTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Any_named_member_provides_the_backup_and_only_members_do()
     {
         await using var cluster = new LocalCluster(3);
@@ -76,7 +76,7 @@ public sealed class GroupBackupTests : IDisposable
             new RaftBackupOptions { From = new NodeId("7") }, timeout: Patience))).Message.ShouldContain("no member 7");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_backup_fails_over_to_another_node_and_the_file_is_intact()
     {
         await using var cluster = new LocalCluster(3);

@@ -5,7 +5,7 @@ public sealed class GroupMembershipTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact, Slow]
     public async Task One_node_grows_to_three_and_shrinks_again_while_it_serves()
     {
         await using var cluster = new LocalCluster(3);
@@ -85,7 +85,7 @@ public sealed class GroupMembershipTests
         (await client.GetConfiguration(Patience)).Members.Count.ShouldBe(1);
     }
 
-    [Fact, Trait("RaftBug", "B71")]
+    [Fact, Trait("RaftBug", "B71"), Slow]
     public async Task A_node_with_a_wiped_disk_is_refused_until_it_is_removed_and_added_again()
     {
         await using var cluster = new LocalCluster(3);

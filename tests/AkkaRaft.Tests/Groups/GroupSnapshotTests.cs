@@ -31,7 +31,7 @@ public sealed class GroupSnapshotTests
     }
 
     [Fact]
-    [Trait("RaftBug", "B62")]
+    [Trait("RaftBug", "B62"), Slow]
     public async Task A_node_that_was_away_while_the_others_compacted_gets_a_snapshot_and_so_does_one_that_starts_for_the_first_time()
     {
         await using var cluster = new LocalCluster(3);
@@ -51,7 +51,7 @@ public sealed class GroupSnapshotTests
         (await back.Propose<long>(new Increase(1), Patience)).ShouldBe(601);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_unreadable_snapshot_stops_the_node_with_an_error_that_names_the_file_and_the_remedies()
     {
         await using var cluster = new LocalCluster(1, more: "akka.raft.journal.store = sqlite");

@@ -32,7 +32,7 @@ public sealed class GroupTests
 
     /// <summary>Thesis 6.4.</summary>
     [Fact]
-    [Trait("RaftBug", "B77")]
+    [Trait("RaftBug", "B77"), Slow]
     public async Task Every_node_answers_queries_linearizably_and_from_its_own_state()
     {
         await using var cluster = new LocalCluster(3);
@@ -61,7 +61,7 @@ public sealed class GroupTests
         error.Node.ShouldBe(new NodeId("2"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Leadership_goes_where_it_is_asked_to_and_a_leader_that_stops_hands_over_first()
     {
         await using var cluster = new LocalCluster(3);
@@ -114,7 +114,7 @@ public sealed class GroupTests
     }
 
     [Fact]
-    [Trait("RaftBug", "B86")]
+    [Trait("RaftBug", "B86"), Slow]
     public async Task A_handler_that_throws_stops_the_node_with_an_error_that_names_index_term_and_command()
     {
         await using var cluster = new LocalCluster(1);

@@ -5,7 +5,7 @@ public sealed class HungQueryTests
 {
     static readonly TimeSpan Patience = DeployedGroup.Patience;
 
-    [Theory, InlineData("memory"), InlineData("disk")]
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task The_group_writes_again_and_the_late_handlers_change_nothing(string store)
     {
         await using var group = new DeployedGroup(3, $"akka.raft {{ stall-timeout = 2s, table-store = {store} }}");

@@ -7,7 +7,7 @@ public sealed class IndexToolTests
 {
     const string Patient = "akka.raft.client.request-timeout = 60s";
 
-    [Fact]
+    [Fact, Slow]
     public async Task Hidden_tables_can_be_read_and_background_work_is_no_command()
     {
         await using var cluster = new LocalCluster(1, more: Patient);

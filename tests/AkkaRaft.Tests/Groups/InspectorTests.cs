@@ -38,7 +38,7 @@ public sealed class InspectorTests
 {
     const string Patient = "akka.raft.client.request-timeout = 60s";
 
-    [Theory, InlineData("memory"), InlineData("disk")]
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task Tables_are_listed_and_their_rows_selected_by_key_prefix_and_range(string store)
     {
         await using var cluster = new LocalCluster(1, more: $"{Patient}\nakka.raft.table-store = {store}");
@@ -72,7 +72,7 @@ public sealed class InspectorTests
             await client.Inspector.Rows(table, filter).Select(row => row.Key).ToListAsync();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_row_and_a_transaction_that_exceed_a_message_are_read_whole()
     {
         await using var cluster = new LocalCluster(3, more: $"{Patient}\nakka.raft.max-payload-size = 4MiB");
@@ -103,7 +103,7 @@ public sealed class InspectorTests
             .Type.ShouldBe(typeof(Transfer).FullName);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Pages_continue_through_a_failover()
     {
         await using var cluster = new LocalCluster(3, more: Patient);

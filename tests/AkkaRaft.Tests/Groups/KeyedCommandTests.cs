@@ -51,7 +51,7 @@ public sealed class KeyedCommandTests
         }
     }
 
-    [Theory, InlineData("memory"), InlineData("disk")]
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task A_key_holds_for_all_clients_through_failover_restarts_and_a_restore(string store)
     {
         var settings = $"akka.raft {{ table-store = {store}, snapshot {{ entries = 50, trailing-entries = 0 }} }}";
@@ -118,7 +118,7 @@ public sealed class KeyedCommandTests
             .Select(line => line.LogLevel()).SequenceEqual([LogLevel.WarningLevel, LogLevel.ErrorLevel]), Patience);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_deterministic_group_never_runs_a_command_with_a_key_and_takes_it_after_its_switch()
     {
         await using var cluster = new LocalCluster(2);

@@ -7,7 +7,7 @@ public sealed class LargeCommandsTests
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact, Slow]
     public async Task Bytes_up_to_the_limit_are_stored_and_given_back()
     {
         await using var cluster = new LocalCluster(2);

@@ -4,7 +4,7 @@ public sealed class LateTypesTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_query_in_the_leaders_process_does_not_change_what_the_group_takes()
     {
         await using var cluster = new LocalCluster(3);

@@ -42,7 +42,7 @@ public sealed class LongQueryThreadTests : IDisposable
         (await report).ShouldBe(2 * Accounts);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_query_in_its_callers_node_goes_to_the_leader_when_that_node_stops()
     {
         await using var group = new DeployedGroup(3);
@@ -93,7 +93,7 @@ public sealed class LongQueryThreadTests : IDisposable
         (await report).ShouldBe(1);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_query_past_its_deadline_fails_alone_and_its_scan_ends_at_the_next_row()
     {
         var ended = new TaskCompletionSource<Exception?>();

@@ -72,7 +72,7 @@ public sealed class MachineVersionsTests
     }
 
     /// <summary>The log may still have them, and a new node has no handler.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task A_new_node_gets_a_snapshot_instead_of_commands_that_were_dropped()
     {
         await using var cluster = new LocalCluster(3, more: "akka.raft.snapshot.entries = 4");

@@ -4,6 +4,7 @@ using Akka.Actor.Setup;
 namespace AkkaRaft.Tests.Groups;
 
 /// <summary>Several groups in each of three ActorSystems.</summary>
+[Slow]
 public sealed class ManyGroupsTests
 {
     const int Count = 8;

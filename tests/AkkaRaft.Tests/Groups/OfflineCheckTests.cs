@@ -47,7 +47,7 @@ public sealed class OfflineCheckTests
     }
 
     /// <summary>An only voter gained a peer, and crashed after the journal's write, before the vote file's.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task A_check_promises_no_repair_that_an_outdated_vote_file_forbids()
     {
         await using var cluster = await Stopped(2);
@@ -102,7 +102,7 @@ public sealed class OfflineCheckTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_real_repair_shows_in_the_status_until_a_leader_ends_it()
     {
         await using var cluster = await Stopped(2);

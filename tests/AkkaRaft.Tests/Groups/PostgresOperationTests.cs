@@ -3,6 +3,7 @@ using Npgsql;
 
 namespace AkkaRaft.Tests.Groups;
 
+[Slow]
 public sealed class PostgresOperationTests(PostgresServer server) : IClassFixture<PostgresServer>
 {
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);

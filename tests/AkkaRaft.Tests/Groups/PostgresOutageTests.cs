@@ -7,7 +7,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : IClassFixture<P
     static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
     static readonly int[] s_nodes = [1, 2, 3];
 
-    [FactWith(Needs.PostgreSql)]
+    [FactWith(Needs.PostgreSql), Slow]
     public async Task Nodes_serve_again_by_themselves_and_have_all_that_was_acknowledged()
     {
         var connection = server.ConnectionString(server.CreateDatabase());

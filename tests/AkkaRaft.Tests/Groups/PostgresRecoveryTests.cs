@@ -6,7 +6,7 @@ public sealed class PostgresRecoveryTests(PostgresServer server) : IClassFixture
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
-    [FactWith(Needs.PostgreSql)]
+    [FactWith(Needs.PostgreSql), Slow]
     public async Task A_survivor_is_recovered_and_a_backup_restored()
     {
         await using var cluster = new LocalCluster(3, more: Shipped());

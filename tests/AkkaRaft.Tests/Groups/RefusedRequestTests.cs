@@ -43,10 +43,10 @@ public sealed class RefusedRequestTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public Task A_transactional_machine_rolls_a_refusal_back_and_reports_only_bugs() => Refuses<Transactional>();
 
-    [Fact]
+    [Fact, Slow]
     public Task A_deterministic_machine_rolls_a_refusal_back_and_reports_only_bugs() => Refuses<Deterministic>();
 
     [Fact]

@@ -78,7 +78,7 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
             (await group.Propose<Article>(New(item, pieces).WithIdempotencyKey(key)))!.Pieces;
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_deterministic_group_replays_and_serves_with_both_builds()
     {
         await using var cluster = new LocalCluster(2, more: Patient);
@@ -102,7 +102,7 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
             (await node.Query<int>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode })).ShouldBe(222);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_group_of_both_builds_serves_after_its_switch_to_format_7()
     {
         await using var cluster = new LocalCluster(3, more: Patient);

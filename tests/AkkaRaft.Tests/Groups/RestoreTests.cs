@@ -15,7 +15,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await _new.DisposeAsync();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_new_cluster_has_all_of_the_backup_and_accepts_writes()
     {
         var backup = await Backup(3);

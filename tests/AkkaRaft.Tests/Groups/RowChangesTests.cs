@@ -10,7 +10,7 @@ public sealed class RowChangesTests
 
     readonly ConcurrentQueue<string> _delivered = [];
 
-    [Theory, InlineData("memory"), InlineData("disk")]
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task No_request_fails_and_no_value_is_lost(string store)
     {
         await using var group = await WithOneNewNode($"akka.raft {{ table-store = {store}, snapshot.entries = 300 }}");
@@ -57,7 +57,7 @@ public sealed class RowChangesTests
         });
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Work_waits_for_a_new_build_that_restarts_and_other_work_passes_it()
     {
         await using var group = await WithOneNewNode(hangs: true);
@@ -79,7 +79,7 @@ public sealed class RowChangesTests
         _delivered.ShouldAllBe(letter => letter.Contains("Urgent = True"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task After_a_rollback_what_needs_the_new_build_fails_and_names_it()
     {
         await using var group = await WithOneNewNode("akka.raft.outbox.max-attempts = 1", hangs: true);
@@ -110,7 +110,7 @@ public sealed class RowChangesTests
             .ShouldContain("\"held\":true");
     }
 
-    [Theory, InlineData("memory"), InlineData("disk")]
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task After_a_rollback_the_old_build_writes_rows_and_keeps_their_new_members(string store)
     {
         await using var group = await WithOneNewNode($"akka.raft.table-store = {store}");
@@ -147,7 +147,7 @@ public sealed class RowChangesTests
         await Eventually.Holds("the letter is delivered", () => !_delivered.IsEmpty);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Two_builds_that_each_lack_something_stop_passing_the_leadership()
     {
         await using var group = await WithOneNewNode();

@@ -5,6 +5,7 @@ using Npgsql;
 namespace AkkaRaft.Tests.Groups;
 
 /// <summary>Other processes can open the database, and it can lose rows.</summary>
+[Slow]
 public sealed class SharedDatabaseTests(PostgresServer server) : IClassFixture<PostgresServer>
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -139,7 +139,7 @@ public sealed class SqliteMoveTests
         IsInTheLog(cluster).ShouldBeTrue();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Thousands_of_small_events_migrate()
     {
         await using var cluster = await ReadyToMove(writes: 2100);

@@ -24,7 +24,7 @@ public sealed class SwitchTests
 
     readonly ConcurrentDictionary<long, bool> _notices = [];
 
-    [Theory, InlineData("memory"), InlineData("disk")]
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task A_group_switches_under_load_and_then_takes_a_build_without_the_old_handlers(string store)
     {
         await using var group = new DeployedGroup(3,
@@ -85,7 +85,7 @@ public sealed class SwitchTests
         (await node.Propose(new Pay(1))).ShouldBe(data == "log" ? 1 : 2);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_empty_member_of_the_wrong_kind_stops_and_says_what_to_write()
     {
         await using var group = new DeployedGroup(3);

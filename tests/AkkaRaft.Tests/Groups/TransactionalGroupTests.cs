@@ -1,5 +1,6 @@
 namespace AkkaRaft.Tests.Groups;
 
+[Slow]
 public sealed class TransactionalGroupTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -26,7 +26,7 @@ public sealed class TwoClustersTests
         (await cluster.Groups[1].GetStatus(Patience)).Bootstrap.OtherCluster.ShouldBeNull("they have no data");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_second_cluster_that_formed_in_isolation_is_reported_by_both()
     {
         await using var cluster = new LocalCluster(3);

@@ -2,6 +2,7 @@ using Akka.Actor.Setup;
 
 namespace AkkaRaft.Tests.Groups;
 
+[Slow]
 public sealed class UnhealthyMachineTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

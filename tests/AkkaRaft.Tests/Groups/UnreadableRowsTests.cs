@@ -1,6 +1,7 @@
 namespace AkkaRaft.Tests.Groups;
 
 /// <summary>A node reports the rows that its build cannot read, although no request has needed them.</summary>
+[Slow]
 public sealed class UnreadableRowsTests
 {
     static readonly TimeSpan Patience = DeployedGroup.Patience;

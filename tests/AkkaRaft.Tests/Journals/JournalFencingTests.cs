@@ -118,7 +118,7 @@ public sealed class JournalFencingTests : JournalTestKit
         Refused(JournalKind.Log).Message.ShouldContain("another process has started");
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_confirmed_write_validates_the_poll_that_saw_it()
     {
         Fill(Before);

@@ -349,7 +349,7 @@ public sealed class LogJournalTests : JournalTestKit
     }
 
     /// <summary>After Akka's recovery-event-timeout.</summary>
-    [Fact]
+    [Fact, Slow]
     public void A_journal_that_never_answers_fails_recovery()
     {
         _disk.Plant(LogId, 1, new LogStarted(Storage));
@@ -361,7 +361,7 @@ public sealed class LogJournalTests : JournalTestKit
     }
 
     /// <summary>By the plug-in's call-timeout.</summary>
-    [Fact, Trait("RaftBug", "B95")]
+    [Fact, Trait("RaftBug", "B95"), Slow]
     public void A_write_that_hangs_ends_the_journal_and_its_late_success_is_not_acknowledged()
     {
         var journal = CreatedLog(_node, _disk.ImpatientOptions);

@@ -3,7 +3,7 @@ using static AkkaRaft.Tests.Journals.JournalTestKit;
 
 namespace AkkaRaft.Tests.Journals;
 
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Slow]
 public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<PostgresServer>
 {
     static readonly NodeId One = NodeId.Parse("1");

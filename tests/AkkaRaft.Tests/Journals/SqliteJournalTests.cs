@@ -61,7 +61,7 @@ public sealed class SqliteJournalTests : IDisposable
     }
 
     /// <summary>A truncation of the log and its new entries are stored atomically.</summary>
-    [Fact, Trait("RaftBug", "B30"), Trait("RaftBug", "B05")]
+    [Fact, Trait("RaftBug", "B30"), Trait("RaftBug", "B05"), Slow]
     public void A_write_ahead_log_torn_anywhere_replays_only_complete_writes()
     {
         var script = new List<AppendToLog>

@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace AkkaRaft.Tests.Metrics;
 
-/// <summary>samples/deploy/alerts.yml, as Prometheus evaluates it. ./build.sh test installs promtool.</summary>
+/// <summary>samples/deploy/alerts.yml, as Prometheus evaluates it. The build installs promtool.</summary>
 public sealed class AlertRulesTests
 {
     static readonly string Folder = RepositoryRoot.PathOf("samples", "deploy");
 
-    [TheoryWith(Needs.Promtool)]
+    [TheoryWith(Needs.Promtool), Slow]
     [InlineData("check rules --lint-fatal alerts.yml"), InlineData("test rules alerts.test.yml")]
     public async Task Promtool_accepts(string arguments)
     {

@@ -8,7 +8,7 @@ namespace AkkaRaft.Tests.Metrics;
 
 /// <summary>docs/monitoring.md: the spans, as OpenTelemetry gets them of a real group.</summary>
 [Collection(Collector.Alone)]
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Slow]
 public sealed class TraceTests : IDisposable
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

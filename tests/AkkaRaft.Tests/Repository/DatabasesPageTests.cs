@@ -9,7 +9,7 @@ public sealed class DatabasesPageTests(PostgresServer server) : IClassFixture<Po
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
-    [FactWith(Needs.Shell | Needs.PostgreSql)]
+    [FactWith(Needs.Shell | Needs.PostgreSql), Slow]
     public async Task Tables_are_created_a_group_is_recovered_and_a_node_is_emptied()
     {
         var page = new ManualPage("docs/databases.md");

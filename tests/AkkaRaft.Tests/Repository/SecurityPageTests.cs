@@ -5,7 +5,7 @@ namespace AkkaRaft.Tests.Repository;
 [Trait("Category", "Integration")]
 public sealed class SecurityPageTests
 {
-    [FactWith(Needs.Shell | Needs.OpenSsl)]
+    [FactWith(Needs.Shell | Needs.OpenSsl), Slow]
     public async Task Nodes_replicate_with_the_certificates_of_the_manual()
     {
         var page = new ManualPage("docs/security.md");

@@ -30,10 +30,10 @@ public sealed class SeededSampleTests
         Should.Throw<ShouldAssertException>(() => Gen.Select(Gen.Int, Gen.Int).Sample((a, b) => a.Equals(b)));
 
     [Fact]
-    public void The_variable_overrides_the_commit_and_a_soak_draws_fresh_seeds()
+    public void The_variable_overrides_the_fixed_seed_and_a_soak_draws_fresh_seeds()
     {
         TestSeed.Choose("12", isSoak: true).ShouldBe(12UL);
-        TestSeed.Choose(null, isSoak: false).ShouldBe((ulong)TestSeed.OfCommit);
+        TestSeed.Choose(null, isSoak: false).ShouldBe((ulong)TestSeed.Fixed);
         Enumerable.Range(0, 5).Select(_ => TestSeed.Choose("", isSoak: true)).Distinct().Count().ShouldBeGreaterThan(1);
         TestSeed.FromHash("00000ff123").ShouldBe(256);
         Should.Throw<InvalidOperationException>(() => TestSeed.Choose("x", isSoak: false));

@@ -36,7 +36,7 @@ public sealed class OwnSerializerTests
     }
 
     /// <summary>A node without the binding would stop at the first such entry.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task A_command_waits_until_all_members_have_its_binding()
     {
         await using var cluster = new LocalCluster(2);

@@ -37,7 +37,7 @@ public sealed class HoconExpansionTests
     }
 
     /// <summary>N is the line's number, and P that of the line before.</summary>
-    [Theory]
+    [Theory, Slow]
     [InlineData("a = x", "a = ${a}${a}")]
     [InlineData("a = [x]", "a = ${a} ${a}")]
     [InlineData("a0 = x", "aN = ${aP}${aP}")]

@@ -24,6 +24,7 @@ public sealed partial class ReleasedConfTests
 
     /// <summary>Akka only warns of a missing serializer type, and then writes JSON.</summary>
     [Theory, InlineData("0.1", 7), InlineData("0.2", 9), InlineData("0.3", 9), InlineData("0.4", 9)]
+    [InlineData("0.5", 9)]
     public void Every_type_that_it_names_exists(string release, int types)
     {
         var names = TypeName().Matches(Release.Of(release).Settings)

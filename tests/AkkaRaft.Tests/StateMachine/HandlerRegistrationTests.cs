@@ -89,7 +89,7 @@ public sealed class HandlerRegistrationTests : TestKit
         RefusalOf(m => m.AsyncResult()).ShouldBeOfType<ArgumentException>().Message.ShouldContain("asynchronous");
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Type_that_is_not_concrete_is_refused() =>
         RefusalOf(m => m.Abstract()).ShouldBeOfType<ArgumentException>().Message.ShouldContain("concrete");
 

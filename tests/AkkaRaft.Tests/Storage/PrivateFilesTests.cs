@@ -46,7 +46,7 @@ public sealed class PrivateFilesTests : IDisposable
         (await Run("stat -c %a all.backup")).ShouldBe("600");
     }
 
-    [FactWith(Needs.Linux | Needs.Shell), Trait("Category", "Integration")]
+    [FactWith(Needs.Linux | Needs.Shell), Trait("Category", "Integration"), Slow]
     public async Task The_variable_sets_the_mode_whatever_the_umask() =>
         (await Run($"""
             umask 077
@@ -58,7 +58,7 @@ public sealed class PrivateFilesTests : IDisposable
             find data -printf '%y%m\n' | sort -u
             """)).ShouldBe("d750 f640");
 
-    [FactWith(Needs.Mounts | Needs.Shell), Trait("Category", "Integration")]
+    [FactWith(Needs.Mounts | Needs.Shell), Trait("Category", "Integration"), Slow]
     public async Task A_certificate_that_root_renews_stays_readable_for_the_service() =>
         (await Run("""
             akkaraft certs ca > log

@@ -46,17 +46,18 @@ public sealed class ServiceImage : IDisposable
     async Task Build()
     {
         var packages = RepositoryRoot.PathOf("artifacts", "packages");
-        // The restore fills the machine's NuGet cache, which is the only other source inside the sandbox.
+        // The restore fills this NuGet cache, which is the only other source inside the sandbox.
+        var cache = Path.Combine(_folder, "nuget");
         await Bash.Succeeds(_folder, $"""
+            export NUGET_PACKAGES='{cache}'
             dotnet new install '{packages}'/AkkaRaft.Templates.*.nupkg --debug:custom-hive "$PWD/templates"
             dotnet new akkaraft --output Orders --debug:custom-hive "$PWD/templates"
             cp --recursive '{packages}' '{DeployFiles.PathOf("Dockerfile")}' Orders
             dotnet restore Orders/Service --disable-build-servers -p:RestoreAdditionalProjectSources='{packages}'
-            """, minutes: 10);
-        var cache = await Bash.Succeeds(_folder, "dotnet nuget locals global-packages --list");
+            """, Compiling.MostMinutes);
         await using var box = await Sandbox.Open(_folder);
-        await box.Succeeds(Sandbox.Quoted(
-            Sandbox.Script("image.sh"), ThisMachine.Prerequisites.DebianRoot, Dotnet, cache.Split(':', 2)[1].Trim()));
+        await box.Succeeds(
+            Sandbox.Quoted(Sandbox.Script("image.sh"), ThisMachine.Prerequisites.DebianRoot, Dotnet, cache));
     }
 }
 

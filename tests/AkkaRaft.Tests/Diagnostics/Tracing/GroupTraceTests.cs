@@ -13,7 +13,7 @@ public sealed class GroupTraceTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     /// <summary>All stamps are from one clock, so the sorted files are one trace.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task The_files_of_a_cluster_are_together_a_run_of_Raft()
     {
         await using (var cluster = new LocalCluster(3))

@@ -59,7 +59,7 @@ public sealed class ArchiveToolTests : IAsyncLifetime
         lines[1..].ShouldBe(["""  put  seats  ["hamlet",2]  true"""]);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Location_and_cluster_come_from_the_settings()
     {
         var first = (await _group.Open()).Ranges[0].First;

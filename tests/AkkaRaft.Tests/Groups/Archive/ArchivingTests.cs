@@ -54,7 +54,7 @@ public sealed class ArchivingTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_late_segment_of_a_deposed_leader_overlaps_and_is_applied_once()
     {
         await using var group = new ArchivedCluster(3);
@@ -102,7 +102,7 @@ public sealed class ArchivingTests
         (await group.AccountsAt(Latest with { Chain = "deposed" })).ShouldBe("ann=10");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_long_outage_bounds_the_log_and_the_archive_continues_from_a_new_backup()
     {
         await using var group = new ArchivedCluster(1, ArchivedCluster.ShortLog);
@@ -146,7 +146,7 @@ public sealed class ArchivingTests
         (await group.AccountsAt(Latest)).ShouldBe("ann=10 bob=10");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task So_does_that_of_a_leader_that_has_not_yet_found_its_chain()
     {
         await using var group = new ArchivedCluster(3);
@@ -168,7 +168,7 @@ public sealed class ArchivingTests
         (await group.AccountsAt(Latest)).ShouldBe("ann=10 bob=10");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_stop_retries_the_upload_that_has_hung_since_the_step_down()
     {
         await using var group = new ArchivedCluster(3);
@@ -196,7 +196,7 @@ public sealed class ArchivingTests
         (await group.AccountsAt(Latest)).ShouldBe("ann=10 bob=10");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_store_that_hangs_delays_neither_the_start_nor_writes_nor_the_stop()
     {
         await using var group = new ArchivedCluster();
@@ -256,7 +256,7 @@ public sealed class ArchivingTests
         (await group.Refuses(At(old))).Message.ShouldContain("name the chain");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_leader_whose_log_begins_at_the_archives_end_continues_the_chain()
     {
         await using var group = new ArchivedCluster(3, ArchivedCluster.ShortLog);
@@ -275,7 +275,7 @@ public sealed class ArchivingTests
         (await group.Open()).Ranges.ShouldHaveSingleItem();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_new_leader_reports_the_lag_of_an_outage_that_began_before_it()
     {
         await using var group = new ArchivedCluster(3);

@@ -13,6 +13,7 @@ public sealed class LostFilesTests : IAsyncLifetime
     public async Task DisposeAsync() => await _group.DisposeAsync();
 
     [Theory, InlineData("a segment"), InlineData("the last segment"), InlineData("the backups"), InlineData("all")]
+    [Slow]
     public async Task An_idle_leader_notices_a_loss_and_makes_the_latest_write_restorable_again(string lost)
     {
         await _group.Start<Bank>(1);

@@ -3,7 +3,7 @@ namespace AkkaRaft.Tests.Groups.Archive;
 /// <summary>Folds across the step that moves a state from fields to tables.</summary>
 public sealed class MigratedFoldTests
 {
-    [Fact]
+    [Fact, Slow]
     public async Task A_throw_in_fields_does_not_hide_a_later_one_of_the_same_term()
     {
         await using var group =

@@ -125,7 +125,7 @@ public sealed class UnreadableFileTests : IAsyncLifetime
         (await Open()).Problems.ShouldBeEmpty();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task No_damage_to_a_backup_looks_like_an_outage()
     {
         var bytes = await File.ReadAllBytesAsync(PathOf(_older));

@@ -159,7 +159,7 @@ public sealed class HostileJsonTests : IDisposable
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(MaxAllocation / 4);
     }
 
-    [Fact, Trait("Category", "Properties")]
+    [Fact, Trait("Category", "Properties"), Slow]
     public void Corrupt_bytes_cause_no_unexpected_exception_or_large_allocation()
     {
         var valid = Gen.OneOf(

@@ -215,7 +215,7 @@ public sealed class TrackedTableTests : CodecTest
         });
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_command_tracks_at_most_256_MiB_and_a_migration_any_amount()
     {
         var filler = new string('x', 17 << 20);

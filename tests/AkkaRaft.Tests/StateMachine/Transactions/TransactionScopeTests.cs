@@ -98,7 +98,7 @@ public sealed class TransactionScopeTests : CodecTest
         Purses.Values.Count(purse => purse.Coins != 7).ShouldBe(0);
     }
 
-    [Fact]
+    [Fact, Slow]
     public void A_scan_of_any_length_has_bounded_memory_and_a_row_that_it_has_let_go_cannot_be_read_again()
     {
         AddPurses(megabytes: 70);

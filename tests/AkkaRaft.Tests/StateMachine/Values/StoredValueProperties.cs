@@ -10,7 +10,7 @@ public sealed class StoredValueProperties() : CodecTest(DigitSerializer.Bindings
     readonly List<string> _violations = [];
     readonly HashSet<(string Place, bool IsStored)> _seen = [];
 
-    [Fact]
+    [Fact, Slow]
     public void A_value_reads_back_equal_as_its_declared_type_or_is_refused()
     {
         for (var seed = 0; seed < PropertyHunt.Iterations(50); seed++) GeneratedType.OfSeed(seed).Check(this, seed);

@@ -17,7 +17,7 @@ public sealed class RoleClusterTests
     static readonly WhoLeadsRequest Question = new(new ClusterId("other"), new GroupId("spy"));
     static readonly FileAway Small = new("small", [1]);
 
-    [Fact]
+    [Fact, Slow]
     public async Task What_each_role_may_do_works_through_a_failover()
     {
         await using var cluster = new RoleCluster(3);
@@ -207,7 +207,7 @@ public sealed class RoleClusterTests
         inbox.IsEmpty.ShouldBeTrue();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_client_in_the_place_of_a_stopped_member_is_not_taken_for_it()
     {
         await using var cluster = new RoleCluster(3);

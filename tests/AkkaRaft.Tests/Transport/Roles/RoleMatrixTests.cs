@@ -29,7 +29,7 @@ public sealed class RoleMatrixTests
         Samples.Select(ManifestOf).Append(BundleFormat.Manifest).ShouldBe(manifests, ignoreOrder: true);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("node", Everything, Everything)]
     [InlineData("operator", $"{Reads} PB TQ MQ KQ KP CQ OQ YQ ZQ", $"{Answers} TR MR KR KC CY OR YR")]
     [InlineData("client:*", $"{Reads} PB", Answers)]

@@ -37,7 +37,7 @@ public sealed class OddPeerTests
         Should.Throw<SocketException>(() => SocketAddresses.ToAkka("system", null))
             .SocketErrorCode.ShouldBe(SocketError.ConnectionReset);
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_peer_that_drops_our_SYNs_is_answered_over_its_own_connection()
     {
         // One connection fills the backlog, and Linux then drops further SYNs.

@@ -199,7 +199,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     /// <summary>A writer also sends bytes that others left buffered, and no byte is sent twice.</summary>
-    [Theory, InlineData("on"), InlineData("off")]
+    [Theory, InlineData("on"), InlineData("off"), Slow]
     public async Task Frames_written_while_the_buffer_drains_arrive_once_and_in_order(string fewThreads)
     {
         const int frames = 20_000, length = 3_000;

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.Simulation.Tests;
 
-/// <summary>Seeds that are the same in each run of a commit. AKKARAFT_SEED overrides them.</summary>
-static class CommitSeeds
+/// <summary>Seeds that are the same in each run, except in a soak. AKKARAFT_SEED overrides them.</summary>
+static class HuntSeeds
 {
     /// <summary>The start of a range of a million seeds. Prints how to run a test with this range again.</summary>
     public static ulong First(ITestOutputHelper output, [CallerMemberName] string test = "")
