@@ -8,25 +8,31 @@ namespace AkkaRaft.Build;
 /// </summary>
 internal sealed class RunnerOutput(string file) : TextWriter
 {
+    const int LastLinesShown = 20;
+
     readonly StreamWriter _log = new(file) { AutoFlush = true };
-    readonly StringBuilder _notable = new();
+    readonly StringBuilder _failures = new();
+    readonly Queue<string?> _lastLines = new();
     int _passed, _failed;
+    bool _isInFailure;
 
     /// <inheritdoc />
     public override Encoding Encoding => _log.Encoding;
 
     public string Counts => $"{_passed} passed{(_failed > 0 ? $", {_failed} FAILED" : "")}";
 
-    /// <summary>The output without the line of each passed test.</summary>
-    public string Notable => $"{_notable}";
+    /// <summary>The report of each failed test, and the last lines, which say why a runner has crashed.</summary>
+    public string Problems => $"{_failures}{string.Join(Environment.NewLine, _lastLines)}";
 
     /// <inheritdoc />
     public override void WriteLine(string? value)
     {
         _log.WriteLine(value);
-        if (Reports("Failed")) _failed++;
-        if (Reports("Passed")) _passed++;
-        else _notable.AppendLine(value);
+        if (Reports("Failed")) (_failed, _isInFailure) = (_failed + 1, true);
+        if (Reports("Passed")) (_passed, _isInFailure) = (_passed + 1, false);
+        else if (_isInFailure) _failures.AppendLine(value);
+        else _lastLines.Enqueue(value);
+        if (_lastLines.Count > LastLinesShown) _lastLines.Dequeue();
 
         bool Reports(string outcome) => value?.StartsWith($"  {outcome} ", StringComparison.Ordinal) == true;
     }

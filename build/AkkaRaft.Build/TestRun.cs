@@ -152,7 +152,7 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
         shell.ThrowIfInterrupted();
         lock (results)
         {
-            if (exitCode != 0) Console.Write(output.Notable);
+            if (exitCode != 0) Console.WriteLine(output.Problems);
             Console.WriteLine($"== {name}: {output.Counts}");
             results.Add(report, exitCode, mayBeEmpty);
         }
