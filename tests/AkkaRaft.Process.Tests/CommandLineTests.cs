@@ -138,25 +138,17 @@ public sealed class CommandLineTests(ITestOutputHelper output) : ClusterTest(out
     });
 
     [Fact]
-    public Task Second_server_on_a_data_folder_in_use_is_refused_with_one_line() => WithCluster(1, async cluster =>
-    {
-        await cluster.Start(Patience);
-        var node = cluster.Nodes[0];
-
-        var second = await Hashmap.Run("server", "1", $"1=127.0.0.1:{FreePorts.InARow(1)}", "--data", node.DataFolder);
-
-        ShouldBeRefused(second, "is in use");
-        (await Hashmap.Run("put", "k", "1", "--peers", cluster.Peers, "--timeout", Hashmap.Timeout))
-            .ExitCode.ShouldBe(0);
-    });
-
-    [Fact]
     public Task Server_that_cannot_start_says_why_in_one_sentence() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);
         var node = cluster.Nodes[0];
         var elsewhere = Path.Combine(cluster.DataFolder, "elsewhere");
 
+        ShouldBeRefused(
+            await Hashmap.Run("server", "1", $"1=127.0.0.1:{FreePorts.InARow(1)}", "--data", node.DataFolder),
+            "is in use");
+        (await Hashmap.Run("put", "k", "1", "--peers", cluster.Peers, "--timeout", Hashmap.Timeout))
+            .ExitCode.ShouldBe(0);
         ShouldBeRefused(await Hashmap.Run("server", "1", $"1={node.Address}", "--data", elsewhere), "cannot listen");
         await node.Stop();
         ShouldBeRefused(await Hashmap.Run("server", "2", $"2={node.Address}", "--data", node.DataFolder),

@@ -4,7 +4,7 @@ using System.Net.Http.Json;
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>samples/Orders, started by its one command.</summary>
-[Slow]
+[Collection(Compiling.Alone), Slow]
 public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [FactWith(Needs.Shell)]
@@ -14,7 +14,7 @@ public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
         var raft = FreePorts.InARow(3);
         var start = new ProcessStartInfo("bash", [RepositoryRoot.PathOf("samples", "Orders", "start.sh")])
         {
-            Environment = { ["ORDERS_URL"] = url, ["ORDERS_DATA"] = folder },
+            Environment = { ["ORDERS_URL"] = url, ["ORDERS_DATA"] = folder, ["RunAnalyzers"] = "false" },
         };
         for (var i = 0; i < 3; i++) start.Environment[$"Raft__Members__{i}"] = $"{i + 1}=127.0.0.1:{raft + i}";
         var log = new OutputLog(Path.Combine(folder, "service.log"));
@@ -22,7 +22,8 @@ public sealed class OrdersTests(ITestOutputHelper output) : ClusterTest(output)
         try
         {
             await service.Output.WaitFor("the script to have built it",
-                line => line.Contains("/raft shows", StringComparison.Ordinal), TimeSpan.FromMinutes(5));
+                line => line.Contains("/raft shows", StringComparison.Ordinal),
+                TimeSpan.FromMinutes(Compiling.MostMinutes));
             await IsUsed();
         }
         finally

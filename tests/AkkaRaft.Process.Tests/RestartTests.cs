@@ -5,13 +5,22 @@ public sealed class RestartTests(ITestOutputHelper output) : ClusterTest(output)
 {
     const int Clients = 8;
 
-    /// <summary>Raft 5.3.</summary>
-    [Theory, InlineData(true), InlineData(false)]
-    public Task Node_restarted_with_its_data_catches_up(bool killed) => WithCluster(3, async cluster =>
+    [Fact]
+    public Task Restarted_nodes_catch_up_and_a_kill_of_the_whole_cluster_under_load_loses_nothing() =>
+        WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);
         await using var session = DriveSession.Start(cluster, Clients);
         var book = new WriteBook();
+
+        await AFollowerCatchesUp(cluster, session, book, killed: true);
+        await AFollowerCatchesUp(cluster, session, book, killed: false);
+        await AllAreKilled(cluster, session, book);
+    });
+
+    /// <summary>Raft 5.3.</summary>
+    static async Task AFollowerCatchesUp(HashmapCluster cluster, DriveSession session, WriteBook book, bool killed)
+    {
         var leader = await Write(session, book, 200);
         var follower = cluster.Nodes.First(n => n.Id != leader);
 
@@ -26,18 +35,16 @@ public sealed class RestartTests(ITestOutputHelper output) : ClusterTest(output)
         var status = await Statuses.WhenAllAgree(client, cluster);
         status.LastEntry.Index.Value.ShouldBeGreaterThanOrEqualTo(book.Acknowledged);
         await book.Verify(session);
-    });
+    }
 
     /// <summary>Raft 5.2, figure 2.</summary>
-    [Fact]
-    public Task Whole_cluster_killed_under_load_keeps_everything() => WithCluster(3, async cluster =>
+    static async Task AllAreKilled(HashmapCluster cluster, DriveSession session, WriteBook book)
     {
-        await cluster.Start(Patience);
-        await using var session = DriveSession.Start(cluster, Clients);
-        var book = new WriteBook();
+        var before = book.Acknowledged;
+        book.Round++;
         using var end = new CancellationTokenSource();
         var load = session.Load(book.Next, book.Note, end.Token);
-        await Eventually.Holds("500 acknowledged writes", () => book.Acknowledged >= 500);
+        await Eventually.Holds("500 acknowledged writes", () => book.Acknowledged >= before + 500);
 
         await Task.WhenAll(cluster.Nodes.Select(n => n.Kill()));
         await end.CancelAsync();
@@ -48,7 +55,7 @@ public sealed class RestartTests(ITestOutputHelper output) : ClusterTest(output)
         await using var client = Statuses.Client(cluster);
         await Statuses.WhenAllAgree(client, cluster);
         await book.Verify(session);
-    });
+    }
 
     static async Task<string> Write(DriveSession session, WriteBook book, int count)
     {

@@ -4,6 +4,7 @@ using ModelCase = AkkaRaft.Build.ModelCase;
 namespace AkkaRaft.Process.Tests.Building;
 
 /// <summary>The models of tests/models. <c>./build.sh models</c> also checks their larger bounds.</summary>
+[Collection(Compiling.Alone)]
 public sealed partial class ModelTests
 {
     const string Complete = "State-vector 88 byte, depth reached 9, errors: 0\n   1.2e+07 states, stored\n";
@@ -63,7 +64,7 @@ public sealed partial class ModelTests
     static async Task Search(string model)
     {
         var said = await Bash.Succeeds(RepositoryRoot.Folder,
-            $"./build.sh models --quick {Path.GetFileNameWithoutExtension(model)}", minutes: 20);
+            $"./build.sh models --quick {Path.GetFileNameWithoutExtension(model)}", Compiling.MostMinutes);
 
         said.ShouldEndWith($"{Rule().Count(RepositoryRoot.Read(model)) + 2} passed, 0 failed\n");
     }

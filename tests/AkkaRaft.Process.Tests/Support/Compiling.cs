@@ -10,6 +10,6 @@ public sealed class Compiling : ICollectionFixture<BuiltPackages>
     /// <summary>The name of the collection.</summary>
     public const string Alone = "compiling";
 
-    /// <summary>Only ends a build that hangs: on a slow machine the longest takes three minutes.</summary>
+    /// <summary>Only ends a build that hangs: on a slow machine the longest takes a few minutes.</summary>
     public const int MostMinutes = 30;
 }
