@@ -19,7 +19,7 @@ jobs:
       matrix:
         verb: [demo, test, test slow]
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
