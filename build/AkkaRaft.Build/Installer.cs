@@ -83,7 +83,7 @@ internal sealed class Installer(Shell shell)
         Log.Note($"installing the Debian package {packages[0]}");
         _hasPackageLists = _hasPackageLists || await shell.Run("apt-get", ["update", "-q"], Console.Error) == 0;
         if (await shell.Run("apt-get", ["install", "-qy", "--no-install-recommends", .. packages], Console.Error,
-            ("DEBIAN_FRONTEND", "noninteractive")) != 0)
+            variables: ("DEBIAN_FRONTEND", "noninteractive")) != 0)
         {
             Log.Note($"{packages[0]} could not be installed");
         }

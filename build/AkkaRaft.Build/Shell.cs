@@ -48,9 +48,10 @@ internal sealed class Shell : IDisposable
     /// <param name="program">Its name on the path.</param>
     /// <param name="arguments">They reach it unchanged.</param>
     /// <param name="output">Gets its stdout and stderr. Without it the program has the terminal.</param>
+    /// <param name="whenIdle">Whether it and its children get the lowest CPU priority.</param>
     /// <param name="variables">Added to its environment.</param>
     public async Task<int> Run(string program, IEnumerable<string> arguments, TextWriter? output = null,
-        params (string Name, string Value)[] variables)
+        bool whenIdle = false, params (string Name, string Value)[] variables)
     {
         ThrowIfInterrupted();
         using var process = new Process { StartInfo = new(Programs.Find(program) ?? program, arguments) };
@@ -67,6 +68,7 @@ internal sealed class Shell : IDisposable
             return 127;
         }
 
+        if (whenIdle) LowerPriority(process);
         var copying = output is null ? Task.CompletedTask : Capture(process, TextWriter.Synchronized(output));
         try
         {
@@ -94,6 +96,18 @@ internal sealed class Shell : IDisposable
         if (_interrupted != 0) _descendants.Kill();
         foreach (var signal in _signals) signal.Dispose();
         _kill.Dispose();
+    }
+
+    static void LowerPriority(Process process)
+    {
+        try
+        {
+            process.PriorityClass = ProcessPriorityClass.Idle;
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or Win32Exception)
+        {
+            // It has ended already, or the system forbids the change. Either way the result stays the same.
+        }
     }
 
     static Task Capture(Process process, TextWriter output)

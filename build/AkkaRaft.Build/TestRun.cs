@@ -10,12 +10,15 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
     const string ProcessTests = TestSelection.ProcessTests;
 
     /// <summary>
-    /// The longest comes first. The simulation only computes, so it runs beside the last tests that wait for timeouts.
+    /// It runs on virtual time, so no wait can fail it. It gets only the CPU time that the other tests leave idle.
     /// </summary>
+    const string Simulation = "tests/AkkaRaft.Simulation.Tests/AkkaRaft.Simulation.Tests.csproj";
+
+    /// <summary>The longest comes first.</summary>
     static readonly string[] Order =
     [
-        "Process.Tests", "Cluster.Tests", "Coordination.Tests", "Persistence.Tests", "AkkaRaft.Tests",
-        "Simulation.Tests", "Dashboard.Tests", "Hosting.Tests",
+        "Process.Tests", "AkkaRaft.Tests", "Cluster.Tests", "Coordination.Tests", "Persistence.Tests",
+        "Dashboard.Tests", "Hosting.Tests",
     ];
 
     readonly TestBuild _build = new(shell, progress);
@@ -84,8 +87,12 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
         }
         else if (await _build.Everything(selection))
         {
-            foreach (var phase in PhasesOf(selection.Projects)) await RunInTwoLanes(selection, phase);
+            var simulation = selection.Projects.Contains(Simulation)
+                ? RunProject(Simulation, selection) : Task.CompletedTask;
+            foreach (var phase in PhasesOf([.. selection.Projects.Except([Simulation])]))
+                await RunInTwoLanes(selection, phase);
             if (selection.Part != TestSelection.Quick) await RunOneMutant();
+            await simulation;
         }
         else
         {
@@ -148,7 +155,8 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
             variables = [.. variables, ("DOTNET_TieredCompilation", "0"), ("DOTNET_JITMinOpts", "1")];
 
         await using var output = new RunnerOutput($"{files}.log");
-        var exitCode = await progress.Of(name, () => shell.Run("dotnet", test, output, variables), () => output.Counts);
+        var exitCode = await progress.Of(name,
+            () => shell.Run("dotnet", test, output, whenIdle: project == Simulation, variables), () => output.Counts);
         shell.ThrowIfInterrupted();
         lock (results)
         {
@@ -158,15 +166,20 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
         }
     }
 
-    /// <summary>One mutant, chosen in rotation, must be caught. It runs alone, since it compiles the library.</summary>
+    /// <summary>One mutant, chosen in rotation, must be caught. It compiles, so no cluster runs beside it.</summary>
     async Task RunOneMutant()
     {
         string[] one =
         [
             Shell.Assembly(Mutants, "mutants"), "--rotate", "--built", "--first-catch", "--budget", "90", "--jobs", "1",
         ];
-        if (installer.Machine.Missing(Needs.Git) is { } missing) _results.Skip("mutants", missing);
-        else if (await progress.Of("one mutant", () => shell.Run("dotnet", one)) == 0) _results.Pass();
-        else _results.Fail("the mutant test has failed");
+        var missing = installer.Machine.Missing(Needs.Git);
+        var isCaught = missing is null && await progress.Of("one mutant", () => shell.Run("dotnet", one)) == 0;
+        lock (_results)
+        {
+            if (missing is not null) _results.Skip("mutants", missing);
+            else if (isCaught) _results.Pass();
+            else _results.Fail("the mutant test has failed");
+        }
     }
 }

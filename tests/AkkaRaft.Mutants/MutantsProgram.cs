@@ -44,15 +44,16 @@ internal static class MutantsProgram
             return Fine;
         }
 
-        if (request.Check || request.Rotate)
+        if (request.Check)
         {
-            var broken = Hunt.Check(repository, request.Rotate ? all : chosen);
+            var broken = Hunt.Check(repository, chosen);
             foreach (var (mutant, why) in broken) Report.Say($"{mutant.Name} does not apply; write it anew against the present source: {why}");
             if (broken.Count > 0) return NotCaught;
-            Report.Say($"{(request.Rotate ? all : chosen).Count} mutants apply");
-            if (request.Check) return Fine;
-            chosen = [await Rotation.Pick(repository, all, stop)];
+            Report.Say($"{chosen.Count} mutants apply");
+            return Fine;
         }
+
+        if (request.Rotate) chosen = [await Rotation.Pick(repository, all, stop)];
 
         if (request.Keep)
         {

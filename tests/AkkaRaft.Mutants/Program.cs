@@ -23,7 +23,7 @@ var built = new Option<bool>("--built")
 {
     Description = "Take the tests as they are built in the working tree (Release), and believe that they pass without a mutant.",
 };
-var rotate = new Option<bool>("--rotate") { Description = "Check all patches and try one mutant, another one with each commit." };
+var rotate = new Option<bool>("--rotate") { Description = "Try one mutant, another one with each commit." };
 var keep = new Option<bool>("--keep") { Description = "Keep what is known in tests/mutants/results.json, for other machines." };
 
 var root = new RootCommand("Applies the mutations of tests/mutants one by one and sees which test catches each.")

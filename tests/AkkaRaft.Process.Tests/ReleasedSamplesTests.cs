@@ -5,14 +5,10 @@ namespace AkkaRaft.Process.Tests;
 public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHelper output)
     : ClusterTest(output), IClassFixture<ReleasedSamples>
 {
-    public static TheoryData<string> Releases => ReleasedPrograms.Since("0.1");
-
-    public static TheoryData<string> SinceSecond => ReleasedPrograms.Since("0.2");
-
-    public static TheoryData<string> SinceThird => ReleasedPrograms.Since("0.3");
+    public static TheoryData<string> Since(string release) => ReleasedPrograms.Since(release);
 
     /// <summary>Only the soak runs all fifty seeds.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.1")]
     public async Task The_simulations_of_an_account_pass(string release)
     {
         var tests = await samples.Program(release, "AccountTests", "AkkaRaft.Samples.AccountTests");
@@ -22,11 +18,11 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
     }
 
     /// <summary>Its nodes are processes of that release's <c>samples/Hashmap</c>.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.1")]
     public async Task The_demo_loses_nothing(string release) =>
         (await Run(await samples.Program(release, "ClusterLauncher", "launcher"), "demo")).ShouldContain("lost: 0");
 
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.1")]
     public Task The_register_takes_a_value(string release) => WithFolder(async folder =>
     {
         var register = await samples.Program(release, "Register", "register");
@@ -36,11 +32,11 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         (await Run(register, "cas", "null", "7", "--peers", only, "--timeout", "60s")).ShouldBe("true");
     });
 
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(SinceThird))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.3")]
     public Task The_seats_are_sold(string release) =>
         Answers(release, "Seats", "seats", "A1 ann", "A1 belongs to ann, leader 1");
 
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(SinceSecond))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.2")]
     public async Task The_counter_and_both_versions_of_the_stock_answer(string release)
     {
         await Answers(release, "Counter", "counter", "3", "total 3, leader 1");
@@ -48,7 +44,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         await Answers(release, "Upgrade/Version2", "stock", "deliver 3", "deliver 3: 3 pieces");
     }
 
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(SinceSecond))]
+    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.2")]
     public Task The_order_service_takes_stock_and_shows_its_dashboard(string release) => WithFolder(async folder =>
     {
         var orders = await samples.Program(release, "Orders", "orders");

@@ -11,7 +11,7 @@ public sealed class TemplateTests(BuiltPackages packages, ITestOutputHelper outp
     {
         var user = await ReadmeUser.With(packages, folder);
         await user.Shell($"""
-            dotnet new install '{packages.Folder}/AkkaRaft.Templates.{BuiltPackages.Version}.nupkg'
+            dotnet new install '{await packages.Folder()}/AkkaRaft.Templates.{BuiltPackages.Version}.nupkg'
             dotnet new akkaraft -o Orders
             dotnet build Orders/Service -o app
             """);

@@ -8,18 +8,18 @@ namespace AkkaRaft.Process.Tests.Building;
 [Collection(Compiling.Alone)]
 public sealed partial class PackageTests(BuiltPackages packages, ITestOutputHelper output) : ClusterTest(output)
 {
-    static readonly IReadOnlyList<string> s_projects = BuiltPackages.Projects;
-
     [Fact]
-    public void A_library_depends_only_on_packages_that_its_project_names()
+    public async Task A_library_depends_only_on_packages_that_its_project_names()
     {
-        s_projects.Count.ShouldBeGreaterThan(8);
-        foreach (var project in s_projects.Where(project => !XDocument.Load(project).Descendants("PackAsTool").Any()))
+        var folder = await packages.Folder();
+        BuiltPackages.Projects.Count.ShouldBeGreaterThan(8);
+        foreach (var project in BuiltPackages.Projects
+            .Where(project => !XDocument.Load(project).Descendants("PackAsTool").Any()))
         {
             var named = XDocument.Load(project).Descendants("PackageReference")
                 .Select(reference => reference.Attribute("Include")!.Value);
 
-            DependenciesOf(Path.GetFileNameWithoutExtension(project)).Keys.Except(named)
+            DependenciesOf(Path.GetFileNameWithoutExtension(project), folder).Keys.Except(named)
                 .Where(id => !id.StartsWith("AkkaRaft", StringComparison.Ordinal)).ShouldBeEmpty(project);
         }
     }
@@ -28,15 +28,16 @@ public sealed partial class PackageTests(BuiltPackages packages, ITestOutputHelp
     [InlineData("Google.Protobuf", "3.26.1")]   // as Akka.Remote
     [InlineData("Microsoft.Data.Sqlite", "10.0.0")]
     [InlineData("System.IO.Hashing", "10.0.0")]
-    public void An_application_can_keep_its_version_of_a_common_package(string package, string floor) =>
-        DependenciesOf("AkkaRaft")[package].ShouldBe(floor);
+    public async Task An_application_can_keep_its_version_of_a_common_package(string package, string floor) =>
+        DependenciesOf("AkkaRaft", await packages.Folder())[package].ShouldBe(floor);
 
     [Fact]
-    public void No_readme_has_a_relative_link()
+    public async Task No_readme_has_a_relative_link()
     {
-        s_projects.Select(project => Read(Path.GetFileNameWithoutExtension(project), "README.md"))
+        var folder = await packages.Folder();
+        BuiltPackages.Projects.Select(project => Read(Path.GetFileNameWithoutExtension(project), "README.md", folder))
             .SelectMany(readme => RelativeLink().Matches(readme).Select(link => link.Value)).ShouldBeEmpty();
-        Read("AkkaRaft.Tool", "README.md").ShouldContain("hocon/node.conf");
+        Read("AkkaRaft.Tool", "README.md", folder).ShouldContain("hocon/node.conf");
     }
 
     [Fact, Slow]
@@ -50,16 +51,16 @@ public sealed partial class PackageTests(BuiltPackages packages, ITestOutputHelp
     });
 
     [Fact]
-    public void No_package_accepts_a_later_minor_version_of_Akka()
+    public async Task No_package_accepts_a_later_minor_version_of_Akka()
     {
         // The template's projects get Akka through the other packages, and the tool contains its dependencies.
-        var libraries = s_projects.Select(project => Path.GetFileNameWithoutExtension(project))
+        var libraries = BuiltPackages.Projects.Select(project => Path.GetFileNameWithoutExtension(project))
             .Except(["AkkaRaft.Templates", "AkkaRaft.Tool"]).ToList();
 
         libraries.Count.ShouldBeGreaterThanOrEqualTo(6);
         foreach (var library in libraries)
         {
-            var ranges = DependenciesOf(library).Where(one => one.Key.Split('.')[0] == "Akka")
+            var ranges = DependenciesOf(library, await packages.Folder()).Where(one => one.Key.Split('.')[0] == "Akka")
                 .Select(one => one.Value).ToList();
             // The others inherit the limit from this one.
             if (library == "AkkaRaft") ranges.ShouldNotBeEmpty();
@@ -67,16 +68,15 @@ public sealed partial class PackageTests(BuiltPackages packages, ITestOutputHelp
         }
     }
 
-    string Read(string package, string file, string? folder = null)
+    static string Read(string package, string file, string folder)
     {
-        using var zip = ZipFile.OpenRead(
-            Path.Combine(folder ?? packages.Folder, $"{package}.{BuiltPackages.Version}.nupkg"));
+        using var zip = ZipFile.OpenRead(Path.Combine(folder, $"{package}.{BuiltPackages.Version}.nupkg"));
         using var reader = new StreamReader(zip.GetEntry(file).ShouldNotBeNull(package).Open());
         return reader.ReadToEnd();
     }
 
-    Dictionary<string, string> DependenciesOf(string package) =>
-        XDocument.Parse(Read(package, $"{package}.nuspec")).Descendants()
+    static Dictionary<string, string> DependenciesOf(string package, string folder) =>
+        XDocument.Parse(Read(package, $"{package}.nuspec", folder)).Descendants()
             .Where(element => element.Name.LocalName == "dependency")
             .ToDictionary(element => element.Attribute("id")!.Value, element => element.Attribute("version")!.Value);
 

@@ -2,9 +2,12 @@ using System.Xml.Linq;
 
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>The packages of the tested build, packed once for all tests, without compiling anything.</summary>
-public sealed class BuiltPackages : IAsyncLifetime
+/// <summary>The packages of the tested build, packed when a test first needs them, without compiling.</summary>
+public sealed class BuiltPackages : IDisposable
 {
+    readonly string _folder = Directory.CreateTempSubdirectory("akkaraft-packed-").FullName;
+    Task<string>? _packed;
+
     internal static string Version { get; } = typeof(Raft).Assembly.GetName().Version!.ToString(3);
 
     internal static IReadOnlyList<string> Projects { get; } =
@@ -14,24 +17,10 @@ public sealed class BuiltPackages : IAsyncLifetime
             .Where(project => XDocument.Load(project).Descendants("IsPackable").Any()),
     ];
 
-    internal string Folder { get; } = Directory.CreateTempSubdirectory("akkaraft-packed-").FullName;
-
     /// <inheritdoc />
-    public Task InitializeAsync()
-    {
-        var solution = Path.Combine(Folder, "all.slnx");
-        new XElement("Solution", Projects.Select(path => new XElement("Project", new XAttribute("Path", path))))
-            .Save(solution);
-        // Publishing the tool would take longer than all the rest.
-        return Pack(solution, Folder, "-p:PackAsTool=false");
-    }
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    /// <inheritdoc />
-    public Task DisposeAsync()
-    {
-        Directory.Delete(Folder, recursive: true);
-        return Task.CompletedTask;
-    }
+    internal Task<string> Folder() => _packed ??= PackAll();
 
     internal static async Task Pack(string project, string folder, params string[] options)
     {
@@ -42,5 +31,15 @@ public sealed class BuiltPackages : IAsyncLifetime
         ]));
         (await pack.Exited.WaitAsync(TimeSpan.FromMinutes(Compiling.MostMinutes)))
             .ShouldBe(0, string.Join('\n', pack.Output.Lines));
+    }
+
+    async Task<string> PackAll()
+    {
+        var solution = Path.Combine(_folder, "all.slnx");
+        new XElement("Solution", Projects.Select(path => new XElement("Project", new XAttribute("Path", path))))
+            .Save(solution);
+        // Publishing the tool would take longer than all the rest.
+        await Pack(solution, _folder, "-p:PackAsTool=false");
+        return _folder;
     }
 }

@@ -46,7 +46,7 @@ internal sealed class ReadmeUser
     public static async Task<ReadmeUser> With(BuiltPackages packages, string folder)
     {
         var user = new ReadmeUser(folder);
-        await user.Shell($"dotnet nuget add source '{packages.Folder}' --name AkkaRaft");
+        await user.Shell($"dotnet nuget add source '{await packages.Folder()}' --name AkkaRaft");
         return user;
     }
 
@@ -54,10 +54,9 @@ internal sealed class ReadmeUser
     public static async Task<ReadmeUser> WithTool(string folder)
     {
         var user = new ReadmeUser(folder);
-        await user.Shell($"""
-            dotnet pack '{RepositoryRoot.Folder}/src/AkkaRaft.Tool' -c {Configuration} --no-build -o AkkaRaft/artifacts/packages
-            echo '<configuration><packageSources><clear /></packageSources></configuration>' > nuget.config
-            """);
+        await BuiltPackages.Pack(RepositoryRoot.PathOf("src", "AkkaRaft.Tool"),
+            Path.Combine(user.Folder, "AkkaRaft", "artifacts", "packages"));
+        user.Save("nuget.config", "<configuration><packageSources><clear /></packageSources></configuration>");
         return user;
     }
 
