@@ -63,8 +63,8 @@ internal sealed partial class TestResults(string verb = "test")
             var output = result.Descendants(Trx + "StdOut").FirstOrDefault()?.Value ?? "";
             _retries.AddRange(Retry().Matches(output).Select(retry => (test, retry.Groups["cause"].Value)));
 
-            // The seeds that the simulation used, and their statistics.
-            foreach (Match hunt in Hunt().Matches(result.Value)) Console.WriteLine(hunt.Value);
+            if (Hunt().Match(output) is { Success: true } hunt)
+                Console.WriteLine($"the simulation's seeds, with the faults that it injected: {hunt.Value}");
         }
 
         if ((results.Count == 0 && !mayBeEmpty) || (exitCode != 0 && _failures.Count == failedBefore))
@@ -92,7 +92,8 @@ internal sealed partial class TestResults(string verb = "test")
     /// <summary>A retry is no failure, but it may hide an error that the product should not have returned.</summary>
     public void PrintRetries()
     {
-        if (_retries.Count > 0) Console.WriteLine("retried requests, whose errors are in the reports of the tests:");
+        if (_retries.Count > 0)
+            Console.WriteLine("retried requests, whose errors are in the .trx files under artifacts/test:");
         foreach (var ((test, cause), count) in _retries.Order().CountBy(retry => retry))
             Console.WriteLine($"{count,9}  {cause} in {test}");
     }
@@ -128,6 +129,6 @@ internal sealed partial class TestResults(string verb = "test")
     [GeneratedRegex(@"^retry after (?<cause>\w+)", RegexOptions.Multiline)]
     private static partial Regex Retry();
 
-    [GeneratedRegex(@"hunt: [^\r\n]*")]
+    [GeneratedRegex(@"(?<=hunt: together: )[^\r\n]*")]
     private static partial Regex Hunt();
 }

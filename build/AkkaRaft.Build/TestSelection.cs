@@ -96,7 +96,8 @@ internal sealed partial record TestSelection(List<string> Projects, Needs Needs,
             Needs = Needs & matches.Aggregate(Needs.None, (needs, source) => needs | source.Needs),
             Name = name,
         };
-        return matches.Count > 0 ? selection : throw BuildException.Usage(selection.NoMatch());
+        return matches.Count > 0 ? selection : throw BuildException.Usage(
+            $"{selection.NoMatch()}. The parts are slow, all, unit, process and portable");
     }
 
     [GeneratedRegex(@"^[\w.+]+$")]

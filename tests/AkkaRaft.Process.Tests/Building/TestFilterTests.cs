@@ -50,7 +50,7 @@ public sealed class TestFilterTests(ITestOutputHelper output) : ClusterTest(outp
         var run = await checkout.Run(line);
 
         run.ExitCode.ShouldBe(2);
-        run.Errors.ShouldBe([$"build.sh: {error}"]);
+        run.Errors.ShouldBe([$"build.sh: {error}. The parts are slow, all, unit, process and portable"]);
         checkout.Calls.ShouldBeEmpty();
     });
 
