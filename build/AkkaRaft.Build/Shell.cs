@@ -48,10 +48,10 @@ internal sealed class Shell : IDisposable
     /// <param name="program">Its name on the path.</param>
     /// <param name="arguments">They reach it unchanged.</param>
     /// <param name="output">Gets its stdout and stderr. Without it the program has the terminal.</param>
-    /// <param name="whenIdle">Whether it and its children get the lowest CPU priority.</param>
+    /// <param name="yields">Whether it and its children get a low CPU priority.</param>
     /// <param name="variables">Added to its environment.</param>
     public async Task<int> Run(string program, IEnumerable<string> arguments, TextWriter? output = null,
-        bool whenIdle = false, params (string Name, string Value)[] variables)
+        bool yields = false, params (string Name, string Value)[] variables)
     {
         ThrowIfInterrupted();
         using var process = new Process { StartInfo = new(Programs.Find(program) ?? program, arguments) };
@@ -68,7 +68,7 @@ internal sealed class Shell : IDisposable
             return 127;
         }
 
-        if (whenIdle) LowerPriority(process);
+        if (yields) LowerPriority(process);
         var copying = output is null ? Task.CompletedTask : Capture(process, TextWriter.Synchronized(output));
         try
         {
@@ -98,11 +98,12 @@ internal sealed class Shell : IDisposable
         _kill.Dispose();
     }
 
+    // Not the lowest: on a busy machine, a process with that priority needs minutes just to start.
     static void LowerPriority(Process process)
     {
         try
         {
-            process.PriorityClass = ProcessPriorityClass.Idle;
+            process.PriorityClass = ProcessPriorityClass.BelowNormal;
         }
         catch (Exception failure) when (failure is InvalidOperationException or Win32Exception)
         {

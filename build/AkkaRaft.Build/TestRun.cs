@@ -9,9 +9,7 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
 
     const string ProcessTests = TestSelection.ProcessTests;
 
-    /// <summary>
-    /// It runs on virtual time, so no wait can fail it. It gets only the CPU time that the other tests leave idle.
-    /// </summary>
+    /// <summary>It runs on virtual time, so it can wait for the CPU time that the other tests leave idle.</summary>
     const string Simulation = "tests/AkkaRaft.Simulation.Tests/AkkaRaft.Simulation.Tests.csproj";
 
     /// <summary>The longest comes first.</summary>
@@ -147,8 +145,8 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
         // One of the sample's fifty seeds. The soak runs all, in ReleasedSamplesTests.
         if (name == "AccountTests" && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("AKKARAFT_SEED")))
             test = [.. test, "-e", "AKKARAFT_SEED=1"];
-        // RunnerOutput reads the runner's English words.
-        (string, string)[] variables = [("DOTNET_CLI_UI_LANGUAGE", "en")];
+        // RunnerOutput reads the runner's English words. By default the runner waits 90 s for its test host to start.
+        (string, string)[] variables = [("DOTNET_CLI_UI_LANGUAGE", "en"), ("VSTEST_CONNECTION_TIMEOUT", "900")];
         // Nodes live for seconds, and most of their code is compiled ahead. The rest is compiled once, as fast as
         // possible. The soak runs them with the default JIT.
         if (project == ProcessTests)
@@ -156,7 +154,7 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
 
         await using var output = new RunnerOutput($"{files}.log");
         var exitCode = await progress.Of(name,
-            () => shell.Run("dotnet", test, output, whenIdle: project == Simulation, variables), () => output.Counts);
+            () => shell.Run("dotnet", test, output, yields: project == Simulation, variables), () => output.Counts);
         shell.ThrowIfInterrupted();
         lock (results)
         {
