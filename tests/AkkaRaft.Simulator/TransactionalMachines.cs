@@ -26,7 +26,7 @@ internal sealed class Variation(Func<TimeProvider> clock)
     public static Variation Switch(TableStateMachine machine, int since)
     {
         machine.Definition.TransactionsSince = since;
-        StateMachine.KeyTables.Declare(machine.Definition.Tables!);
+        StateMachine.IdempotencyTables.Declare(machine.Definition.Tables!);
         return new Variation(() => machine.NodeTime);
     }
 }

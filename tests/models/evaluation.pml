@@ -31,7 +31,7 @@
 #define BATCH_ENDS 6  /* BatchEvaluator.Run: a batch ends after such an entry. */
 #define SESSIONS 7    /* SessionTable.IsNew: a command that was applied does not run again. */
 #define OVERLAY 8     /* BatchOverlay.IsNew: nor does one that is staged, or earlier in the batch. */
-#define VIA_LOG 9     /* BatchEvaluator.Decide: a command that writes nothing is an entry too, and is answered then. */
+#define VIA_LOG 9     /* CandidateEvaluator.Decide: a command that writes nothing is an entry too, and is answered then. */
 #define WHOLE_LOG 10  /* LeaderMigration.BeginIfDue: a migration begins when the leader's whole log is applied. */
 #define FORK 11       /* StepRunner.Try: its steps leave the state unchanged. */
 #define NO_BATCH 12   /* LeaderMigration.BlocksBatches: no batch is evaluated during an attempt. */

@@ -19,7 +19,7 @@ internal sealed class KeysApplyOnce(CommittedLog committed) : ClusterInvariant
         while (_seen < committed.Last)
         {
             var entry = committed[_seen = _seen.Next].Entry;
-            if (cluster.Transactions.CommandOf(entry) is { } command && KeyedPayload.In(command) is { } keyed
+            if (cluster.Transactions.CommandOf(entry) is { } command && IdempotentPayload.In(command) is { } keyed
                 && cluster.Transactions.Find(entry) is { } transaction) Check(entry, keyed.Key, transaction, cluster);
         }
     }

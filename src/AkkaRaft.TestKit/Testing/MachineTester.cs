@@ -115,7 +115,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
             throw Machine.Definition.TransactionsSince is { } since
                 ? new CommandNotAgreedException($"{typeof(T)} takes idempotency keys from version {since} on. Nothing "
                     + "was changed. Call Upgrade first.")
-                : new CommandRejectedException(KeyFailures.Unsupported) { KeyError = IdempotencyKeyError.Unsupported };
+                : new CommandRejectedException(IdempotencyFailures.Unsupported)
+                    { KeyError = IdempotencyKeyError.Unsupported };
         var result = Propose(new Proposal(1, payload)).Results[0];
         if (result.Failure is { } failure) throw ReplyErrors.HandlerThrew(failure, result.Entry.Index);
         return Decode(result.Value, result.Error, result.AppliedAt ?? result.Entry.Index, isQuery: false);
@@ -390,7 +391,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         if (!Machine.Replicated.IsTransactional) return Append(proposal);
         var batch = _hosted.Serve(replica => replica.Evaluator.Evaluate(new EvaluateBatch(
             new BatchBasis(NextId, Time, Moment), [], [new Candidate(proposal)],
-            EvaluationRules.Unfragmented with { Keys = IdempotencyLimits.Of(Limits) })));
+            EvaluationRules.Unfragmented with { Idempotency = IdempotencyLimits.Of(Limits) })));
         var output = batch.Entries.ConvertAll(Append)[^1];
         return batch.Failures is [var (failed, _, cause, _)]
             ? throw CommandFailedException.Of(CommandFailure.Of(FailureEffect.RolledBack, cause), failed.Index, cause,

@@ -21,6 +21,21 @@ internal sealed class ActiveNode(RaftCore core, Func<Instant> clock, FeatureSet 
     /// <summary>Whether the current step starts a leadership transfer, or began during one.</summary>
     public bool WasTransferring { get; private set; }
 
+    /// <summary>The exit that a feature has requested, until the node actor takes it.</summary>
+    public NodeExit? Exit { get; private set; }
+
+    /// <summary>
+    /// Makes the node leave once it has handled the current message. The first request counts, unless it is one after
+    /// which the node may run on.
+    /// </summary>
+    public void RequestExit(NodeExit exit) => Exit = Exit is null or NodeExit.StorageFault ? exit : Exit;
+
+    public NodeExit? TakeExit()
+    {
+        (var exit, Exit) = (Exit, null);
+        return exit;
+    }
+
     /// <summary>
     /// Passes an input to the core. Outside a step, its effects have been executed on return. Inside a step, it is
     /// queued until all effects of that step have been executed, so effects never interleave.

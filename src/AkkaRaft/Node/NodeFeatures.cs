@@ -17,7 +17,8 @@ internal sealed class NodeFeatures
         var node = Node = new ActiveNode(core, () => context.Now, All);
 
         // Features that others depend on, and shared parts. Each uses only those above it.
-        var waiting = new WaitingProposals(context.Settings.MaxPendingProposalBytes);
+        var budget = new ProposalBudget(context.Settings.MaxPendingProposalBytes);
+        var waiting = new WaitingProposals(budget);
         var proposals = new ProposalQueue(node, waiting);
         var requests = new OwnRequests(node);
         var agreement = new Agreement(context.Id, types)
@@ -43,26 +44,26 @@ internal sealed class NodeFeatures
         var handover = new BuildHandover(context, node, agreement, Transfers, types);
         var clock = new MajorityClock(context, node, peers);
         var indexes = new IndexUpkeep(context, node, proposals, clock, agreement, types.Machine);
-        var migration = new LeaderMigration(context, node, agreement, waiting, Transfers,
+        var migration = new LeaderMigration(context, node, agreement, waiting, budget, Transfers,
             new MigrationGate(context, node, agreement, fatal, indexes, types.Machine));
         var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration);
-        Resync = new Resync(context, node, peers, hints, retained);
-        Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained);
+        var resync = new Resync(context, node, peers, hints, retained);
+        Snapshots = new SnapshotTraffic(context, node, PeerTraffic, resync, Transfers, retained);
         var digests = new ReplicaDigests(context, node);
         var checks = new StateChecks(context, node, proposals, peers, hints, agreement, digests, types.Machine,
             all => DeterministicReplica.DigestOf(all, context.Options.Machine.Type, types));
-        var deterministic = Deterministic = new DeterministicReplica(context, node, retained.Deterministic, types,
-            proposals, requests, peers, checks, digests, Resync, Transfers);
+        var deterministic = new DeterministicReplica(context, node, retained.Deterministic, types,
+            proposals, requests, peers, checks, digests, resync, Transfers);
         var replies = new ClientReplies(context, retained.Connections, node.State.Seed);
-        var writes = new PendingWrites(context, replies, retained.Connections, deterministic);
+        var writes = new PendingWrites(context, replies, retained.Connections, waiting, deterministic);
         var reads = new PendingReads(context, node, replies, retained.Connections, handover,
-            new QueryScheduler(context, node, () => waiting.Count + writes.Buffered),
+            new QueryScheduler(context, node, () => waiting.Count + waiting.Buffered),
             new LongQueryScheduler(context, node, types.Machine));
-        var large = new LargeRequests(context, replies);
+        var large = new LargeRequests(context, replies, budget);
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
-        var fragments = new FragmentFeed(context, node, proposals, writes);
+        var fragments = new FragmentFeed(context, node, proposals, writes, budget);
         var unreadable = new UnreadableRows(context, node, types.Machine);
-        var health = Health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
+        var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
             unreadable, fatal, peers, migration, indexes, new MachineReplacement(context, node, agreement),
             retained.StallBackoff);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
@@ -71,7 +72,7 @@ internal sealed class NodeFeatures
         All.Register(
             new NodeTelemetry(context, core, retained.MembershipEvents),
             Quiescence,
-            new StorageDriver(context, node, peerAdmission, Resync, Snapshots, ready),
+            new StorageDriver(context, node, peerAdmission, resync, Snapshots, ready),
             history,
             autoJoin,
             PeerTraffic,
@@ -101,7 +102,7 @@ internal sealed class NodeFeatures
             digests,
             deterministic.Replay,
             deterministic.Doubt,
-            Resync,
+            resync,
             new NodeActions(context, node, proposals, peers, hints, upgrades, types, fatal, clock,
                 retained.SurvivedAttempts),
             indexes,
@@ -110,9 +111,10 @@ internal sealed class NodeFeatures
             handover,
             migration,
             new LeaderBalancing(context, node, peers, agreement, Transfers, migration),
-            new LeaderEvaluation(context, node, waiting, handover, fatal, migration, indexes),
-            new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads, fragments,
-                deterministic, replies, retained.Connections, Quiescence));
+            new LeaderEvaluation(context, node, waiting, budget, handover, fatal, migration, indexes),
+            new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads,
+                new WriteFlush(context, node, writes, proposals, upgrades, fragments, deterministic), replies,
+                retained.Connections, Quiescence));
     }
 
     public FeatureSet All { get; } = new();
@@ -131,12 +133,6 @@ internal sealed class NodeFeatures
     public TransferRequests Transfers { get; }
 
     public SnapshotTraffic Snapshots { get; }
-
-    public MachineHealth Health { get; }
-
-    public Resync Resync { get; }
-
-    public DeterministicReplica Deterministic { get; }
 
     static RaftCore CreateCore(NodeContext context, StartupStep.Ready ready)
     {

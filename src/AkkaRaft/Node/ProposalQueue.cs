@@ -86,7 +86,7 @@ internal sealed class ProposalQueue(ActiveNode node, WaitingProposals waiting) :
 
     public void OnTick()
     {
-        if (_cleanups.TryPass(node.State.Now.Monotonic)) waiting.RemoveWithdrawn();
+        if (_cleanups.TryPass(node.State.Now.Monotonic)) waiting.RemoveWithdrawn(buffered: false);
     }
 
     public bool OnEffect(Effect effect)

@@ -218,19 +218,18 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
                 return InAnyState(e.FsmEvent);
         }
 
-        if (active.Resync.IsStored) return Replay(node, "its state was replaced by another node's");
-        // Another node may be able to serve.
-        if (node.State.Buffers.AreStuck && active.Transfers is { LeadsOthers: true, JournalFault: null })
-            return OnJournalFailed(new NodeFault(JournalKind.Snapshots, FaultType.Transient,
-                "it cannot flush its tables"));
-        active.All.AfterMessage();
-        if (active.Deterministic.Refusal is { } rewritten) return BeginStopping(rewritten);
-        if (active.Deterministic.WhyReplay() is { } doubt) return Replay(node, doubt);
-        if (active.Health.TryAbandonMachine() is { } hang) return Replay(node, hang);
+        // A feature that has requested an exit may have changed the storage behind the core's back.
+        if (node.Exit is null) active.All.AfterMessage();
         var role = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot
             : node.State.Role;
-        return role == StateName ? Stay() : GoTo(role);
+        return node.TakeExit() switch
+        {
+            NodeExit.Stop stop => BeginStopping(stop.Cause),
+            NodeExit.Replay replay => Replay(node, replay.Why),
+            NodeExit.StorageFault storage => OnJournalFailed(storage.Fault),
+            _ => role == StateName ? Stay() : GoTo(role),
+        };
     }
 
     State<RaftRole, NodeData> InAnyState(object message)

@@ -2,44 +2,51 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>The proposals of a transactional group's leader, until they are evaluated and appended.</summary>
+/// <summary>The one queue before the log. A client's command waits here from its admission on.</summary>
 /// <remarks>
-/// Those of clients and the node's own each keep their order. They take turns in a batch, so that slow commands do not
-/// starve timers, deliveries and state checks, nor those the commands. The opening of a session goes before both,
-/// because a client can send no command without its session, and so could not even learn of an overload.
+/// A command is buffered until the next flush. In a deterministic group it then leaves for the log. At the leader of a
+/// transactional group it stays, ready to be evaluated, until it is appended; so do the node's own proposals.
+/// <para>Those of clients and the node's own each keep their order. They take turns in a batch, so that slow commands
+/// do not starve timers, deliveries and state checks, nor those the commands. The opening of a session goes before
+/// both, because a client can send no command without its session, and so could not even learn of an overload.</para>
 /// </remarks>
-internal sealed class WaitingProposals(long maxBytes)
+internal sealed class WaitingProposals(ProposalBudget budget)
 {
     /// <summary>More than the state machine evaluates in the time of one batch.</summary>
     const int MaxOffered = 4096;
 
-    readonly Queue<Waiting> _openings = [];
-    readonly Queue<Waiting> _own = [];
-    readonly Queue<Waiting> _ofClients = [];
-    long _bytes;
+    readonly ProposalLane _own = new(budget);
     int _agreements;
     bool _isOwnTurn;
 
-    /// <summary>Whether proposals must wait here: the group is transactional, or its leader has proposed so.</summary>
+    /// <summary>Whether proposals are evaluated: the group is transactional, or its leader has proposed so.</summary>
     public bool IsInUse { get; set; }
 
-    public int Count => _openings.Count + _own.Count + _ofClients.Count;
+    public ProposalLane Openings { get; } = new(budget);
+
+    /// <summary>The other proposals of clients.</summary>
+    public ProposalLane Commands { get; } = new(budget);
+
+    /// <summary>The proposals that are ready to be evaluated.</summary>
+    public int Count => Openings.ReadyCount + _own.ReadyCount + Commands.ReadyCount;
+
+    public int Buffered => Openings.BufferedCount + Commands.BufferedCount;
 
     public bool HasAgreement => _agreements > 0;
 
+    public bool HasRoomFor(long bytes) => budget.Fits(bytes, budget.Waiting);
+
+    /// <summary>Adds a request that has just been admitted.</summary>
+    public void Buffer(Proposal proposal, IProposer proposer, PendingRequest request, long bytes) =>
+        LaneOf(proposal).Add(new(proposal, proposer) { Claim = request, Bytes = bytes, IsBuffered = true });
+
+    /// <summary>Adds a proposal that is ready to be evaluated. No limit applies.</summary>
     public void Add(Proposal proposal, IProposer? proposer)
     {
-        var (id, size) = (proposal.ProposalId, proposal.Command?.Size ?? 0);
-        if (size > 0 && _bytes > 0 && _bytes + size > maxBytes)
-        {
-            proposer?.OnRefused(id, RequestRefusal.Overloaded);
-            return;
-        }
-
-        var request = proposer?.RequestOf(id);
-        (id < 0 ? _own : proposal.Session is OpenSession ? _openings : _ofClients)
-            .Enqueue(new Waiting(proposal, proposer, request?.TakeDecoded()) { Claim = request });
-        _bytes += size;
+        var request = proposer?.RequestOf(proposal.ProposalId);
+        var added = new WaitingProposal(proposal, proposer) { Claim = request, Bytes = proposal.Command?.Size ?? 0 };
+        added.SetDecoded(request?.TakeDecoded());
+        LaneOf(proposal).Add(added);
         if (proposal.Agreement is not null) _agreements++;
     }
 
@@ -48,15 +55,15 @@ internal sealed class WaitingProposals(long maxBytes)
     {
         SkipWithdrawn();
         List<Candidate> offered = new(Math.Min(Count, MaxOffered + 1));
-        offered.AddRange(_openings);
-        var (own, ofClients) = (_own.GetEnumerator(), _ofClients.GetEnumerator());
+        if (Openings.ReadyCount > 0) offered.AddRange(Openings.Ready);
+        using IEnumerator<WaitingProposal> own = _own.Ready.GetEnumerator(), commands = Commands.Ready.GetEnumerator();
         // A command may have been admitted only because an agreement precedes it.
-        var (hasOwn, hasClients) = (true, _agreements == 0);
+        var (hasOwn, hasCommands) = (true, _agreements == 0);
         _isOwnTurn = !_isOwnTurn;
-        for (var isOwn = _isOwnTurn; (hasOwn || hasClients) && offered.Count < MaxOffered; isOwn = !isOwn)
+        for (var isOwn = _isOwnTurn; (hasOwn || hasCommands) && offered.Count < MaxOffered; isOwn = !isOwn)
         {
             if (isOwn && hasOwn && (hasOwn = own.MoveNext())) offered.Add(own.Current);
-            if (!isOwn && hasClients && (hasClients = ofClients.MoveNext())) offered.Add(ofClients.Current);
+            if (!isOwn && hasCommands && (hasCommands = commands.MoveNext())) offered.Add(commands.Current);
         }
 
         return offered;
@@ -64,7 +71,7 @@ internal sealed class WaitingProposals(long maxBytes)
 
     public void OnAppended(long proposalId, EntryId entry)
     {
-        var appended = Dequeue(QueueOf(proposalId));
+        var appended = Take(LaneOf(proposalId));
         Invariant.Holds(appended.Proposal.ProposalId == proposalId);
         appended.Proposer?.OnAppended(proposalId, entry);
     }
@@ -73,60 +80,55 @@ internal sealed class WaitingProposals(long maxBytes)
     /// Takes out a candidate, so that the others can pass it. The node proposes firings and outcomes in lists, and
     /// tracks only the last of each. So for one of these, all of them are taken out.
     /// </summary>
-    /// <returns>An action that refuses them; null if the candidate is not the next of its queue.</returns>
+    /// <returns>An action that refuses them; null if the candidate is not the next of its lane.</returns>
     public Action? Withdraw(Candidate candidate)
     {
-        var queue = QueueOf(candidate.Proposal.ProposalId);
-        if (!queue.TryPeek(out var next) || next != candidate) return null;
-        List<Waiting> withdrawn = [queue.Dequeue()];
-        if (queue == _own)
-            queue.RemoveAll(each => each.Proposal.Note is TimerFired or DeliveryEnded or AttemptMarked, withdrawn.Add);
-        withdrawn.ForEach(Release);
-        return () => withdrawn.ForEach(
-            each => each.Proposer?.OnRefused(each.Proposal.ProposalId, RequestRefusal.Transferring));
+        var lane = LaneOf(candidate.Proposal.ProposalId);
+        if (lane.NextReady != candidate) return null;
+        List<WaitingProposal> withdrawn = [Take(lane)];
+        if (lane == _own)
+            withdrawn.AddRange(_own.TakeAll(own => own.Proposal.Note is TimerFired or DeliveryEnded or AttemptMarked));
+        return () => Refuse(withdrawn, RequestRefusal.Transferring);
     }
 
+    /// <summary>Refuses the proposals that are ready. The buffered wait for the next leader to be known.</summary>
     public void RefuseAll(RequestRefusal reason)
     {
-        List<Waiting> refused = [];
-        while (_openings.Count > 0) refused.Add(Dequeue(_openings));
-        while (Count > 0) refused.Add(Dequeue(_own.Count > 0 ? _own : _ofClients));
-        foreach (var each in refused) each.Proposer?.OnRefused(each.Proposal.ProposalId, reason);
+        List<WaitingProposal> refused = [];
+        foreach (var lane in (ProposalLane[])[Openings, _own, Commands])
+        {
+            while (lane.ReadyCount > 0) refused.Add(Take(lane));
+        }
+
+        Refuse(refused, reason);
     }
 
     /// <summary>Frees the commands that were refused while they waited, also behind a handler that hangs.</summary>
-    public void RemoveWithdrawn() => _ofClients.RemoveAll(each => each.IsWithdrawn, Release);
+    public void RemoveWithdrawn(bool buffered) =>
+        Commands.TakeAll(each => each.IsBuffered == buffered && each.IsWithdrawn);
 
-    /// <summary>The queue at whose head an evaluated proposal must be.</summary>
-    Queue<Waiting> QueueOf(long proposalId)
+    static void Refuse(List<WaitingProposal> proposals, RequestRefusal reason) =>
+        proposals.ForEach(each => each.Proposer?.OnRefused(each.Proposal.ProposalId, reason));
+
+    ProposalLane LaneOf(in Proposal added) =>
+        added.ProposalId < 0 ? _own : added.Session is OpenSession ? Openings : Commands;
+
+    /// <summary>The lane at whose head an evaluated proposal must be.</summary>
+    ProposalLane LaneOf(long proposalId)
     {
         SkipWithdrawn();
-        if (proposalId < 0) return _own;
-        return _openings.TryPeek(out var next) && next.Proposal.ProposalId == proposalId ? _openings : _ofClients;
+        return proposalId < 0 ? _own : Openings.NextReady?.Proposal.ProposalId == proposalId ? Openings : Commands;
     }
 
     void SkipWithdrawn()
     {
-        while (_ofClients.TryPeek(out var next) && next.IsWithdrawn) Dequeue(_ofClients);
+        while (Commands.NextReady is { IsWithdrawn: true }) Commands.TakeReady();
     }
 
-    Waiting Dequeue(Queue<Waiting> queue)
+    WaitingProposal Take(ProposalLane lane)
     {
-        var next = queue.Dequeue();
-        Release(next);
+        var next = lane.TakeReady();
+        if (next.Proposal.Agreement is not null) _agreements--;
         return next;
-    }
-
-    void Release(Waiting removed)
-    {
-        _bytes -= removed.Proposal.Command?.Size ?? 0;
-        if (removed.Proposal.Agreement is not null) _agreements--;
-    }
-
-    sealed class Waiting(Proposal proposal, IProposer? proposer, object? decoded) : Candidate(proposal, decoded)
-    {
-        public bool IsWithdrawn => Claim is { IsWithdrawn: true };
-
-        public IProposer? Proposer => proposer;
     }
 }

@@ -4,7 +4,7 @@ namespace AkkaRaft.Simulation.Tests.Invariants;
 public sealed class TransactionInvariantTests
 {
     static readonly Payload Deposit = Entries.Command("deposit");
-    static readonly Payload Keyed = new KeyedPayload(7, Deposit).ToPayload();
+    static readonly Payload Keyed = new IdempotentPayload(7, Deposit).ToPayload();
     static readonly Payload Receipt = Entries.Command("receipt");
 
     World _world = null!;

@@ -201,7 +201,7 @@ public sealed class IdempotencyKeyTests : IDisposable
     {
         var codec = TesterSystem.NewTypes().Codec;
         codec.Admit([typeof(Charge)]);
-        var command = new KeyedPayload(7, codec.Encode(new Charge(10), Formats.Newest)).ToPayload();
+        var command = new IdempotentPayload(7, codec.Encode(new Charge(10), Formats.Newest)).ToPayload();
         var (replica, moment) = (_till.Machine.Replica, new LogMoment(Formats.Newest, TimeSpan.Zero));
         var first = _till.Machine.Replicated.Applied.Next;
         List<LogEntry> log = [];

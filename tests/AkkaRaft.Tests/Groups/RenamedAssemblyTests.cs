@@ -144,7 +144,7 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
             { Names = { System.IO.Hashing.XxHash3.HashToUInt64("Depot.Item, Depot"u8) } };
 
         new CommandFingerprints(codec, new ReplicatedState { Agreed = agreed })
-            .Match(stored, item, new KeyedPayload(7, codec.Encode(item, Formats.Newest))).ShouldBeTrue();
+            .Match(stored, item, new IdempotentPayload(7, codec.Encode(item, Formats.Newest))).ShouldBeTrue();
     }
 
     [Fact]

@@ -9,7 +9,7 @@ internal sealed class SteppedNode : INodeFeature
         var core = new RaftCore(Entries.Node(1), new CoreOptions { MaxPendingProposals = maxPendingProposals },
             new RecoveredState(Term.Zero, null, Entries.Voters(1), []), 1, now);
         Node = new ActiveNode(core, () => now, Features);
-        Proposals = new ProposalQueue(Node, new WaitingProposals(long.MaxValue));
+        Proposals = new ProposalQueue(Node, new WaitingProposals(new ProposalBudget(long.MaxValue)));
         Features.Register(Proposals, this);
     }
 

@@ -109,7 +109,7 @@ internal static class MessageGen
             RefusalData = o == ClientOutcome.QueryFailed && id % 4 == 0
                 ? new RefusalData(404, new Payload(1, "detail", new byte[300]))
                 : null,
-            IsKeyUnsupported = o == ClientOutcome.Rejected && id % 2 == 0,
+            IsIdempotencyUnsupported = o == ClientOutcome.Rejected && id % 2 == 0,
             AwaitsIndex = o == ClientOutcome.Overloaded && id % 2 == 0,
             IsDenied = o == ClientOutcome.Rejected && id % 3 == 0,
         });

@@ -7,20 +7,20 @@ namespace AkkaRaft.Client;
 /// need no retry timer: a message within a process is delivered or becomes a dead letter, and the node returns a query
 /// that it cannot begin soon.
 /// </summary>
-internal sealed class DirectReads(RaftClientSettings settings, OperationTable table, OwnReplica? replica,
-    IActorRef client)
+internal sealed class DirectReads(RaftClientSettings settings, OperationTable table, LeaderRoute leader,
+    OwnReplica? replica, IActorRef self) : IRoute
 {
     readonly List<CommandOrQuery> _unsent = [];
     readonly Dictionary<long, CommandOrQuery> _inFlight = [];
 
     NodeAddress Address => field ??= NodeAddress.Parse(replica!.Address);
 
-    /// <returns>False if the query must go to the leader.</returns>
     public bool TryBegin(CommandOrQuery query)
     {
         if (!query.MayBeDirect || replica?.Serving is null) return false;
         _unsent.Add(query);
-        return query.IsDirect = true;
+        query.Route = this;
+        return true;
     }
 
     public void End(CommandOrQuery query) => _inFlight.Remove(query.RequestId);
@@ -33,7 +33,7 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
         _unsent.RemoveAll(query => query.IsOver);
         if (replica!.Serving is { } node)
         {
-            for (var next = 0; next < _unsent.Count;) node.Tell(TakeBatch(ref next, now, format), client);
+            for (var next = 0; next < _unsent.Count;) node.Tell(TakeBatch(ref next, now, format), self);
         }
         else
         {
@@ -44,19 +44,30 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
     }
 
     /// <summary>Queues the query for the leader, unless the leader would give the same reply.</summary>
-    public bool TryRedirect(CommandOrQuery query, ClientReply reply, bool isFromLeader)
+    public bool OnReply(CommandOrQuery query, ClientReply reply, ClientReplyBatch batch, RaftClientActor client)
     {
+        var isFromLeader = batch.Leader.Leader == batch.From;
         if (reply.Outcome is ClientOutcome.Ok or ClientOutcome.QueryFailed or ClientOutcome.ResultUnavailable
-            || (isFromLeader && reply is { Outcome: ClientOutcome.Overloaded, AwaitsIndex: false })) return false;
-        Redirect(query);
-        return true;
+            || (isFromLeader && reply is { Outcome: ClientOutcome.Overloaded, AwaitsIndex: false }))
+        {
+            client.Complete(query, reply, batch.From);
+        }
+        else
+        {
+            Redirect(query);
+            client.ScheduleFlush();
+        }
+
+        return false;
     }
 
-    /// <returns>Whether queries now wait for the leader.</returns>
-    public bool OnUndelivered(QueryBatch batch)
+    public Exception TimeoutError(CommandOrQuery query, TimeSpan now) => leader.TimeoutError(query, now);
+
+    public bool OnUndelivered(IClientBatch batch, TimeSpan now)
     {
+        if (batch is not QueryBatch { Options.IsDirect: true } queries) return false;
         // Every client of the process sees every dead letter, and their request ids overlap.
-        var lost = batch.Requests.Select(request => InFlight(request.RequestId)).OfType<CommandOrQuery>()
+        var lost = queries.Requests.Select(request => InFlight(request.RequestId)).OfType<CommandOrQuery>()
             .Where(query => ReferenceEquals(query.Attempt!.Message, batch)).ToList();
         lost.ForEach(Redirect);
         return lost.Count > 0;
@@ -65,8 +76,8 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
     void Redirect(CommandOrQuery query)
     {
         End(query);
-        (query.IsDirect, query.Attempt) = (false, null);
-        table.Wait(query);
+        query.Attempt = null;
+        leader.TryBegin(query);
     }
 
     QueryBatch TakeBatch(ref int next, TimeSpan now, int format)

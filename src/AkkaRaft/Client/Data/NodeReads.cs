@@ -4,7 +4,7 @@ namespace AkkaRaft.Client;
 /// Queries that need not go to the leader: to one named node, or to the contact points in turn. Queries change nothing,
 /// so they are retried, and the answer to any attempt will do.
 /// </summary>
-internal sealed class NodeReads(RaftClientSettings settings, OperationTable table, ClientRouter router)
+internal sealed class NodeReads(RaftClientSettings settings, OperationTable table, ClientRouter router) : IRoute
 {
     /// <summary>Each attempt waits twice as long, so that a slow network gets an answer through.</summary>
     const int MaxDoublings = 4;
@@ -29,11 +29,14 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
 
     IReadOnlyList<NodeAddress> ContactPoints => router.Search.ContactPoints;
 
-    public void Begin(CommandOrQuery operation)
+    public bool TryBegin(CommandOrQuery operation)
     {
+        if (operation.From == ReadFrom.Leader) return false;
         var read = new NodeRead(operation);
         _open.Add(operation.Sequence, read);
         _ready.Add(operation.Sequence, read);
+        operation.Route = this;
+        return true;
     }
 
     public void End(CommandOrQuery operation)
@@ -92,29 +95,23 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
 
     public CommandOrQuery? InFlight(long requestId) => _inFlight.GetValueOrDefault(requestId)?.Operation;
 
-    /// <summary>
-    /// Sees each reply first. True if it reports an overload, while another node may still be working on the query.
-    /// </summary>
-    public bool AwaitsOtherNode(ClientReply reply, TimeSpan now)
+    public bool OnReply(CommandOrQuery query, ClientReply reply, ClientReplyBatch batch, RaftClientActor client)
     {
-        if (reply.Outcome == ClientOutcome.Ok) return false;
+        if (client.TryPostpone(query, reply) || AwaitsOtherNode(reply, client.Now)) return false;
         var read = _inFlight[reply.RequestId];
-        var from = read.Unanswered.Find(copy => copy.Id == reply.RequestId);
-        if (!read.Unanswered.Remove(from) || reply.Outcome != ClientOutcome.Overloaded) return false;
-        if (_overloadedUntil.Count > ContactPoints.Count) _overloadedUntil.Clear();   // addresses come and go
-        _overloadedUntil[from.To] = now + OverloadedFor;
-        if (read.Unanswered is not [var other, ..]) return false;
-        read.At = other.To;
-        return true;
-    }
+        if (reply.Outcome is ClientOutcome.NotLeader or ClientOutcome.Unknown
+            || (reply.Outcome == ClientOutcome.TooStale && HasUntriedNodes(read)))
+        {
+            read.LastRefusal = ClientErrors.FromNode(batch.From, reply.Error ?? "It cannot answer now.");
+            // The answer to a later attempt may still come.
+            if (reply.RequestId == read.Requests[^1]) Retry(read, client.Now);
+        }
+        else
+        {
+            client.Complete(query, reply, batch.From);
+        }
 
-    public bool HasUntriedNodes(long requestId) => HasUntriedNodes(_inFlight[requestId]);
-
-    public void OnRefused(long requestId, string why, TimeSpan now)
-    {
-        var read = _inFlight[requestId];
-        read.LastRefusal = why;
-        if (requestId == read.Requests[^1]) Retry(read, now);   // the answer to a later attempt may still come
+        return false;
     }
 
     public void OnNodeGone(Predicate<NodeAddress> isGone, TimeSpan now)
@@ -126,18 +123,38 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
         }
     }
 
-    public void OnUndelivered(QueryBatch message, TimeSpan now)
+    public bool OnUndelivered(IClientBatch batch, TimeSpan now)
     {
-        foreach (var request in message.Requests)
+        if (batch is not QueryBatch { Options.IsDirect: false } queries) return false;
+        foreach (var request in queries.Requests)
         {
             if (!_inFlight.TryGetValue(request.RequestId, out var read)) continue;
             read.Unanswered.RemoveAll(copy => copy.Id == request.RequestId);
             if (request.RequestId == read.Requests[^1]) Retry(read, now);
         }
+
+        // OnTime reports those that are ready.
+        return false;
     }
 
-    public RaftException TimeoutError(CommandOrQuery operation, NodeAddress? at) =>
-        ClientErrors.NodeQueryTimedOut(operation, _open.GetValueOrDefault(operation.Sequence)?.LastRefusal, at);
+    public Exception TimeoutError(CommandOrQuery query, TimeSpan now) => ClientErrors.NodeQueryTimedOut(query,
+        _open.GetValueOrDefault(query.Sequence)?.LastRefusal, router.AddressOf(query));
+
+    /// <summary>
+    /// Sees each reply first. True if it reports an overload, while another node may still be working on the query.
+    /// </summary>
+    bool AwaitsOtherNode(ClientReply reply, TimeSpan now)
+    {
+        if (reply.Outcome == ClientOutcome.Ok) return false;
+        var read = _inFlight[reply.RequestId];
+        var from = read.Unanswered.Find(copy => copy.Id == reply.RequestId);
+        if (!read.Unanswered.Remove(from) || reply.Outcome != ClientOutcome.Overloaded) return false;
+        if (_overloadedUntil.Count > ContactPoints.Count) _overloadedUntil.Clear();   // addresses come and go
+        _overloadedUntil[from.To] = now + OverloadedFor;
+        if (read.Unanswered is not [var other, ..]) return false;
+        read.At = other.To;
+        return true;
+    }
 
     NodeAddress? NextAddress(NodeRead read, TimeSpan now)
     {

@@ -10,17 +10,17 @@ internal static class ReplyErrors
             ClientOutcome.Overloaded => new OverloadedException(
                 Text("It is overloaded. Definitely not applied. Retry later."), reply.RetryAfter),
             ClientOutcome.Rejected when reply.IsDenied => Denied(from, reply.Error),
-            ClientOutcome.Rejected when Lacks(KeyedPayload.FingerprintId, operation, reply) =>
+            ClientOutcome.Rejected when Lacks(IdempotentPayload.FingerprintId, operation, reply) =>
                 new CommandNotAgreedException($"Node \"{from}\" runs a release of AkkaRaft without fingerprints. This "
                     + "attempt was definitely not applied. Retry with the same key when the nodes are upgraded."),
-            ClientOutcome.Rejected when Lacks(KeyedPayload.Id, operation, reply) => new CommandNotAgreedException(
+            ClientOutcome.Rejected when Lacks(IdempotentPayload.Id, operation, reply) => new CommandNotAgreedException(
                 $"Node \"{from}\" runs a release of AkkaRaft without idempotency keys. The command was definitely not "
                 + "applied. Retry when all nodes are upgraded and run a TransactionalStateMachine."),
             ClientOutcome.Rejected when operation.IsCommand => new CommandRejectedException(
                 Text("It cannot accept the command in this form. Definitely not applied."))
                 {
                     IsTooLarge = reply.IsTooLarge,
-                    KeyError = reply.IsKeyUnsupported ? IdempotencyKeyError.Unsupported : null,
+                    KeyError = reply.IsIdempotencyUnsupported ? IdempotencyKeyError.Unsupported : null,
                 },
             ClientOutcome.QueryFailed when reply.IsRefusal => RequestRefusedException.Received(
                 RaftOutcome.NotApplied, reply.Error ?? "", reply.Index, reply.RefusalData, read),
@@ -50,7 +50,7 @@ internal static class ReplyErrors
 
     public static RaftException HandlerThrew(CommandFailure failure, LogIndex index, DetailReader? read = null)
     {
-        if (KeyFailures.ErrorOf(failure) is { } ofKey) return ofKey;
+        if (IdempotencyFailures.ErrorOf(failure) is { } ofKey) return ofKey;
         if (failure.Type == UnfinishedIndex.FailureType)
             return new OverloadedException(failure.Message, UnfinishedIndex.RetryAfter);
         var failed = CommandFailedException.Of(failure, index, read: read);

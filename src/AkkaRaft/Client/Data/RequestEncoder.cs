@@ -19,7 +19,7 @@ internal sealed class RequestEncoder(IPayloadCodec codec, RaftClientSettings set
         {
             // A group that stores keys has the newest format, and any other rejects the command without reading it.
             var command = Serialize(isCommand, body = keyed.Command, Formats.Newest,
-                KeyedPayload.Overhead(keyed.Fingerprint is not null));
+                IdempotentPayload.Overhead(keyed.Fingerprint is not null));
             payload = new EncodedRequest(keyed.Wrap(command.Newest));
         }
         else payload = Serialize(isCommand, body, format, reserved: 0);

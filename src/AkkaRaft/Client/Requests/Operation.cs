@@ -111,7 +111,7 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public EncodedRequest Body { get; }
 
-    public bool HasKey => (Body.Large ?? Body.Newest).SerializerId == KeyedPayload.Id;
+    public bool HasKey => (Body.Large ?? Body.Newest).SerializerId == IdempotentPayload.Id;
 
     public QueryOptions Options { get; set; } = QueryOptions.AtLeader;
 
@@ -120,8 +120,10 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     /// <summary>Whether the node in this process may answer in place of the leader.</summary>
     public bool MayBeDirect { get; init; }
 
-    /// <summary>Whether it is with <see cref="DirectReads"/>, and not in the <see cref="OperationTable"/>.</summary>
-    public bool IsDirect { get; set; }
+    /// <summary>The route that has it; null until it has begun.</summary>
+    public IRoute? Route { get; set; }
+
+    public bool IsDirect => Route is DirectReads;
 
     public override int Size => Body.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField);
 
@@ -196,8 +198,8 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     }
 
     /// <summary>Makes it a new request to the leader. It must be certain that no copy is applied.</summary>
-    public void Renew() => (From, Options, Session, SessionSequence, MayBeApplied, Retries) =
-        (ReadFrom.Leader, QueryOptions.AtLeader, LogIndex.Zero, 0, false, 0);
+    public void Renew(LeaderRoute leader) => (Route, From, Options, Session, SessionSequence, MayBeApplied, Retries) =
+        (leader, ReadFrom.Leader, QueryOptions.AtLeader, LogIndex.Zero, 0, false, 0);
 
     public override void Fail(Exception error) => base.Fail(
         IsCommand && error is OutcomeUnknownException unknown ? ClientErrors.WithKeyAdvice(unknown, HasKey) : error);

@@ -23,6 +23,10 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     readonly ClientSession _session;
     readonly NodeReads _nodeReads;
     readonly DirectReads _direct;
+    readonly LeaderRoute _leader;
+
+    // The first one that accepts an operation gets it.
+    readonly IRoute[] _routes;
     readonly ClientOverload _overload;
     readonly OperationMetrics _metrics;
     readonly RefusalDetails _details;
@@ -44,14 +48,18 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _router = new ClientRouter(settings, open, resolve, Bundler.Of(Context.System), Self);
         _session = new ClientSession(settings, open, _table, _router, Fail, ScheduleFlush);
         _nodeReads = new NodeReads(settings, _table, _router);
-        _direct = new DirectReads(settings, _table, replica, Self);
         _overload = new ClientOverload(settings, _table, _router);
+        _leader = new LeaderRoute(settings, _table, _router, _session, _overload);
+        _direct = new DirectReads(settings, _table, _leader, replica, Self);
+        _routes = [_nodeReads, _direct, _leader];
         _metrics = new OperationMetrics(settings, open);
         _details = new RefusalDetails(Serialization.PayloadCodec.Get(Context.System),
             Logging.GetLogger(Context.System, typeof(RaftClient)));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    public TimeSpan Now => _open.Now;
 
     public TimeSpan NextPoll => _open.Now + _settings.LeaderPollInterval;
 
@@ -72,6 +80,46 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     public void OnNotLeader(Attempt asked)
     {
         if (View.Leads(asked)) View.Lose();
+    }
+
+    /// <summary>Keeps an operation that needs an unfinished index for a later retry at the leader.</summary>
+    public bool TryPostpone(CommandOrQuery operation, ClientReply reply)
+    {
+        if (reply is not ({ AwaitsIndex: true } or { Failure.Type: UnfinishedIndex.FailureType })
+            || !_postponed.TryAdd(operation, _open.Now)) return false;
+        Detach(operation);
+        operation.Renew(_leader);
+        return true;
+    }
+
+    public void Complete(CommandOrQuery operation, ClientReply reply, NodeId from)
+    {
+        if (reply.Failure is { } failure)
+        {
+            Fail(operation, ReplyErrors.HandlerThrew(failure, reply.Index, _details.Read));
+            return;
+        }
+
+        if (reply.Outcome != ClientOutcome.Ok)
+        {
+            if (reply is { Outcome: ClientOutcome.Overloaded, AwaitsIndex: false })
+                _overload.OnRefused(operation, _open.Now);
+            Fail(operation, ReplyErrors.Of(operation, reply, from, _details.Read));
+            return;
+        }
+
+        var large = PayloadReference.In(reply.Value) is { } reference
+            ? new LargeAnswer(operation, reference, from, _router.AddressOf(from))
+            : null;
+        Answer(operation, new StateAnswer(reply.Value, reply.Index, from) { Large = large, Shared = reply.Shared });
+    }
+
+    // The flush queues behind the messages in the mailbox, so their operations share a batch.
+    public void ScheduleFlush()
+    {
+        if (_flushing) return;
+        _flushing = true;
+        Self.Tell(FlushMessage);
     }
 
     protected override void PreStart()
@@ -198,12 +246,12 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
         switch (operation)
         {
-            case CommandOrQuery state when state.From != ReadFrom.Leader:
-                _nodeReads.Begin(state);
-                ScheduleFlush();
-                break;
-            case CommandOrQuery state:
-                if (!_direct.TryBegin(state)) _table.Wait(state);
+            case CommandOrQuery call:
+                foreach (var route in _routes)
+                {
+                    if (route.TryBegin(call)) break;
+                }
+
                 ScheduleFlush();
                 break;
             case RequestOperation request:
@@ -217,16 +265,10 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     {
         switch (operation)
         {
-            case CommandOrQuery state when state.From != ReadFrom.Leader:
-                _nodeReads.End(state);
-                break;
-            case CommandOrQuery { IsDirect: true } state:
-                _direct.End(state);
-                break;
-            case CommandOrQuery state:
-                _table.Remove(state);
-                _session.OnEnded(state);
-                if (_table.HasWaiting) ScheduleFlush();   // the pipeline or the session may have capacity now
+            case CommandOrQuery { Route: { } route } call:
+                route.End(call);
+                // The pipeline or the session may have capacity now.
+                if (route == _leader && _table.HasWaiting) ScheduleFlush();
                 break;
             case RequestOperation request:
                 _requests.Remove(request);
@@ -249,14 +291,6 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _deadlines.Ended();
         _metrics.Ended(operation, error);
         return true;
-    }
-
-    // The flush queues behind the messages in the mailbox, so their operations share a batch.
-    void ScheduleFlush()
-    {
-        if (_flushing) return;
-        _flushing = true;
-        Self.Tell(FlushMessage);
     }
 
     void Send()
@@ -316,8 +350,15 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         if (_router.AddressOf(request) is { } node) _router.Send(node, request.NextMessage(_settings));
     }
 
-    CommandOrQuery? InFlight(long requestId) =>
-        _direct.InFlight(requestId) ?? _nodeReads.InFlight(requestId) ?? _table.InFlight(requestId);
+    CommandOrQuery? InFlight(long requestId)
+    {
+        foreach (var route in _routes)
+        {
+            if (route.InFlight(requestId) is { } operation) return operation;
+        }
+
+        return null;
+    }
 
     void OnReplies(ClientReplyBatch batch)
     {
@@ -327,74 +368,14 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         {
             var reply = each.IsDenied ? each with { Error = batch.Replies[0].Error } : each;
             if (_session.OnSessionReply(reply, batch.From, ref refused)) continue;
-            if (InFlight(reply.RequestId) is not { } operation) continue;
-            if (operation.From != ReadFrom.Leader) OnNodeReply(operation, reply, batch.From);
-            else if (!operation.IsDirect) OnLeaderReply(operation, reply, batch.From, ref refused);
-            else if (_direct.TryRedirect(operation, reply, batch.Leader.Leader == batch.From)) ScheduleFlush();
-            else Complete(operation, reply, batch.From);
+            if (InFlight(reply.RequestId) is { Route: { } route } operation)
+                refused |= route.OnReply(operation, reply, batch, this);
         }
 
         if (refused) View.Lose();
         // The node refuses and yet names itself as the leader: the search asks it again, at its own pace.
         if (refused && batch.Leader.Leader == batch.From) return;
         OnHint(batch.From, batch.Leader);
-    }
-
-    void OnLeaderReply(CommandOrQuery operation, ClientReply reply, NodeId from, ref bool refused)
-    {
-        if (operation.IsInSession && _session.OnCommandReply(operation, reply, from)) return;
-        if (TryPostpone(operation, reply)) return;
-        if (reply.Failure is { } failure)
-        {
-            Fail(operation, ReplyErrors.HandlerThrew(failure, reply.Index, _details.Read));
-        }
-        else if (reply.Outcome == ClientOutcome.NotLeader
-            || (reply.Outcome == ClientOutcome.Unknown && (!operation.IsCommand || operation.IsInSession)))
-        {
-            if (operation.IsInSession && reply.Outcome == ClientOutcome.Unknown) operation.MayBeApplied = true;
-            View.OnRefusal(from, reply.Error);
-            refused |= View.Leads(operation.Attempt!);
-            _table.Wait(operation);
-        }
-        else
-        {
-            Complete(operation, reply, from);
-        }
-    }
-
-    void OnNodeReply(CommandOrQuery operation, ClientReply reply, NodeId from)
-    {
-        if (TryPostpone(operation, reply) || _nodeReads.AwaitsOtherNode(reply, _open.Now)) return;
-        if (reply.Outcome is ClientOutcome.NotLeader or ClientOutcome.Unknown
-            || (reply.Outcome == ClientOutcome.TooStale && _nodeReads.HasUntriedNodes(reply.RequestId)))
-            _nodeReads.OnRefused(reply.RequestId, ClientErrors.FromNode(from, reply.Error ?? "It cannot answer now."),
-                _open.Now);
-        else Complete(operation, reply, from);
-    }
-
-    bool TryPostpone(CommandOrQuery operation, ClientReply reply)
-    {
-        if (reply is not ({ AwaitsIndex: true } or { Failure.Type: UnfinishedIndex.FailureType })
-            || !_postponed.TryAdd(operation, _open.Now)) return false;
-        Detach(operation);
-        operation.Renew();
-        return true;
-    }
-
-    void Complete(CommandOrQuery operation, ClientReply reply, NodeId from)
-    {
-        if (reply.Outcome != ClientOutcome.Ok)
-        {
-            if (reply is { Outcome: ClientOutcome.Overloaded, AwaitsIndex: false })
-                _overload.OnRefused(operation, _open.Now);
-            Fail(operation, ReplyErrors.Of(operation, reply, from, _details.Read));
-            return;
-        }
-
-        var large = PayloadReference.In(reply.Value) is { } reference
-            ? new LargeAnswer(operation, reference, from, _router.AddressOf(from))
-            : null;
-        Answer(operation, new StateAnswer(reply.Value, reply.Index, from) { Large = large, Shared = reply.Shared });
     }
 
     void OnHint(NodeId from, LeaderHint hint)
@@ -441,28 +422,14 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _nodeReads.OnNodeGone(address => address.IsOf(remote, NodesSystem), _open.Now);
     }
 
-    // A dead letter was certainly not delivered, so even a command without a session can be retried.
     void OnUndelivered(object message)
     {
         foreach (var request in _requests.Where(request => ReferenceEquals(request.Attempt?.Message, message)))
             request.OnUndelivered();
-        if (message is not (ProposeBatch or QueryBatch)) return;
-        if (_session.Opening is { } opening && ReferenceEquals(opening.Message, message))
+        if (message is not IClientBatch batch) return;
+        foreach (var route in _routes)
         {
-            if (opening.Node == View.Leader) View.Lose();
-            _session.AbandonOpening();
-        }
-
-        if (message is QueryBatch queries)
-        {
-            if (!queries.Options.IsDirect) _nodeReads.OnUndelivered(queries, _open.Now);
-            else if (_direct.OnUndelivered(queries)) ScheduleFlush();
-        }
-
-        foreach (var operation in _table.InFlight(f => ReferenceEquals(f.Message, message)))
-        {
-            if (operation.Attempt!.Node == View.Leader) View.Lose();
-            _table.Wait(operation);
+            if (route.OnUndelivered(batch, _open.Now)) ScheduleFlush();
         }
     }
 
@@ -538,13 +505,8 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     Exception TimeoutError(Operation operation) => operation switch
     {
-        CommandOrQuery { IsCommand: true, IsInSession: false } state when _session.Opening is { } opening =>
-            ClientErrors.NoSession(state, opening, View),
         { Node: { } node } when _router.AddressOf(operation) is null => ClientErrors.UnknownNode(node, _settings),
-        CommandOrQuery state when state.From != ReadFrom.Leader =>
-            _nodeReads.TimeoutError(state, _router.AddressOf(state)),
-        CommandOrQuery state when _overload.IsBehindOthers(state, _open.Now) => ClientErrors.Backlogged(),
-        CommandOrQuery state => ClientErrors.TimedOut(state, View, _settings),
+        CommandOrQuery { Route: { } route } call => route.TimeoutError(call, _open.Now),
         _ => operation.TimeoutError(_router.AddressOf(operation))
             ?? ClientErrors.NoLeader(operation.Timeout, View, _settings, "Nothing was changed."),
     };

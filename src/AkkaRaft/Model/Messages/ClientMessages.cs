@@ -184,7 +184,7 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
     public RefusalData? RefusalData { get; init; }
 
     /// <summary>Whether the command was rejected because the state machine cannot store idempotency keys.</summary>
-    public bool IsKeyUnsupported { get; init; }
+    public bool IsIdempotencyUnsupported { get; init; }
 
     /// <summary>Whether the overload is only that the query needs an index that is being built.</summary>
     public bool AwaitsIndex { get; init; }

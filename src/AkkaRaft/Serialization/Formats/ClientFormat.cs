@@ -185,7 +185,7 @@ internal static class ClientFormat
 
         writer.Int64(ReplyRefused, reply.Refused.Bits);
         if (reply.IsDenied) writer.Int64(ReplyDenied, 1);
-        if (reply.IsKeyUnsupported) writer.Int64(ReplyKeyUnsupported, 1);
+        if (reply.IsIdempotencyUnsupported) writer.Int64(ReplyKeyUnsupported, 1);
         if (reply.IsRefusal) writer.Int64(ReplyRefusal, 1);
         if (reply.IsTooLarge) writer.Int64(ReplyTooLarge, 1);
         if (reply.Failure is { } failure)
@@ -279,7 +279,7 @@ internal static class ClientFormat
         IsTooLarge = reply.TooLarge,
         IsRefusal = reply.Refusal,
         RefusalData = NoteFormat.Read(reply.RefusalData),
-        IsKeyUnsupported = reply.KeyUnsupported,
+        IsIdempotencyUnsupported = reply.KeyUnsupported,
         IsDenied = reply.Denied,
         AwaitsIndex = reply.AwaitsIndex,
         Refused = new RequestCopies(reply.RefusedCopies),

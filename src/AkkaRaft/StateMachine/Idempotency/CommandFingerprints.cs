@@ -17,7 +17,7 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
 
     /// <summary>Call it before the handler runs, which may change the object.</summary>
     /// <exception cref="PayloadUnwritableException">The command cannot be serialized again.</exception>
-    public Proto.CommandFingerprint Of(object command, KeyedPayload sent, int format)
+    public Proto.CommandFingerprint Of(object command, IdempotentPayload sent, int format)
     {
         var (names, contracts, bare) = Describe(command.GetType());
         // Before format 7, a leader of release 0.4 may get the repeat, and it computes only the canonical form.
@@ -31,7 +31,7 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
 
     /// <exception cref="PayloadUnwritableException">The command cannot be serialized again.</exception>
     /// <exception cref="PayloadUnreadableException">The command cannot be decoded again.</exception>
-    public bool Match(Proto.CommandFingerprint first, object repeat, KeyedPayload sent)
+    public bool Match(Proto.CommandFingerprint first, object repeat, IdempotentPayload sent)
     {
         var (names, contracts, bare) = Describe(repeat.GetType());
         if (!names.Concat(NamesInOtherAssemblies(repeat.GetType())).Any(first.Names.Contains)) return false;

@@ -29,7 +29,7 @@ public class IdempotentCommand
 
     /// <summary>Puts the key and the fingerprint before the serialized command.</summary>
     /// <exception cref="CommandRejectedException">The key is invalid.</exception>
-    internal Payload Wrap(Payload command) => new KeyedPayload(Digest(), command)
+    internal Payload Wrap(Payload command) => new IdempotentPayload(Digest(), command)
         // The key salts the hash, and the lowest bit keeps it from being 0.
         { Fingerprint = Fingerprint is null ? 0 : (ulong)HashWithKey(Fingerprint) | 1 }.ToPayload();
 

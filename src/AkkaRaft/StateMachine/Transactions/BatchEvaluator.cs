@@ -1,6 +1,4 @@
 using AkkaRaft.Serialization;
-using AkkaRaft.Storage;
-using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
@@ -28,8 +26,7 @@ internal sealed class BatchEvaluator
     readonly ReplicatedState _state;
     readonly StartMachine _start;
     readonly CommandEvaluator _commands;
-    readonly KeyedEvaluator _keyed;
-    readonly SliceEvaluator _slices;
+    readonly CandidateEvaluator _candidates;
     readonly BatchOverlay _overlay;
     readonly TransactionReader _reader;
     readonly TransactionWriter _writer = new();
@@ -39,8 +36,8 @@ internal sealed class BatchEvaluator
     {
         (_tables, _state, _start, _commands) = (machine.Tables!, state, start, commands);
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
-        _keyed = new KeyedEvaluator(_tables, state, start.Codec, commands);
-        _slices = new SliceEvaluator(_tables, scope, state, start, commands.Warnings);
+        _candidates = new CandidateEvaluator(commands, new IdempotentEvaluator(_tables, state, start.Codec, commands),
+            new SliceEvaluator(_tables, scope, state, start, commands.Warnings), _overlay);
         _tables.FindMutableValues();
     }
 
@@ -116,7 +113,7 @@ internal sealed class BatchEvaluator
         while (true)
         {
             var id = output.Basis.IdAt(output.Entries.Count + fragments);
-            if (Decide(candidate, id, rules, output) is not var (transaction, type, failed)) return 0;
+            if (_candidates.Decide(new(candidate, id, rules, output)) is not var (transaction, type, failed)) return 0;
             var payload = _writer.Write(transaction, type,
                 compressUpTo: _state.Format >= Formats.Integrity ? rules.MaxEntryBytes : 0);
             var large = payload.Bytes.Length > rules.MaxEntryBytes ? payload.Bytes : default;
@@ -147,109 +144,4 @@ internal sealed class BatchEvaluator
         var part = bytes.Slice(offset, Math.Min(size, bytes.Length - offset));
         return new Proposal { Note = new Fragment(offset, new Payload(0, "", part)) };
     }
-
-    /// <returns>Null if the candidate is left to a successor, or waits for an index.</returns>
-    (Transaction, string Type, FailedEvaluation?)? Decide(Candidate candidate, EntryId id, EvaluationRules rules,
-        BatchEvaluated output)
-    {
-        var (proposal, basis) = (candidate.Proposal, output.Basis);
-        _commands.Reset();
-        if (proposal.Note is IndexSlice slice)
-        {
-            // Staging its many writes for each later batch would cost more than waiting for them.
-            output.IsBarrier = true;
-            if (_slices.Run(slice, rules) is not { } lacking)
-                return (new Transaction(_slices.Writes), slice.Name, null);
-            output.Deferred = (candidate, lacking);
-            return null;
-        }
-
-        if (!IsDue(proposal, basis.Moment, out var command))
-        {
-            var skipped = TypeNames.CurrentIn(proposal.Command?.Manifest ?? "");
-            return (new Transaction(_commands.Writes) { IsSkipped = true }, skipped, null);
-        }
-
-        // The result of a delivery is a command, and commands are not stored.
-        var transaction = new Transaction(_commands.Writes)
-            { Cause = proposal.Note is DeliveryEnded ended ? ended with { Result = null } : proposal.Note };
-        if (command is null) return (transaction, "", null);
-        var keyed = KeyedPayload.In(command);
-        var entry = new CommandEntry(id, basis.Time, keyed?.Command ?? command)
-            { Moment = basis.Moment, Stamp = proposal.Stamp };
-        var outcome = keyed is { } sent ? _keyed.Run(entry, sent, candidate, rules)
-            : _commands.Run(entry, candidate, rules);
-        if (keyed is not null) output.Keys = output.Keys.Then(_keyed.Usage);
-        // A withheld run must be committed before the next handler runs, which may end the process too.
-        output.IsBarrier |= outcome.Withheld == Withholding.FatalRun;
-        // The hang was reported after this was proposed. The timer stays due, and the message is delivered again.
-        if (outcome.Withheld == Withholding.WhileHanging
-            && proposal.Note is TimerFired or DeliveryEnded { Error: null })
-            return (transaction with { Cause = null, IsSkipped = true }, outcome.Type, null);
-        if (outcome.Error is { } error)
-        {
-            var (failure, type, report) = outcome.MaySucceedLater ? Withhold(transaction, id, outcome.Type, error)
-                : Fail(transaction, id, outcome.Type, error, kept: null);
-            // A held type may have thousands of timers, so the log does not name each of them.
-            return (failure, type, outcome.Withheld == Withholding.HeldType ? report! with { Kept = null } : report);
-        }
-
-        transaction = transaction
-            with { Result = outcome.Result, Failure = outcome.KeyFailure, Repeats = outcome.Repeats };
-        if (outcome.Gap is not { } gap) return (transaction, outcome.Type, null);
-        if (gap.AwaitsIndex && proposal.Note is null)
-            return (transaction with { Failure = UnfinishedIndex.FailureOf(gap.Cause!.Message) }, outcome.Type, null);
-        if (!gap.AwaitsIndex && !rules.HasSuccessor(gap))
-            return Withhold(transaction, id, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
-        output.Deferred = (candidate, gap);
-        return null;
-    }
-
-    /// <param name="proposal">A command, a firing or a delivery's outcome.</param>
-    /// <param name="moment">The batch's clock.</param>
-    /// <param name="command">What the handler gets; null for a delivery without a result.</param>
-    /// <returns>False if it is a duplicate, or obsolete.</returns>
-    bool IsDue(Proposal proposal, LogMoment moment, out Payload? command)
-    {
-        command = proposal.Command;
-        switch (proposal.Note)
-        {
-            case TimerFired fired when _overlay.Find(fired) is { } timer:
-                command = ActionRows.PayloadOf(timer.Command);
-                return true;
-            case DeliveryEnded ended when _overlay.Find(ended) is { } message:
-                command = ended.Error is null ? ended.Result : ActionRows.PayloadOf(message.Message);
-                return true;
-            default:
-                return command is not null && (proposal.Stamp is not { } stamp || _overlay.IsNew(stamp, moment));
-        }
-    }
-
-    // A client learns that its command could not run. Nobody waits for a timer or a delivery, so these are kept for an
-    // operator, who can resume them under another build.
-    (Transaction, string, FailedEvaluation?) Withhold(Transaction transaction, EntryId id, string type, Exception why)
-    {
-        switch (transaction.Cause)
-        {
-            case TimerFired fired when _overlay.Find(fired) is { } timer:
-                // The new index makes its firing after a resume a new run, without the deaths of this one.
-                (timer.State, timer.SetAt) = (Proto.ActionState.Held, id.Index.Value);
-                transaction.Writes.Add(new StateWrite(Proto.WriteKind.SetTimer,
-                    ActionRows.Of(Encoding.UTF8.GetBytes(fired.Name), timer)));
-                return Fail(transaction with { Cause = null }, id, type, why,
-                    $"The timer \"{fired.Name}\" is held until akkaraft timers resume.");
-            case DeliveryEnded ended when _overlay.Find(ended) is { } message:
-                var error = ended.Error ?? CommandFailure.Of(FailureEffect.RolledBack, why).Message;
-                return Fail(transaction with { Cause = ended with { Error = error } }, id, type, why,
-                    $"The outbox message {OutboxSection.IdOf(ended.Message, message)} is kept for akkaraft outbox "
-                    + "retry.");
-            default:
-                return Fail(transaction, id, type, why, kept: null);
-        }
-    }
-
-    static (Transaction, string, FailedEvaluation?) Fail(Transaction transaction, EntryId id, string type,
-        Exception cause, string? kept) =>
-        (transaction with { Failure = CommandFailure.Of(FailureEffect.RolledBack, cause) }, type,
-            new FailedEvaluation(id, type, cause, kept));
 }

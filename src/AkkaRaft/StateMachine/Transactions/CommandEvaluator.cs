@@ -20,7 +20,7 @@ internal readonly record struct HandlerOutcome(string Type)
     public BuildGap? Gap { get; init; }
 
     /// <summary>Set if no handler ran, because the command's idempotency key is reused or has no room.</summary>
-    public CommandFailure? KeyFailure { get; init; }
+    public CommandFailure? IdempotencyFailure { get; init; }
 
     /// <inheritdoc cref="Transaction.Repeats" />
     public RepeatedCommand? Repeats { get; init; }

@@ -18,10 +18,12 @@ internal class Candidate(Proposal proposal, object? decoded = null)
 {
     object? _decoded = decoded;
 
-    public Proposal Proposal => proposal;
+    public Proposal Proposal { get; set; } = proposal;
 
     /// <summary>Lets the node withdraw a client's command; null for the node's own proposals.</summary>
     public WorkClaim? Claim { get; init; }
+
+    public void SetDecoded(object? command) => _decoded = command;
 
     /// <summary>The command as admission has decoded it, but only once: a handler may change the object.</summary>
     public object? TakeDecoded() => Interlocked.Exchange(ref _decoded, null);
@@ -40,7 +42,7 @@ internal sealed record EvaluationRules(int MaxEntryBytes, int FragmentBytes)
     /// <summary>Whether a command drops the members that no voter's build has, instead of keeping them.</summary>
     public bool DropsUnknownMembers { get; init; }
 
-    public IdempotencyLimits Keys { get; init; } = IdempotencyLimits.Default;
+    public IdempotencyLimits Idempotency { get; init; } = IdempotencyLimits.Default;
 
     /// <summary>The runs and types in which too many processes have died or hung.</summary>
     public WithheldRuns Withheld { get; init; } = WithheldRuns.None;
@@ -62,7 +64,7 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
     /// <summary>For the log (see <see cref="RowWarnings"/>).</summary>
     public ImmutableList<string> Warnings { get; set; } = [];
 
-    public KeyUsage Keys { get; set; }
+    public IdempotencyUsage Idempotency { get; set; }
 }
 
 /// <summary>A transaction that records a failure.</summary>

@@ -19,7 +19,7 @@ internal static class HandlerRunId
 
     public static long Of(Proposal proposal) => proposal switch
     {
-        { Command: { } command } when KeyedPayload.In(command) is { Key: var key } =>
+        { Command: { } command } when IdempotentPayload.In(command) is { Key: var key } =>
             Hash([4, (long)(ulong)(key >> 64), (long)(ulong)key]),
         { Stamp: var (session, sequence, _) } => Hash([1, session.Value, sequence]),
         { Note: TimerFired fired } => Hash(

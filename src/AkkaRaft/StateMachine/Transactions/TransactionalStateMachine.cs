@@ -33,7 +33,7 @@ public abstract class TransactionalStateMachine : TableStateMachine
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(since, tablesSince);
         Definition.TransactionsSince = since;
-        KeyTables.Declare(Definition.Tables!);
+        IdempotencyTables.Declare(Definition.Tables!);
         if (since == 1) Definition.Tables!.Indexes.WhyClosed = null;
     }
 

@@ -40,7 +40,7 @@ internal sealed class BareLeader
         var machine = new MachineDefinition(GetType()) { TransactionsSince = 1 };
         var store = _store = new TableStore(Scope, State, 1);
         machine.Add(store);
-        KeyTables.Declare(store);
+        IdempotencyTables.Declare(store);
         declare?.Invoke(store);
         _codec = new MachineCodec(types);
         Actions = new ActionScope(machine, Scope, State);

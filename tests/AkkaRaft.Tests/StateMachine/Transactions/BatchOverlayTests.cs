@@ -146,7 +146,7 @@ public sealed class BatchOverlayTests : CodecTest
     [Fact]
     public void A_key_keeps_its_result_if_its_run_is_found_fatal_afterwards()
     {
-        var keyed = new Proposal(1, new KeyedPayload(7, _leader.Encode(Counting())).ToPayload());
+        var keyed = new Proposal(1, new IdempotentPayload(7, _leader.Encode(Counting())).ToPayload());
         Run(true, keyed);
         _leader.Rules = _leader.Rules with { Withheld = new() { FatalRuns = [HandlerRunId.Of(keyed)] } };
 

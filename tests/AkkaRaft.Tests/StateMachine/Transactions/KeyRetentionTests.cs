@@ -78,10 +78,10 @@ public sealed class KeyRetentionTests : CodecTest
     [Fact]
     public void The_forecast_follows_a_steady_rate_and_ends_with_it()
     {
-        var forecast = new AkkaRaft.Node.KeySpaceForecast(24 * Hour);
+        var forecast = new AkkaRaft.Node.IdempotencySpaceForecast(24 * Hour);
 
         for (var second = 0; second < 1000; second++)
-            forecast.Add(new KeyUsage(LiveBytes: 100 * second, AddedBytes: 100), TimeSpan.FromSeconds(second));
+            forecast.Add(new IdempotencyUsage(LiveBytes: 100 * second, AddedBytes: 100), TimeSpan.FromSeconds(second));
 
         forecast.BytesAt(TimeSpan.FromSeconds(1000)).ShouldBe(100 * 86_400);
         forecast.BytesAt(TimeSpan.FromSeconds(1600)).ShouldBe(0);
@@ -94,14 +94,15 @@ public sealed class KeyRetentionTests : CodecTest
         Retain(24 * Hour);
     }
 
-    void Retain(TimeSpan retention) => _leader.Rules = _leader.Rules with { Keys = new(retention, MaxBytes: 1000) };
+    void Retain(TimeSpan retention) =>
+        _leader.Rules = _leader.Rules with { Idempotency = new(retention, MaxBytes: 1000) };
 
     int Fill() => Enumerable.Range(1, 50).First(key => Run(key) is null) - 1;
 
     /// <returns>The number of the run that answers for the key; null if the key is refused.</returns>
     int? Run(int key)
     {
-        _leader.Evaluate(new Proposal(1, new KeyedPayload((UInt128)key, _command).ToPayload()));
+        _leader.Evaluate(new Proposal(1, new IdempotentPayload((UInt128)key, _command).ToPayload()));
         return (int?)_leader.Decode(_leader.Commit().Single());
     }
 }

@@ -33,7 +33,7 @@ public sealed class OtherBuildsRowsTests : CodecTest
     {
         var (leader, runs) = (new BareLeader(new PayloadTypes(ActorSystem)), 0);
         var sent = OfOtherBuild(new OlderRunHandler(leader.Handler(_ => ++runs).Number, []));
-        var keyed = new Proposal(1, new KeyedPayload(7, sent).ToPayload());
+        var keyed = new Proposal(1, new IdempotentPayload(7, sent).ToPayload());
 
         leader.Evaluate(keyed, keyed);
 

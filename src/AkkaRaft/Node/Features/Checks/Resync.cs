@@ -30,9 +30,6 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
     TimeSpan _askedAt;
     long _stored;
 
-    /// <summary>Whether the copy is stored. The core does not know that snapshot, so the node must restart.</summary>
-    public bool IsStored { get; private set; }
-
     public bool IsRunning => _request is not null;
 
     TimeSpan Now => context.Now.Monotonic;
@@ -132,7 +129,8 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
                 if (failed.Transfer == current) Fail("the snapshot could not be stored; the node's log says why");
                 return true;
             case SnapshotReceived received when received.Transfer.Term == Term.Zero:
-                IsStored = true;
+                // The core does not know that snapshot.
+                node.RequestExit(new NodeExit.Replay("its state was replaced by another node's"));
                 if (received.Transfer == current)
                     retained.LastResync = new ResyncReply(context.Id, _request!.RequestId, ResyncOutcome.Done, "");
                 return true;

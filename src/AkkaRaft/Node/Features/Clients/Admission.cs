@@ -42,9 +42,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
         foreach (var request in batch.Requests)
         {
             if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
-            // LargeRequests bounds the bytes of large commands.
-            var bytes = request.Body.Bytes.Length > _settings.MaxCommandSize ? 0 : request.Body.Size;
-            var command = KeyedPayload.In(request.Body)?.Command ?? request.Body;
+            var command = IdempotentPayload.In(request.Body)?.Command ?? request.Body;
             if (Decode(command, isQuery: false, out var decoded) is { } error)
             {
                 if (Defers(client, request, error, decoded, isQuery: false)) continue;
@@ -61,24 +59,24 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
                 replies.Refuse(client, request.RequestId, $"The outbox has reached {SettingKeys.OutboxMaxMessages} or "
                     + $"{SettingKeys.OutboxMaxBytes}. Nothing was done. Retry later; akkaraft outbox shows what is "
                     + "not delivered.", ClientOutcome.Overloaded, _settings.OutboxBackoffMin);
-            else AdmitIfRoom(batch, request, client, decoded, bytes);
+            else AdmitIfRoom(batch, request, client, decoded);
         }
 
         if (batch.Call is { } call) AdmitSessionCall(call, batch.Session, client);
     }
 
-    void AdmitIfRoom(ProposeBatch batch, ClientRequest request, IActorRef client, DecodedPayload decoded, int bytes)
+    void AdmitIfRoom(ProposeBatch batch, ClientRequest request, IActorRef client, DecodedPayload decoded)
     {
         var (cost, copy) = (CostOf(decoded, _commandCosts), RequestCopies.Of(request.Retry));
         if (writes.Count >= _settings.MaxPendingProposals)
             replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals, copies: copy);
-        else if (writes.BufferedBytes + bytes > _settings.MaxPendingProposalBytes)
+        else if (!writes.HasRoomFor(request.Body))
             replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes, copies: copy);
         else if (writes.Shedder.ExcessiveWait(DeadlineOf(request), cost) is { } wait)
             replies.RefuseLate(client, request, wait, isQuery: false);
         else if (FitsBuffer(client, request.RequestId))
             writes.Add(Pending(request, client, decoded, cost, batch.HighestFormat, terms: null),
-                new Proposal(_lastId, request.Body) { Stamp = StampOf(batch, request) }, bytes);
+                new Proposal(_lastId, request.Body) { Stamp = StampOf(batch, request) });
     }
 
     // A copy may be in the log already. Only the replicated session table can tell, when the entry is applied.
@@ -92,7 +90,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             replies.RefuseOverload(client, call.RequestId, SettingKeys.MaxPendingProposals);
         else if (FitsBuffer(client, call.RequestId))
             writes.Add(new PendingRequest(++_lastId, client, call.RequestId, default),
-                new Proposal(_lastId, null) { Session = SessionReplies.ProposalOf(call, session, _settings) }, 0);
+                new Proposal(_lastId, null) { Session = SessionReplies.ProposalOf(call, session, _settings) });
     }
 
     void AdmitQueries(QueryBatch batch, IActorRef client)
@@ -128,7 +126,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     // In a transactional group, the client retries at a leader whose build can read the request.
     bool Defers(IActorRef client, ClientRequest request, string? error, DecodedPayload decoded, bool isQuery)
     {
-        var body = KeyedPayload.In(request.Body)?.Command ?? request.Body;
+        var body = IdempotentPayload.In(request.Body)?.Command ?? request.Body;
         var gap = BuildGap.OfRequest(body, error, decoded.Unknown, isQuery);
         var retry = new ClientReply(request.RequestId, ClientOutcome.NotLeader, LogIndex.Zero, null,
             QuotedError.Short(gap.Why));

@@ -6,8 +6,7 @@ namespace AkkaRaft.Node;
 /// <summary>Receives commands and queries, passes them to the core in batches, and sends the replies.</summary>
 internal sealed class ClientTraffic(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints,
     TransferRequests transfers, GroupUpgrades upgrades, Admission admission, PendingWrites writes, PendingReads reads,
-    FragmentFeed fragments, DeterministicReplica deterministic, ClientReplies replies, ClientConnections connections,
-    QuiescenceDriver quiescence) : INodeFeature
+    WriteFlush flush, ClientReplies replies, ClientConnections connections, QuiescenceDriver quiescence) : INodeFeature
 {
     bool _watchesConnections;
     bool _isFlushScheduled;
@@ -66,25 +65,8 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
     {
         _isFlushScheduled = false;
         if (IsHeld) return;
-        // Only the leader knows which commands the group accepts. On any other node the core refuses them all.
-        if (node.State.Role != RaftRole.Leader) writes.FillBatch(isFinal: false);
-        else if (writes.NextBatchCount > 0)
-        {
-            upgrades.Agree();
-            writes.FillBatch(isFinal: !proposals.Evaluates);
-            // Only an evaluation reads a key. In the log of a deterministic group, no node could apply such a command.
-            if (!proposals.Evaluates) writes.RefuseKeys(upgrades.WhyNoKeysYet);
-            writes.Reencode(upgrades.ForAllMembers);
-        }
-
+        flush.Run();
         var queries = reads.TakeBatch();
-        if (fragments.TakeLarge(writes.Batch) is { IsEmpty: false } commands)
-        {
-            deterministic.AddFailureRecords();
-            proposals.Add(commands, writes);
-        }
-
-        writes.ClearBatch();
         proposals.Submit();
         foreach (var read in queries) node.Step(read);
     }

@@ -4,8 +4,8 @@ namespace AkkaRaft.Node;
 /// Appends large commands as fragments, one command at a time and a few fragments at a time, so that small commands
 /// can interleave. The command's own entry comes last, and only in the same term, so it is applied atomically.
 /// </summary>
-internal sealed class FragmentFeed(NodeContext context, ActiveNode node, ProposalQueue proposals, PendingWrites writes)
-    : INodeFeature
+internal sealed class FragmentFeed(NodeContext context, ActiveNode node, ProposalQueue proposals, PendingWrites writes,
+    ProposalBudget budget) : INodeFeature
 {
     const int MaxInFlight = 16;
 
@@ -16,19 +16,11 @@ internal sealed class FragmentFeed(NodeContext context, ActiveNode node, Proposa
 
     int FragmentBytes => context.Settings.FragmentBytes;
 
-    /// <returns>The remaining proposals, which fit into one entry each.</returns>
-    public ReadOnlySpan<Proposal> TakeLarge(ReadOnlySpan<Proposal> batch)
-    {
-        if (context.Settings.MaxPayloadSize == 0 || node.State.Role != RaftRole.Leader || proposals.Evaluates)
-            return batch;
-        var before = _commands.Count;
-        foreach (var proposal in batch)
-        {
-            if (IsLarge(proposal)) _commands.Enqueue(proposal);
-        }
+    /// <summary>Whether a proposal goes straight into the log, and does not fit into one entry.</summary>
+    public bool Takes(Proposal proposal) => proposal.Command?.Bytes.Length > context.Settings.MaxCommandSize
+        && context.Settings.MaxPayloadSize > 0 && node.State.Role == RaftRole.Leader && !proposals.Evaluates;
 
-        return _commands.Count == before ? batch : Array.FindAll(batch.ToArray(), proposal => !IsLarge(proposal));
-    }
+    public void Add(Proposal large) => _commands.Enqueue(large);
 
     public void AfterMessage()
     {
@@ -68,14 +60,10 @@ internal sealed class FragmentFeed(NodeContext context, ActiveNode node, Proposa
         });
     }
 
-    bool IsLarge(Proposal proposal) => proposal.Command?.Bytes.Length > context.Settings.MaxCommandSize;
-
-    // Fragments count toward max-pending-proposal-bytes, and must leave half of it to small commands.
     bool HasRoom()
     {
         var completed = LogIndex.Min(node.State.Applied, node.State.Log.Durable);
         while (_inFlight.TryPeek(out var oldest) && oldest <= completed) _inFlight.Dequeue();
-        return _inFlight.Count < Math.Clamp(context.Settings.MaxPendingProposalBytes / 2 / FragmentBytes, 1,
-            MaxInFlight);
+        return _inFlight.Count < Math.Min(budget.Fragments(FragmentBytes), MaxInFlight);
     }
 }

@@ -7,7 +7,7 @@ namespace AkkaRaft.Node;
 /// Downloads large commands and queries from their clients in pieces. A complete one is admitted like any other
 /// request. Nothing reaches the log before, so a dead client only holds memory for some seconds.
 /// </summary>
-internal sealed class LargeRequests(NodeContext context, ClientReplies replies) : INodeFeature
+internal sealed class LargeRequests(NodeContext context, ClientReplies replies, ProposalBudget budget) : INodeFeature
 {
     static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(10);
 
@@ -25,8 +25,7 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies) 
         var (settings, isQuery) = (context.Settings, batch is QueryBatch);
         if (large.Length > settings.MaxPayloadSize)
             replies.RefuseTooLarge(client, request.RequestId, large.Length, isQuery);
-        else if (_downloads.Count > 0
-            && _downloads.Sum(known => (long)known.Large.Length) + large.Length > settings.MaxPendingProposalBytes)
+        else if (!budget.Fits(large.Length, _downloads.Sum(known => (long)known.Large.Length)))
             replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes, isQuery);
         else
         {

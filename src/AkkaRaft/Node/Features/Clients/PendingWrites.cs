@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
@@ -9,11 +7,8 @@ namespace AkkaRaft.Node;
 /// applied, or with an unknown outcome.
 /// </summary>
 internal sealed class PendingWrites(NodeContext context, ClientReplies replies, ClientConnections connections,
-    DeterministicReplica deterministic) : INodeFeature, IProposer
+    WaitingProposals waiting, DeterministicReplica deterministic) : INodeFeature, IProposer
 {
-    readonly Queue<(Proposal Proposal, PendingRequest Request, long Bytes)> _admitted = [];
-    readonly List<Proposal> _batch = [];
-
     // Always empty in a transactional group, where a command waits for its evaluation instead.
     readonly ApplyWindow _window = new();
 
@@ -26,47 +21,52 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     /// <summary>The writes that count toward <c>max-pending-proposals</c>.</summary>
     public int Count => _appended.Count + _unappended.Count;
 
-    /// <summary>The proposals for the core, once <see cref="FillBatch"/> has chosen them.</summary>
-    public ReadOnlySpan<Proposal> Batch => CollectionsMarshal.AsSpan(_batch);
-
-    /// <summary>The writes that are admitted, and not yet proposed.</summary>
-    public int Buffered => _admitted.Count + _batch.Count;
-
-    public long BufferedBytes { get; private set; }
-
     /// <summary>The most writes that a flush would propose now.</summary>
-    public int NextBatchCount => NextFitsWindow ? Buffered : _batch.Count;
+    public int NextBatchCount => NextFitsWindow ? waiting.Buffered : waiting.Openings.BufferedCount;
 
-    bool NextFitsWindow => _admitted.TryPeek(out var next) && _window.HasRoomFor(next.Request);
+    bool NextFitsWindow => waiting.Commands.NextBuffered is { } next && _window.HasRoomFor(next.Request!);
 
     public LoadShedder Shedder => field ??= new LoadShedder(late =>
     {
         if (_unappended.Remove(late.Id)) replies.RefuseLate(late, context.Monotonic);
     });
 
-    public void Add(PendingRequest request, Proposal proposal, long bytes)
+    public bool HasRoomFor(Payload command) => waiting.HasRoomFor(BytesOf(command));
+
+    public void Add(PendingRequest request, Proposal proposal)
     {
         _unappended.Add(request.Id, request);
-        // A client can send no command before it has its session, so the opening does not queue behind commands.
-        if (proposal.Session is OpenSession) _batch.Add(proposal);
-        else _admitted.Enqueue((proposal, request, bytes));
-        BufferedBytes += bytes;
+        waiting.Buffer(proposal, this, request, BytesOf(proposal.Command));
         if (proposal.Command is not null) Shedder.Add(request, request.Deadline.ArrivedAt);
         if (proposal.Stamp is not null) replies.Batches.Retried.Add(request);
     }
 
-    /// <summary>Moves admitted writes into the batch.</summary>
-    /// <param name="isFinal">Whether they go straight into the log, from which they cannot be withdrawn.</param>
-    public void FillBatch(bool isFinal)
+    /// <summary>The lane of the next write that a flush proposes; null if there is none.</summary>
+    /// <param name="isFinal">Whether it goes straight into the log, from which it cannot be withdrawn.</param>
+    /// <param name="now">The time of the flush.</param>
+    public ProposalLane? NextToFlush(bool isFinal, TimeSpan now)
     {
-        var now = context.Monotonic;
-        while ((!isFinal || NextFitsWindow) && _admitted.TryDequeue(out var next))
+        if (waiting.Openings.BufferedCount > 0) return waiting.Openings;
+        while ((!isFinal || NextFitsWindow) && waiting.Commands.NextBuffered is { Request: { } next })
         {
-            BufferedBytes -= next.Bytes;
-            if (isFinal ? !next.Request.TryBegin(now) : next.Request.IsWithdrawn) continue;
-            if (isFinal) _window.Enter(next.Request);
-            _batch.Add(next.Proposal);
+            if (isFinal ? next.TryBegin(now) : !next.IsWithdrawn)
+            {
+                if (isFinal) _window.Enter(next);
+                return waiting.Commands;
+            }
+
+            waiting.Commands.TakeBuffered();
         }
+
+        return null;
+    }
+
+    /// <summary>Ends a command that the flush cannot propose.</summary>
+    public void Refuse(PendingRequest request, ClientReply reply)
+    {
+        Remove(request.Id);
+        context.Metrics.Refused(reply.Outcome);
+        replies.Fail(request, reply);
     }
 
     public void AfterMessage()
@@ -77,52 +77,9 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     // Withdrawn commands must not count against the limits while the queue is stalled.
     public void OnTick()
     {
-        if (_admitted.Count > 0 && _cleanups.TryPass(context.Monotonic))
-            _admitted.RemoveAll(each => each.Request.IsWithdrawn, each => BufferedBytes -= each.Bytes);
+        if (waiting.Commands.BufferedCount > 0 && _cleanups.TryPass(context.Monotonic))
+            waiting.RemoveWithdrawn(buffered: true);
     }
-
-    /// <summary>Re-encodes the batch's commands so that all members can read them, and refuses the rest.</summary>
-    public void Reencode(Func<Payload, DecodedPayload, (Payload? Command, string? WhyNot)> forAllMembers)
-    {
-        for (var i = _batch.Count - 1; i >= 0; i--)
-        {
-            if (_batch[i].Command is not { } command) continue;
-            var request = _unappended[_batch[i].ProposalId];
-            var (encoded, whyNot) = forAllMembers(command, request.Decoded);
-            if (encoded is null)
-            {
-                Remove(request.Id);
-                _batch.RemoveAt(i);
-                context.Metrics.Refused(ClientOutcome.NotAgreed);
-                replies.Fail(request, ClientOutcome.NotAgreed, whyNot!);
-            }
-            else if (!ReferenceEquals(encoded, command))
-            {
-                // This node must apply what the other members decode from the new bytes.
-                request.Decoded = default;
-                _batch[i] = _batch[i] with { Command = encoded };
-            }
-        }
-    }
-
-    /// <summary>Refuses the batch's commands that have an idempotency key, in a group that cannot store one.</summary>
-    /// <param name="whyNotYet">What the switch to transactions waits for; null if none is in progress.</param>
-    public void RefuseKeys(Func<string?> whyNotYet)
-    {
-        for (var i = _batch.Count - 1; i >= 0; i--)
-        {
-            if (_batch[i].Command?.SerializerId != KeyedPayload.Id) continue;
-            var request = Remove(_batch[i].ProposalId);
-            _batch.RemoveAt(i);
-            var notYet = whyNotYet();
-            var outcome = notYet is null ? ClientOutcome.Rejected : ClientOutcome.NotAgreed;
-            context.Metrics.Refused(outcome);
-            replies.Fail(request!, new ClientReply(request!.RequestId, outcome, LogIndex.Zero, null,
-                notYet ?? KeyFailures.Unsupported) { IsKeyUnsupported = notYet is null });
-        }
-    }
-
-    public void ClearBatch() => _batch.Clear();
 
     public void OnAppended(long proposalId, EntryId entry)
     {
@@ -169,7 +126,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
                 replies.Fail(request, refusal.Outcome, refusal.Error, result.Entry.Index);
             else if (result.Failure is { } failure)
             {
-                if (KeyFailures.IsFull(failure)) context.Metrics.Refused(ClientOutcome.Overloaded);
+                if (IdempotencyFailures.IsFull(failure)) context.Metrics.Refused(ClientOutcome.Overloaded);
                 replies.Fail(request, SessionReplies.Failed(request.RequestId, index, failure));
             }
             else if (result.Error is { } error) replies.Fail(request, ClientOutcome.ResultUnavailable, error, index);
@@ -198,6 +155,11 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     }
 
     public void Close(string why) => replies.RefuseAll(_unappended);
+
+    // A large command of a deterministic group does not stay in the queue, and LargeRequests bounds its bytes.
+    long BytesOf(Payload? command) =>
+        command is null || (!waiting.IsInUse && command.Bytes.Length > context.Settings.MaxCommandSize) ? 0
+        : command.Size;
 
     PendingRequest? Remove(long proposalId)
     {

@@ -45,6 +45,8 @@ internal sealed class DeterministicReplica
             "A failure that has just been accepted gets its record without waiting for another message."),
         OrderConstraint.Between<MachineOutput, CommandFailures>(nameof(INodeFeature.AfterMessage),
             "The released batch decides whether a record is proposed now, or waits for the next commands."),
+        OrderConstraint.Between<MachineOutput, StateDoubt>(nameof(INodeFeature.AfterMessage),
+            "The first exit counts. A node whose output has made it refuse to start must not replay instead."),
     ];
 
     // The features, for their registration.
@@ -71,9 +73,6 @@ internal sealed class DeterministicReplica
 
     /// <summary>Whether it is replaying, and the same command has thrown in an earlier replay.</summary>
     public bool RepeatsReplay => IsReplaying && _replays.IsRepeated;
-
-    /// <inheritdoc cref="ReplayCheck.Refusal" />
-    public RaftNodeException? Refusal => _replay.Refusal;
 
     /// <inheritdoc cref="CommandFailures.NeedsSnapshot" />
     public LogIndex NeedsSnapshot => _failures.NeedsSnapshot;
@@ -112,9 +111,6 @@ internal sealed class DeterministicReplica
 
     /// <inheritdoc cref="StateDoubt.KeepState" />
     public void KeepState() => _doubt.KeepState();
-
-    /// <inheritdoc cref="StateDoubt.WhyReplay" />
-    public string? WhyReplay() => _doubt.WhyReplay();
 
     /// <summary>What survives an internal restart of the node.</summary>
     public sealed class Retained

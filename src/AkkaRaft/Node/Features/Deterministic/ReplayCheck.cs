@@ -32,9 +32,7 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
     LogIndex _settled = node.State.Applied;
     LogIndex _lastRun;
     bool _needsSnapshot;
-
-    /// <summary>Why the node must stop; otherwise null.</summary>
-    public RaftNodeException? Refusal { get; private set; }
+    bool _hasRefused;
 
     /// <summary>Whether handlers have run whose results are still to be verified.</summary>
     public bool IsUnverified => _expected is not null && _lastRun > _settled;
@@ -81,7 +79,7 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
     {
         _lastRun = LogIndex.Max(_lastRun, batch.Output?.LastRun ?? LogIndex.Zero);
         if (_expected is not { Digest: { } expected, Status.CheckedAt: var check } || batch.UpTo != check) return false;
-        if (Refusal is not null) return true;
+        if (_hasRefused) return true;
         // A replica in doubt is known to lack a write. It serves nothing, and must stay up to repair itself.
         if (IsUnverified && !doubt.IsInDoubt && batch.Output?.Captured is { } captured)
         {
@@ -93,8 +91,8 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
                 OnMismatch(check);
         }
 
-        if (Refusal is null) Settle(check);
-        return Refusal is not null;
+        if (!_hasRefused) Settle(check);
+        return _hasRefused;
     }
 
     public bool OnMessage(object message, IActorRef sender)
@@ -163,13 +161,14 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
             return;
         }
 
-        Refusal = new RaftNodeException(RaftNodeFailure.RefusedToStart,
+        _hasRefused = true;
+        node.RequestExit(new NodeExit.Stop(new RaftNodeException(RaftNodeFailure.RefusedToStart,
             $"Node \"{context.Id}\" refuses to start: {what}, which would change acknowledged results. The likely "
             + "cause is a command handler that was changed without a new Version. A handler that is not deterministic, "
             + "or a cell with a new initial value, has the same effect. Its stored state is unchanged. Restore the old "
             + "handler, and register the new one for a new Version (docs/deterministic-machines.md). The handlers of "
             + "a TransactionalStateMachine are never replayed, and can be changed freely. To accept the new state "
-            + $"instead, start all nodes once with {setting} = on.");
+            + $"instead, start all nodes once with {setting} = on.")));
         // Followers that have the same build would otherwise wait for another leader to learn of it.
         if (node.State.Role == RaftRole.Leader) node.Step(AnnounceCommit.Instance);
     }

@@ -70,8 +70,13 @@ internal sealed class StateDoubt(NodeContext context, ActiveNode node, StateChec
         Problem = null;
     }
 
+    public void AfterMessage()
+    {
+        if (WhyReplay() is { } why) node.RequestExit(new NodeExit.Replay(why));
+    }
+
     /// <returns>Why the node must restart and replay now; otherwise null.</returns>
-    public string? WhyReplay()
+    string? WhyReplay()
     {
         if (_hasObsoleteOutput) return "a leader's snapshot has replaced a state with an unconfirmed failure";
         if (!IsInDoubt) return null;

@@ -67,7 +67,11 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             peers.SendHandshakes(context.Now.Monotonic, context.Self);
     }
 
-    public void AfterMessage() => Update();
+    public void AfterMessage()
+    {
+        Update();
+        if (TryAbandonMachine() is { } hang) node.RequestExit(new NodeExit.Replay(hang));
+    }
 
     /// <summary>Reports a new condition to the core, and starts a leadership transfer if one is due.</summary>
     public void Update()
@@ -95,7 +99,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
 
     /// <summary>Gives up a leader's machine that is blocked in a query, if its followers are blocked too.</summary>
     /// <returns>Why the node must restart from its storage; null if it keeps its machine.</returns>
-    public string? TryAbandonMachine()
+    string? TryAbandonMachine()
     {
         var running = context.Machine.Activity;
         if (!IsTransferDue || !replacement.IsAllowed(_checkedAt) || running.Steps != _steps) return null;

@@ -10,7 +10,7 @@ namespace AkkaRaft.Node;
 /// them.
 /// </summary>
 internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, PeerTraffic peers, Resync resync,
-    RetainedState retained) : INodeFeature
+    TransferRequests transfers, RetainedState retained) : INodeFeature
 {
     static readonly TimeSpan Overdue = TimeSpan.FromMinutes(10);
 
@@ -24,6 +24,14 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
         : null;
 
     public void OnTick() => _pacing.OnTick();
+
+    // Another node may be able to serve.
+    public void AfterEffects()
+    {
+        if (node.State.Buffers.AreStuck && transfers is { LeadsOthers: true, JournalFault: null })
+            node.RequestExit(new NodeExit.StorageFault(
+                new NodeFault(JournalKind.Snapshots, FaultType.Transient, "it cannot flush its tables")));
+    }
 
     public bool OnEffect(Effect effect)
     {

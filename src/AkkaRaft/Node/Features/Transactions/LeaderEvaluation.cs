@@ -15,14 +15,15 @@ namespace AkkaRaft.Node;
 /// costs more than it saves. So behind many entries a batch waits, and grows.
 /// </remarks>
 internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, WaitingProposals waiting,
-    BuildHandover handover, FatalHandlers fatal, LeaderMigration migration, IndexUpkeep indexes) : INodeFeature
+    ProposalBudget budget, BuildHandover handover, FatalHandlers fatal, LeaderMigration migration, IndexUpkeep indexes)
+    : INodeFeature
 {
     const int MaxStaged = 16;
     const int MaxStagedBytes = 1024 * 1024;
 
     readonly Throttle _reports = new(TimeSpan.FromSeconds(10));
-    readonly IdempotencyLimits _keyLimits = IdempotencyLimits.Of(context.Settings);
-    readonly KeySpaceWarning _keySpace = new(context);
+    readonly IdempotencyLimits _idempotency = IdempotencyLimits.Of(context.Settings);
+    readonly IdempotencySpaceWarning _idempotencySpace = new(context);
     long _unreported;
     bool _isTransactional;
     bool _isEvaluating;
@@ -55,7 +56,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
             {
                 HasSuccessor = handover.Finder,
                 DropsUnknownMembers = context.Settings.Get(SettingKeys.DropUnknownMembers),
-                Keys = _keyLimits,
+                Idempotency = _idempotency,
                 Withheld = fatal.Withheld,
             }));
     }
@@ -89,11 +90,11 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         }
 
         foreach (var failed in evaluated.Failures) Report(failed);
-        _keySpace.Check(evaluated.Keys);
+        _idempotencySpace.Check(evaluated.Idempotency);
         return true;
     }
 
-    public RaftStatus AddTo(RaftStatus status) => _keySpace.AddTo(status);
+    public RaftStatus AddTo(RaftStatus status) => _idempotencySpace.AddTo(status);
 
     public void OnLeadershipLost(string why)
     {
@@ -110,8 +111,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         // The machine applies what it was given before it evaluates. Unsettled bytes limit it to its disk's pace.
         var staged = state.Log.Last.Index - state.Applying;
         return state.Applying >= _barrier && staged <= MaxStaged
-            && leader.UnsettledBytes < Math.Min(context.Settings.MaxPendingProposalBytes,
-                staged > 0 ? MaxStagedBytes : long.MaxValue);
+            && budget.RoomInLog(leader, staged > 0 ? MaxStagedBytes : long.MaxValue) > 0;
     }
 
     void Report(FailedEvaluation failed)

@@ -180,7 +180,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     }
 
     /// <summary>Why a deterministic group refuses idempotency keys for now; null if no member would switch.</summary>
-    public string? WhyNoKeysYet(Configuration members) =>
+    public string? WhyNotIdempotentYet(Configuration members) =>
         !Mine.IsTransactional && Lacking(members, known => known.IsTransactional).Count == members.Members.Length ? null
         : "The group does not take idempotency keys yet: it has not switched to transactions. This command was "
         + "definitely not applied. Retry when all nodes run the TransactionalStateMachine; the leader's status says "

@@ -138,8 +138,8 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     public string? WhyNotYet(Payload command) =>
         Agrees ? agreement.WhyNotYet(command, node.State.Configuration) : null;
 
-    /// <inheritdoc cref="Agreement.WhyNoKeysYet" />
-    public string? WhyNoKeysYet() => agreement.WhyNoKeysYet(node.State.Configuration);
+    /// <inheritdoc cref="Agreement.WhyNotIdempotentYet" />
+    public string? WhyNotIdempotentYet() => agreement.WhyNotIdempotentYet(node.State.Configuration);
 
     public RaftStatus AddTo(RaftStatus status)
     {

@@ -17,7 +17,7 @@ namespace AkkaRaft.Node;
 /// and the old build can still start.
 /// </remarks>
 internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agreement agreement,
-    WaitingProposals waiting, TransferRequests transfers, MigrationGate gate) : INodeFeature
+    WaitingProposals waiting, ProposalBudget budget, TransferRequests transfers, MigrationGate gate) : INodeFeature
 {
     /// <summary>The most bytes of pieces that are appended and not yet applied, so that followers keep up.</summary>
     const int WindowBytes = 4 * 1024 * 1024;
@@ -113,8 +113,7 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
                 Phrase.Time(context.Now.Monotonic - attempt.BeganAt));
         }
         else if (attempt.Pieces is { } pieces && node.State.Leadership is { Transfer: null } leader
-            && Math.Min(WindowBytes, context.Settings.MaxPendingProposalBytes) - leader.UnsettledBytes
-                is > 0 and var room)
+            && budget.RoomInLog(leader, WindowBytes) is > 0 and var room)
         {
             Append(basis => NextEntries(attempt, pieces, basis, room));
         }

@@ -15,9 +15,9 @@ internal sealed record IdempotencyLimits(TimeSpan Retention, long MaxBytes)
 /// <summary>What an evaluation has seen of the space for idempotency keys.</summary>
 /// <param name="LiveBytes">The size of all keys; 0 if it is unknown, or if expired ones remain to be evicted.</param>
 /// <param name="AddedBytes">The size of the keys that the evaluation has stored.</param>
-internal readonly record struct KeyUsage(long LiveBytes, long AddedBytes)
+internal readonly record struct IdempotencyUsage(long LiveBytes, long AddedBytes)
 {
-    public KeyUsage Then(KeyUsage next) =>
+    public IdempotencyUsage Then(IdempotencyUsage next) =>
         next == default ? this : next with { AddedBytes = AddedBytes + next.AddedBytes };
 }
 
@@ -27,7 +27,7 @@ internal readonly record struct KeyUsage(long LiveBytes, long AddedBytes)
 /// in the same batch, staged or applied, on any leader. A key is removed only after it has expired: at the byte limit
 /// new keys are refused, because forgetting an old one would silently let its repeat run again.
 /// </remarks>
-internal sealed class KeyedEvaluator(
+internal sealed class IdempotentEvaluator(
     TableStore store, ReplicatedState state, IPayloadCodec codec, CommandEvaluator commands)
 {
     /// <summary>A larger result is not stored, so that a few commands cannot use up the space of all keys.</summary>
@@ -42,19 +42,19 @@ internal sealed class KeyedEvaluator(
     /// <summary>A search that found no expired key is not repeated for this long. On disk it is a query.</summary>
     static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
 
-    readonly KeyTables _tables = new(store);
+    readonly IdempotencyTables _tables = new(store);
     readonly CommandFingerprints _fingerprints = new(codec, state);
     TimeSpan _searchAt;
 
     /// <summary>Of the last run.</summary>
-    public KeyUsage Usage { get; private set; }
+    public IdempotencyUsage Usage { get; private set; }
 
     /// <summary>As <see cref="CommandEvaluator.Run(CommandEntry, Candidate, EvaluationRules)"/>.</summary>
     /// <remarks>Evictions are among its writes even if the command fails.</remarks>
-    public HandlerOutcome Run(CommandEntry entry, KeyedPayload sent, Candidate candidate, EvaluationRules rules)
+    public HandlerOutcome Run(CommandEntry entry, IdempotentPayload sent, Candidate candidate, EvaluationRules rules)
     {
         var outcome = new HandlerOutcome(TypeNames.CurrentIn(entry.Command.Manifest));
-        var limits = rules.Keys;
+        var limits = rules.Idempotency;
         var known = _tables.FindLive(sent.Key, entry.Moment.Clock, limits.Retention);
         Usage = default;
         object command;
@@ -65,7 +65,7 @@ internal sealed class KeyedEvaluator(
             if (known is not null)
             {
                 return _fingerprints.Match(known.Command, command, sent) ? Repeat(outcome, known)
-                    : outcome with { KeyFailure = KeyFailures.Reused };
+                    : outcome with { IdempotencyFailure = IdempotencyFailures.Reused };
             }
 
             fingerprint = _fingerprints.Of(command, sent, entry.Moment.Format);
@@ -79,7 +79,7 @@ internal sealed class KeyedEvaluator(
         var mark = store.Undo.Count;
         var hasOnlyLiveKeys = Evict(entry.Moment, limits);
         outcome = _tables.Bytes >= limits.MaxBytes
-            ? outcome with { KeyFailure = KeyFailures.Full(limits.MaxBytes) }
+            ? outcome with { IdempotencyFailure = IdempotencyFailures.Full(limits.MaxBytes) }
             : commands.Run(entry, new Candidate(candidate.Proposal, command), rules);
         if (outcome.Gap is not null)
         {
@@ -88,20 +88,20 @@ internal sealed class KeyedEvaluator(
             return outcome;
         }
 
-        var added = outcome is not { Error: null, KeyFailure: null } ? 0
+        var added = outcome is not { Error: null, IdempotencyFailure: null } ? 0
             : _tables.Put(sent.Key, ToStore(entry, fingerprint, outcome.Result), entry.Moment, limits.Retention);
         commands.Writes.AddRange(_tables.Writes);
-        Usage = new KeyUsage(hasOnlyLiveKeys ? _tables.Bytes : 0, added);
+        Usage = new IdempotencyUsage(hasOnlyLiveKeys ? _tables.Bytes : 0, added);
         return outcome;
     }
 
-    static HandlerOutcome Repeat(HandlerOutcome outcome, Proto.StoredKey known) => outcome with
+    static HandlerOutcome Repeat(HandlerOutcome outcome, Proto.IdempotencyRecord known) => outcome with
     {
         Repeats = new RepeatedCommand(new LogIndex(known.Index), known.IsResultDropped),
         Result = known.Result is { } result ? EntryFormat.Read(result, "result") : null,
     };
 
-    static Proto.StoredKey ToStore(CommandEntry entry, Proto.CommandFingerprint command, Payload? result) =>
+    static Proto.IdempotencyRecord ToStore(CommandEntry entry, Proto.CommandFingerprint command, Payload? result) =>
         new()
         {
             Index = entry.Index.Value,

@@ -16,7 +16,7 @@ namespace AkkaRaft.StateMachine;
 /// legacy key, of format 6, has only the time at which it expires. Its age is unknown, but it is older than any entry
 /// of format 7. So the time of one such entry is stored, and legacy keys expire one retention after that at the latest.
 /// </remarks>
-internal sealed class KeyTables(TableStore store)
+internal sealed class IdempotencyTables(TableStore store)
 {
     const string Keys = "~idempotency-keys";
     const string ByExpiry = "~idempotency-expiry";
@@ -47,12 +47,12 @@ internal sealed class KeyTables(TableStore store)
     }
 
     /// <summary>The key's row; null if there is none, or if it has expired.</summary>
-    public Proto.StoredKey? FindLive(UInt128 key, TimeSpan now, TimeSpan retention) =>
+    public Proto.IdempotencyRecord? FindLive(UInt128 key, TimeSpan now, TimeSpan retention) =>
         Find(key) is { } stored && !HasExpired(PositionOf(stored), now, retention) ? stored : null;
 
     /// <summary>Adds a key with the time of its command, or replaces one that has expired.</summary>
     /// <returns>The bytes that the key takes.</returns>
-    public long Put(UInt128 key, Proto.StoredKey stored, LogMoment moment, TimeSpan retention)
+    public long Put(UInt128 key, Proto.IdempotencyRecord stored, LogMoment moment, TimeSpan retention)
     {
         var (id, now) = (IdOf(key), moment.Clock.Ticks);
         if (moment.Format >= Formats.Integrity) stored.StoredAt = now;
@@ -82,7 +82,7 @@ internal sealed class KeyTables(TableStore store)
                 var (position, id) = ((long, Guid))KeyOfExpiry.Decode(row.Key);
                 if (isDated && position >= 0 && Find(LegacyEnd) is null)
                     Put(_keys, KeyOfKeys.Encode(IdOf(LegacyEnd)),
-                        new Proto.StoredKey { StoredAt = moment.Clock.Ticks }.ToByteArray());
+                        new Proto.IdempotencyRecord { StoredAt = moment.Clock.Ticks }.ToByteArray());
                 if (!HasExpired(position, moment.Clock, retention)) break;
                 if (!wantsMore(removed++)) return false;
                 Remove(position, id);
@@ -93,14 +93,14 @@ internal sealed class KeyTables(TableStore store)
     }
 
     // A legacy key is indexed by its expiry, which is positive; any other by its command's time, shifted below zero.
-    static long PositionOf(Proto.StoredKey key) => key.Expires > 0 ? key.Expires : long.MinValue + key.StoredAt;
+    static long PositionOf(Proto.IdempotencyRecord key) => key.Expires > 0 ? key.Expires : long.MinValue + key.StoredAt;
 
     bool HasExpired(long position, TimeSpan now, TimeSpan retention) => position < 0
         ? now.Ticks - (position - long.MinValue) >= retention.Ticks
         : now.Ticks >= position || now.Ticks - Find(LegacyEnd)?.StoredAt >= retention.Ticks;
 
-    Proto.StoredKey? Find(UInt128 key) => _keys.Rows.Find(KeyOfKeys.Encode(IdOf(key))) is { Exists: true } row
-        ? Parser<Proto.StoredKey>.Read(row.Value.Span)
+    Proto.IdempotencyRecord? Find(UInt128 key) => _keys.Rows.Find(KeyOfKeys.Encode(IdOf(key))) is { Exists: true } row
+        ? Parser<Proto.IdempotencyRecord>.Read(row.Value.Span)
         : null;
 
     void Remove(long position, Guid id)

@@ -5,19 +5,19 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>Tells the operator that idempotency keys are running out of space, before callers notice it.</summary>
-internal sealed class KeySpaceWarning(NodeContext context)
+internal sealed class IdempotencySpaceWarning(NodeContext context)
 {
     const double WarnFrom = 0.8;
 
     readonly Throttle _warnings = new(TimeSpan.FromMinutes(10));
     readonly Throttle _errors = new(TimeSpan.FromMinutes(1));
-    readonly KeySpaceForecast _forecast = new(context.Settings.IdempotencyRetention);
+    readonly IdempotencySpaceForecast _forecast = new(context.Settings.IdempotencyRetention);
 
     /// <inheritdoc cref="RaftActionStatus.NeededKeyBytes" />
     long NeededBytes => (long)(_forecast.BytesAt(context.Now.Monotonic) / WarnFrom) is var needed
         && needed > context.Settings.IdempotencyMaxBytes ? needed : 0;
 
-    public void Check(KeyUsage usage)
+    public void Check(IdempotencyUsage usage)
     {
         if (usage == default) return;
         _forecast.Add(usage, context.Now.Monotonic);

@@ -4,7 +4,7 @@ namespace AkkaRaft.Model;
 /// The failures of commands whose handler did not run because of their idempotency key. They take the path of a
 /// handler's failure, through the log and the session, so that a deposed leader gives none from a stale state.
 /// </summary>
-internal static class KeyFailures
+internal static class IdempotencyFailures
 {
     // Stored in logs and snapshots. No exception type has such a name.
     const string ReusedType = "idempotency key reused";

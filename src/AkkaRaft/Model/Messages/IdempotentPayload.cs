@@ -7,7 +7,7 @@ namespace AkkaRaft.Model;
 /// The key is inside the payload, under a serializer id of its own, and not in a field of the request. An older node
 /// would skip an unknown field and run the command without its key. A payload that it cannot read, it rejects.
 /// </remarks>
-internal readonly record struct KeyedPayload(UInt128 Key, Payload Command)
+internal readonly record struct IdempotentPayload(UInt128 Key, Payload Command)
 {
     /// <summary>The serializer id that marks such a payload. Those of real serializers are not negative.</summary>
     public const int Id = -7470;
@@ -44,7 +44,7 @@ internal readonly record struct KeyedPayload(UInt128 Key, Payload Command)
     }
 
     /// <summary>The key and the command; null for an ordinary payload, and for a corrupt one.</summary>
-    public static KeyedPayload? In(Payload payload)
+    public static IdempotentPayload? In(Payload payload)
     {
         if (payload is not { SerializerId: Id, IsIntact: true, Bytes.Length: >= ShortHeader }) return null;
         var bytes = payload.Bytes.Span;
@@ -52,7 +52,7 @@ internal readonly record struct KeyedPayload(UInt128 Key, Payload Command)
         if (bytes.Length < header) return null;
         var command = new Payload(BinaryPrimitives.ReadInt32LittleEndian(bytes[(header - sizeof(int))..]),
             payload.Manifest, payload.Bytes[header..]);
-        return new KeyedPayload(BinaryPrimitives.ReadUInt128BigEndian(bytes), command)
+        return new IdempotentPayload(BinaryPrimitives.ReadUInt128BigEndian(bytes), command)
             { Fingerprint = header == LongHeader ? BinaryPrimitives.ReadUInt64LittleEndian(bytes[ShortHeader..]) : 0 };
     }
 }

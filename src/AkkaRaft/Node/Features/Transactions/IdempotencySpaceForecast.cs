@@ -5,13 +5,13 @@ namespace AkkaRaft.Node;
 /// <summary>Estimates the space that idempotency keys will take if they keep arriving at the present rate.</summary>
 /// <remarks>The new keys of a window are spread over its whole length, even if it has only begun. So a short burst
 /// counts for little, while a rate far above the limit shows within seconds.</remarks>
-internal sealed class KeySpaceForecast(TimeSpan retention)
+internal sealed class IdempotencySpaceForecast(TimeSpan retention)
 {
     readonly long _windowTicks = Math.Min(retention.Ticks, 5 * TimeSpan.TicksPerMinute);
     long _window;
-    KeyUsage _current, _previous;
+    IdempotencyUsage _current, _previous;
 
-    public void Add(KeyUsage usage, TimeSpan now)
+    public void Add(IdempotencyUsage usage, TimeSpan now)
     {
         Advance(now);
         _current = _current.Then(usage);

@@ -1,0 +1,145 @@
+using AkkaRaft.Serialization;
+using AkkaRaft.Storage;
+using Proto = AkkaRaft.Serialization.Proto;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>A candidate at its place in a batch.</summary>
+/// <param name="Candidate">The proposal.</param>
+/// <param name="Entry">The entry that its transaction will be.</param>
+/// <param name="Rules">What the node knows besides the replicated state.</param>
+/// <param name="Batch">The batch so far.</param>
+internal readonly record struct Evaluation(
+    Candidate Candidate, EntryId Entry, EvaluationRules Rules, BatchEvaluated Batch);
+
+/// <summary>What a candidate has become.</summary>
+/// <param name="Transaction">The content of its entry.</param>
+/// <param name="Type">The type of its command.</param>
+/// <param name="Failed">For the log, if the transaction records a failure.</param>
+internal readonly record struct Decision(Transaction Transaction, string Type, FailedEvaluation? Failed = null);
+
+/// <summary>Turns one candidate into a transaction: a client's command, a timer, a delivery or index work.</summary>
+internal sealed class CandidateEvaluator(
+    CommandEvaluator commands, IdempotentEvaluator idempotent, SliceEvaluator slices, BatchOverlay overlay)
+{
+    /// <returns>Null if the candidate is deferred: it is left to a successor, or waits for an index.</returns>
+    public Decision? Decide(in Evaluation work)
+    {
+        commands.Reset();
+        return work.Candidate.Proposal.Note switch
+        {
+            IndexSlice slice => DecideSlice(work, slice),
+            TimerFired fired => DecideTimer(work, fired),
+            DeliveryEnded ended => DecideDelivery(work, ended),
+            _ => DecideCommand(work),
+        };
+    }
+
+    Decision? DecideSlice(in Evaluation work, IndexSlice slice)
+    {
+        // Staging its many writes for each later batch would cost more than waiting for them.
+        work.Batch.IsBarrier = true;
+        return slices.Run(slice, work.Rules) is { } lacking ? Defer(work, lacking)
+            : new Decision(new Transaction(slices.Writes), slice.Name);
+    }
+
+    Decision? DecideCommand(in Evaluation work)
+    {
+        var (command, stamp) = (work.Candidate.Proposal.Command!, work.Candidate.Proposal.Stamp);
+        if (stamp is not null && !overlay.IsNew(stamp.Value, work.Batch.Basis.Moment))
+            return Skip(TypeNames.CurrentIn(command.Manifest));
+        var (outcome, transaction) = Run(work, command, cause: null);
+        if (outcome.Gap is { AwaitsIndex: true } index)
+            return new(transaction with { Failure = UnfinishedIndex.FailureOf(index.Cause!.Message) }, outcome.Type);
+        return Conclude(work, outcome, transaction);
+    }
+
+    Decision? DecideTimer(in Evaluation work, TimerFired fired)
+    {
+        if (overlay.Find(fired) is not { } timer) return Skip("");
+        var (outcome, transaction) = Run(work, ActionRows.PayloadOf(timer.Command), fired);
+        // The hang was reported after this was proposed. The timer stays due.
+        return outcome.Withheld == Withholding.WhileHanging ? Skip(outcome.Type) : Conclude(work, outcome, transaction);
+    }
+
+    Decision? DecideDelivery(in Evaluation work, DeliveryEnded ended)
+    {
+        if (overlay.Find(ended) is not { } message) return Skip("");
+        // The result of a delivery is a command, and commands are not stored.
+        var cause = ended with { Result = null };
+        if ((ended.Error is null ? ended.Result : ActionRows.PayloadOf(message.Message)) is not { } command)
+            return new Decision(new Transaction(commands.Writes) { Cause = cause }, "");
+        var (outcome, transaction) = Run(work, command, cause);
+        // The hang was reported after this was proposed. The message is delivered again.
+        return outcome.Withheld == Withholding.WhileHanging && ended.Error is null ? Skip(outcome.Type)
+            : Conclude(work, outcome, transaction);
+    }
+
+    (HandlerOutcome, Transaction) Run(in Evaluation work, Payload command, MachineNote? cause)
+    {
+        var (batch, sent) = (work.Batch, IdempotentPayload.In(command));
+        var entry = new CommandEntry(work.Entry, batch.Basis.Time, sent?.Command ?? command)
+            { Moment = batch.Basis.Moment, Stamp = work.Candidate.Proposal.Stamp };
+        var outcome = sent is null ? commands.Run(entry, work.Candidate, work.Rules)
+            : idempotent.Run(entry, sent.Value, work.Candidate, work.Rules);
+        if (sent is not null) batch.Idempotency = batch.Idempotency.Then(idempotent.Usage);
+        // A withheld run must be committed before the next handler runs, which may end the process too.
+        batch.IsBarrier |= outcome.Withheld == Withholding.FatalRun;
+        return (outcome, new Transaction(commands.Writes)
+        {
+            Cause = cause, Result = outcome.Result, Failure = outcome.IdempotencyFailure, Repeats = outcome.Repeats,
+        });
+    }
+
+    Decision? Conclude(in Evaluation work, in HandlerOutcome outcome, Transaction transaction)
+    {
+        if (outcome.Error is { } error)
+        {
+            var failure = outcome.MaySucceedLater ? Withhold(transaction, work.Entry, outcome.Type, error)
+                : Fail(transaction, work.Entry, outcome.Type, error, kept: null);
+            // A held type may have thousands of timers, so the log does not name each of them.
+            return outcome.Withheld != Withholding.HeldType ? failure
+                : failure with { Failed = failure.Failed! with { Kept = null } };
+        }
+
+        if (outcome.Gap is not { } gap) return new Decision(transaction, outcome.Type);
+        return gap.AwaitsIndex || work.Rules.HasSuccessor(gap) ? Defer(work, gap)
+            : Withhold(transaction, work.Entry, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
+    }
+
+    /// <summary>For a duplicate, and for a firing or a delivery that is obsolete or must wait.</summary>
+    Decision Skip(string type) => new(new Transaction(commands.Writes) { IsSkipped = true }, type);
+
+    static Decision? Defer(in Evaluation work, BuildGap gap)
+    {
+        work.Batch.Deferred = (work.Candidate, gap);
+        return null;
+    }
+
+    // A client learns that its command could not run. Nobody waits for a timer or a delivery, so these are kept for an
+    // operator, who can resume them under another build.
+    Decision Withhold(Transaction transaction, EntryId id, string type, Exception why)
+    {
+        switch (transaction.Cause)
+        {
+            case TimerFired fired when overlay.Find(fired) is { } timer:
+                // The new index makes its firing after a resume a new run, without the deaths of this one.
+                (timer.State, timer.SetAt) = (Proto.ActionState.Held, id.Index.Value);
+                transaction.Writes.Add(new StateWrite(Proto.WriteKind.SetTimer,
+                    ActionRows.Of(Encoding.UTF8.GetBytes(fired.Name), timer)));
+                return Fail(transaction with { Cause = null }, id, type, why,
+                    $"The timer \"{fired.Name}\" is held until akkaraft timers resume.");
+            case DeliveryEnded ended when overlay.Find(ended) is { } message:
+                var error = ended.Error ?? CommandFailure.Of(FailureEffect.RolledBack, why).Message;
+                return Fail(transaction with { Cause = ended with { Error = error } }, id, type, why,
+                    $"The outbox message {OutboxSection.IdOf(ended.Message, message)} is kept for akkaraft outbox "
+                    + "retry.");
+            default:
+                return Fail(transaction, id, type, why, kept: null);
+        }
+    }
+
+    static Decision Fail(Transaction transaction, EntryId id, string type, Exception cause, string? kept) =>
+        new(transaction with { Failure = CommandFailure.Of(FailureEffect.RolledBack, cause) }, type,
+            new FailedEvaluation(id, type, cause, kept));
+}
