@@ -29,10 +29,10 @@ public sealed class BoxOffice : TransactionalStateMachine
         Command<Pay, bool>(Apply);
         Command<Charged>(Apply);
         Query((AllSales _) => new SalesSoFar([.. _sold.Select(show => new Sold(show.Key, show.Value))], FeedPosition));
-        Query((FreeSeats query) => _free.Prefix(query.Show).Keys.Take(100).Select(key => key.Seat).ToArray());
+        Query((FreeSeats query) => _free.Matching(query.Show).Keys.Take(100).Select(key => key.Seat).ToArray());
         Query((BookingsOf query) =>
         {
-            var page = byBuyer.Prefix(query.Buyer).Reverse().Page(20, query.Continuation);
+            var page = byBuyer.Matching(query.Buyer).Reverse().Page(20, query.Continuation);
             return new BookingPage([.. page.Rows.Select(row => row.Value)], page.Continuation);
         });
     }

@@ -9,6 +9,7 @@ internal static class Library
     public const string TrackedTable = "AkkaRaft.TrackedTable";
     public const string Range = "AkkaRaft.TableRange";
     public const string Entry = "AkkaRaft.EntryContext";
+    public const string ResultNow = "AkkaRaft.HandlerTasks.ResultNow";
     public const string TypedCommand = "AkkaRaft.IRaftCommand";
     public const string TypedQuery = "AkkaRaft.IRaftQuery";
 

@@ -36,7 +36,7 @@ internal static class Rules
     public static readonly DiagnosticDescriptor Concurrency = Error(
         "AKR004", "A handler is asynchronous or uses threads",
         "'{0}' in {1} is asynchronous or uses threads. A handler must finish its work synchronously; do "
-        + "asynchronous work in the caller.");
+        + "asynchronous work in the caller. In a transactional machine, call ResultNow() if the code never waits.");
 
     public static readonly DiagnosticDescriptor HashOrder = Warning(
         "AKR005", "A command handler depends on the order of a hash collection",

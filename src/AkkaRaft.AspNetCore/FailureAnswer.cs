@@ -19,6 +19,8 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
     public static FailureAnswer Of(Exception error) => error switch
     {
         RequestRefusedException refusal => new(refusal.Status, error.Message) { Title = "Request refused" },
+        CommandFailedException { DuplicateKey: not null } duplicate =>
+            new(StatusCodes.Status409Conflict, duplicate.ExceptionMessage) { Title = "Request refused" },
         CommandRejectedException { KeyError: IdempotencyKeyError.Invalid } => new(StatusCodes.Status400BadRequest,
             "Send one idempotency key of 1 to 255 characters, or none. Nothing was changed.")
             { Title = "Invalid idempotency key" },

@@ -14,7 +14,8 @@ internal static class ProblemMembers
     [SuppressMessage("Design", "CA1031", Justification = "The caller still gets the status and the message.")]
     public static Dictionary<string, object?>? Of(Exception error, HttpContext context, ILogger log)
     {
-        if (error is not RequestRefusedException { Detail: { } detail }) return null;
+        var detail = (error as RequestRefusedException)?.Detail ?? (error as CommandFailedException)?.DuplicateKey;
+        if (detail is null) return null;
         // Messages by field get the name that they have in ASP.NET Core's own validation problems.
         var name = detail is IEnumerable<KeyValuePair<string, string[]>> ? "errors" : "data";
         var options = context.RequestServices.GetService<IOptions<JsonOptions>>()?.Value.SerializerOptions;

@@ -18,7 +18,8 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
         {
             var answer = FailureAnswer.Of(error);
             // A refusal is an ordinary answer. A reused key stays a warning: the endpoint may be its cause.
-            var level = error is RequestRefusedException ? LogLevel.Debug : LogLevel.Warning;
+            var level = error is RequestRefusedException or CommandFailedException { DuplicateKey: not null }
+                ? LogLevel.Debug : LogLevel.Warning;
             if (log.IsEnabled(level))
                 log.Log(level, error, "{Method} {Path} is answered with {Status}.", context.Request.Method,
                     context.Request.Path, answer.Status);

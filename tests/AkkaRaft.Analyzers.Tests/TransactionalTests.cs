@@ -18,6 +18,8 @@ public sealed class TransactionalTests
         "IOptions<Account> _options = null!; Microsoft.Extensions.Configuration.IConfiguration _settings = null!;")]
     [InlineData("Use(_file);", """readonly object _file = File.Create("a");""")]
     [InlineData("Use(_http.BaseAddress); Console.WriteLine(c); Context.GetLogger().Info(c.Text);", Http)]
+    [InlineData("Use(Send(c).ResultNow());", "async ValueTask<int> Send(object command) => await Task.FromResult(1);")]
+    [InlineData("Send(c).ResultNow();", "Task<int> Send(object command) => Task.FromResult(1);")]
     public Task A_handler_need_not_be_deterministic(string body, string members = "") =>
         Snippet.ShouldReport("", InTransaction(body, members));
 
@@ -33,6 +35,7 @@ public sealed class TransactionalTests
     [InlineData("Use(_http.GetStringAsync(c.Text));", "AKR004", Error)]
     [InlineData("Use(File.ReadAllTextAsync(c.Text));", "AKR004", Error)]
     [InlineData("Task.Run(() => 1);", "AKR004", Error)]
+    [InlineData("Task.Run(() => 1).ResultNow();", "AKR004", Error)]
     [InlineData("_count++;", "AKR009", Warning)]
     [InlineData("_accounts[c.Text].Balance++;", "AKR010", Error)]
     [InlineData("var a = _accounts[c.Text]; a.Balance++; _feed.Publish(a);", "AKR010", Error)]

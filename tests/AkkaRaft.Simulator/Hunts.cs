@@ -68,7 +68,8 @@ public static class Hunts
             : InMemory(machine, faults);
 
     static Faults WithOptIns(Faults faults) => faults.Plus(Everywhere)
-        .Plus(Fault.HandlerThrowsOnce, Fault.StateMachineHang, Fault.BusyProcesses, Fault.FalseAlarms, Fault.Overload);
+        .Plus(Fault.HandlerThrowsOnce, Fault.StateMachineHang, Fault.BusyProcesses, Fault.FalseAlarms, Fault.Overload,
+            Fault.StoppedHandler);
 
     static void MoveToDisk(Scenario cluster)
     {

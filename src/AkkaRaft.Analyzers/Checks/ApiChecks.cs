@@ -16,6 +16,7 @@ internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings f
             api = remaining;
         }
 
+        if (site.Handler.IsTransactional && api.Rule.Equals(Rules.Concurrency) && NeverWaits(site.Operation)) return;
         var isCommand = site.Handler.Kind == HandlerKind.Command;
         var applies = api.Rule.Equals(Rules.Concurrency)
             ? site.Reach != Reach.Setup
@@ -42,6 +43,13 @@ internal sealed class ApiChecks(Mutations mutations, Logging logging, Findings f
             ? new ForbiddenApi(Rules.HashCode, Certain: call.Instance?.Type is not ITypeParameterSymbol)
             : null;
     }
+
+    // ResultNow() fails the run if the task waits. Task.Run and Task.Delay complete at once only by chance.
+    static bool NeverWaits(IOperation call) => call.Member() is { } member
+        && (member.ContainingNamespace.ToDisplayString() == "System.Threading.Tasks"
+            ? member.Name is "FromResult" or "FromException" or "CompletedTask"
+            : call.Ancestors().FirstOrDefault(parent => parent is not (IConversionOperation or IArgumentOperation))
+                is IInvocationOperation next && next.TargetMethod.FullName() == Library.ResultNow);
 
     // This applies even to a seeded Random, because a replica that restores a snapshot restarts the sequence.
     bool IsLongLivedRandom(Site site) =>

@@ -312,7 +312,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
             node.MessagesToCrashInInstall = null;
             node.FailInstall = null;
             if (world.HasDataFolders) node.Disk.Data.Snapshots(world.GroupId).BeforeFailingReplace = null;
-            node.Failure.IsArmed = false;
+            (node.Failure.IsArmed, node.Stop.At) = (false, 0);
             Resume(node.Number);
             processes.Restart(node.Number);
             RestartIfHung(node);

@@ -48,6 +48,9 @@ public sealed record RunCounters
     /// <summary>Times that a handler was made to throw on one replica.</summary>
     public long InjectedHandlerFailures { get; set; }
 
+    /// <summary>Runs of transactional handlers that were stopped.</summary>
+    public long StoppedHandlers { get; set; }
+
     /// <summary>Points of a log archive that were restored and compared.</summary>
     public long Folds { get; set; }
 
@@ -270,6 +273,7 @@ public sealed record RunCounters
         + $"{Rests} times quiescent, {Commits} commits, operations {OperationsDone} done {OperationsNotDone} not done "
         + $"{OperationsUnknown} unknown, {LocalOperations} in a node's process, {StateMachineStalls} state machine "
         + $"stalls, {StateMachineHangs} hangs, {InjectedHandlerFailures} injected handler failures, "
+        + $"{StoppedHandlers} stopped handlers, "
         + $"{Crashes} crashes, {Pauses} pauses, {ClientRestarts} client restarts, {TransfersAsked} transfers "
         + $"asked {TransfersDone} done, {Reconfigurations} reconfigurations, {DisksWiped} disks wiped {WipedRefused} "
         + $"refused, {Recoveries} recoveries, {Bootstraps} bootstrap attempts {MajoritiesLost} majorities lost, "

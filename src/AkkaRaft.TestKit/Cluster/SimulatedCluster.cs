@@ -342,6 +342,18 @@ public sealed class SimulatedCluster : IDisposable
     /// <param name="node">Its number.</param>
     public void FailNextHandler(int node) => World.NodeAt(node).Failure.IsArmed = true;
 
+    /// <summary>
+    /// A transactional machine on this node stops a handler, as it does at the time limit. That hits the next command
+    /// or query of a client that uses tables often enough, and that request fails.
+    /// </summary>
+    /// <param name="node">Its number.</param>
+    /// <param name="atAccess">The table access at which it is stopped, from 1. A row of a scan counts as one.</param>
+    public void StopNextHandler(int node, int atAccess = 1)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(atAccess);
+        World.NodeAt(node).Stop.At = atAccess;
+    }
+
     /// <summary>A client requests a leadership transfer (thesis 3.10). Does not wait for it.</summary>
     /// <param name="to">Null for the most up-to-date node.</param>
     /// <param name="client">Its number, from 1.</param>

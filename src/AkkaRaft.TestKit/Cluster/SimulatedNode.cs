@@ -110,6 +110,8 @@ internal sealed class SimulatedNode : INodeObserver
 
     public InjectedFailure Failure { get; } = new();
 
+    public InjectedStop Stop { get; } = new();
+
     /// <summary>The messages that it handles before a planned crash.</summary>
     public int? MessagesToCrash { get; set; }
 
@@ -400,8 +402,24 @@ internal sealed class SimulatedNode : INodeObserver
         foreach (var invariant in History.Invariants) invariant.OnTakesEffect(View, entry, History.View);
     }
 
+    public void RunBegins(AkkaRaft.StateMachine.HandlerRun run)
+    {
+        if (IsFromReplacedMachine) return;
+        CountStop();
+        Stop.Arm(run);
+    }
+
+    bool CountStop()
+    {
+        if (!Stop.TakeStopped()) return false;
+        _world.Note(Name, "a handler was stopped");
+        _world.Counters.StoppedHandlers++;
+        return true;
+    }
+
     public void EvaluationBegins()
     {
+        CountStop();
         if (!IsFromReplacedMachine) _transactions.OnBegins();
     }
 
@@ -409,7 +427,7 @@ internal sealed class SimulatedNode : INodeObserver
     {
         if (IsFromReplacedMachine) return;
         OnBegins(proposal);
-        _transactions.OnEvaluated(entry, proposal, transaction);
+        _transactions.OnEvaluated(entry, proposal, transaction, wasStopped: CountStop());
     }
 
     public void StepsEvaluated(AgreementEntry entry)

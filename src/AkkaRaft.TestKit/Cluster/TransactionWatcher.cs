@@ -14,11 +14,13 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
 
     public void OnBegins() => (_before, _indexes) = (Image(), node.View.Indexes());
 
-    public void OnEvaluated(EntryId entry, Proposal proposal, Payload payload)
+    public void OnEvaluated(EntryId entry, Proposal proposal, Payload payload, bool wasStopped)
     {
         var transaction = EvaluatedTransaction.Of(proposal, payload);
         node.History.View.Transactions.Add(entry, proposal.Stamp, payload,
             transaction with { Rows = Rows(transaction.Written) });
+        foreach (var invariant in wasStopped ? node.History.Invariants : [])
+            invariant.OnStopped(node.View, transaction, node.History.View);
         if (_indexes.Count == 0) return;
         foreach (var invariant in node.History.Invariants)
             invariant.OnTransaction(node.View, _indexes, node.History.View);

@@ -13,6 +13,9 @@ public sealed class Fault
     /// <summary>A handler of a machine with tables throws once, on one replica, after it has made its writes.</summary>
     public static Fault HandlerThrowsOnce { get; } = new(nameof(HandlerThrowsOnce), plan => plan.HandlerFailures());
 
+    /// <summary>A transactional handler is stopped in the middle of its work, as at its time limit.</summary>
+    public static Fault StoppedHandler { get; } = new(nameof(StoppedHandler), plan => plan.HandlerStops());
+
     /// <summary>A state machine hangs until its process is restarted.</summary>
     public static Fault StateMachineHang { get; } = new(nameof(StateMachineHang), plan => plan.Hangs())
     {

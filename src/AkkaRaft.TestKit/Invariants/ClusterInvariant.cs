@@ -83,6 +83,11 @@ internal abstract class ClusterInvariant
     {
     }
 
+    /// <summary>A leader has evaluated a transaction whose handler was stopped.</summary>
+    public virtual void OnStopped(NodeView node, EvaluatedTransaction transaction, ClusterView cluster)
+    {
+    }
+
     /// <summary>A leader's machine has evaluated a batch of transactions, and rolled it back.</summary>
     public virtual void OnEvaluated(NodeView node, ReplicaImage before, ReplicaImage after, ClusterView cluster)
     {

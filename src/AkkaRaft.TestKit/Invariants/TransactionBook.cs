@@ -61,6 +61,9 @@ internal sealed record EvaluatedTransaction
     /// <summary>The <see cref="KeyOf"/> of each row that it writes.</summary>
     public IReadOnlySet<ulong> Written { get; init; } = new HashSet<ulong>();
 
+    /// <summary>Whether it writes a table of the application, sends a message, or publishes a change.</summary>
+    public bool HasEffects { get; init; }
+
     /// <summary>The leader's <see cref="NodeView.Rows"/> when the handler had ended.</summary>
     public ulong? Rows { get; init; }
 
@@ -76,6 +79,8 @@ internal sealed record EvaluatedTransaction
             HasFailed = read.Failure is not null,
             IsSkipped = read.IsSkipped,
             Repeats = read.Repeats > 0 ? new LogIndex(read.Repeats) : null,
+            HasEffects = read.Writes.Any(write => write.Kind is Proto.WriteKind.Send or Proto.WriteKind.Publish
+                || (write.Target > 0 && !StoredTable.IsHidden(read.Targets[(int)write.Target - 1].Name))),
             Written = read.Writes.Where(write => write.Kind == Proto.WriteKind.Put)
                 .Select(write => KeyOf(read.Targets[(int)write.Target - 1].Name, write.Key.Span)).ToHashSet(),
         };

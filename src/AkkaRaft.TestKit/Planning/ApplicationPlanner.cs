@@ -21,6 +21,15 @@ internal sealed class ApplicationPlanner(SimulationRandom random, int nodes, int
     public IEnumerable<PlannedAction> HandlerFailures() => Times(300.Milliseconds(), 4.Seconds())
         .Select(at => AtAnyNode(at, nameof(SimulatedCluster.FailNextHandler), of => of.FailNextHandler));
 
+    public IEnumerable<PlannedAction> HandlerStops() =>
+        from at in Times(100.Milliseconds(), 2.Seconds())
+        let node = AnyNode()
+        let access = Random.Pick(1, 2, 3, 5, 8, 13)
+        select Random.Chance(0.6)
+            ? Of(at, $"StopNextHandler(cluster.Leader ?? 1, {access})",
+                cluster => cluster.StopNextHandler(cluster.Leader ?? 1, access))
+            : Of(at, $"StopNextHandler({node}, {access})", cluster => cluster.StopNextHandler(node, access), node);
+
     public IEnumerable<PlannedAction> Hangs() => Times(1.Seconds(), 15.Seconds())
         .Select(at => AtAnyNode(at, nameof(SimulatedCluster.HangStateMachine), of => of.HangStateMachine));
 

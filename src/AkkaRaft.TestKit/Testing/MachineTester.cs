@@ -55,13 +55,21 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         types?.Invoke(registry);
         _codec = registry.Codec;
         _hosted = Host();
+        if (_hosted.Started.Tables.FirstOrDefault(keys => keys.OwnEquality is not null) is { } table)
+        {
+            Dispose();
+            throw new InvalidOperationException(
+                $"A node would refuse to start with {typeof(T)}: {StoredKeys.IgnoredEquality(table)}.");
+        }
+
         Deploy(version, isTransactional: Machine.Definition.TransactionsSince == 1);
     }
 
     /// <summary>
     /// The settings whose limits apply, by default production's: <see cref="RaftSettings.MaxCommandSize"/>,
     /// <see cref="RaftSettings.MaxPayloadSize"/>, <see cref="RaftSettings.IdempotencyRetention"/> and
-    /// <see cref="RaftSettings.IdempotencyMaxBytes"/>. No other setting has an effect.
+    /// <see cref="RaftSettings.IdempotencyMaxBytes"/>. A transactional handler is stopped after twelve times
+    /// <see cref="RaftSettings.StallTimeout"/> in real time, unless a debugger is attached. No other setting counts.
     /// </summary>
     public RaftSettings Limits { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
         RaftSettings.Default;
@@ -137,9 +145,13 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     {
         ArgumentNullException.ThrowIfNull(query);
         var copy = _codec.Decode(Encode(isCommand: false, query));
-        var answer = _hosted.Serve(replica => _hosted.Started.LongQueries.Contains(copy.GetType())
-            ? replica.Queries.Answer(new RunQuery(0, copy), replica.Queries.Freeze())
-            : replica.Queries.Answer(new RunQuery(0, copy)));
+        var answer = Serve(replica =>
+        {
+            if (!_hosted.Started.LongQueries.Contains(copy.GetType())) return replica.Queries.Answer(new(0, copy));
+            var view = replica.Queries.Freeze();
+            replica.Entries.Activity.Watch(view.Run);
+            return replica.Queries.Answer(new RunQuery(0, copy), view);
+        });
         if (answer.Error is not { } error) return Decode(answer.Value, error: null, answer.Index, isQuery: true);
         throw !answer.IsRefusal ? new QueryFailedException(error) : RequestRefusedException.Received(
             RaftOutcome.NotApplied, error, answer.Index, answer.RefusalData, ReadDetail);
@@ -389,14 +401,20 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     ApplyOutput Propose(Proposal proposal)
     {
         if (!Machine.Replicated.IsTransactional) return Append(proposal);
-        var batch = _hosted.Serve(replica => replica.Evaluator.Evaluate(new EvaluateBatch(
+        var batch = Serve(replica => replica.Evaluator.Evaluate(new EvaluateBatch(
             new BatchBasis(NextId, Time, Moment), [], [new Candidate(proposal)],
             EvaluationRules.Unfragmented with { Idempotency = IdempotencyLimits.Of(Limits) })));
         var output = batch.Entries.ConvertAll(Append)[^1];
-        return batch.Failures is [var (failed, _, cause, _)]
-            ? throw CommandFailedException.Of(CommandFailure.Of(FailureEffect.RolledBack, cause), failed.Index, cause,
-                ReadDetail)
-            : output;
+        if (batch.Failures is not [var (failed, _, cause, _)]) return output;
+        var failure = output.Results is [{ Failure: { } stored }] ? stored
+            : CommandFailure.Of(FailureEffect.RolledBack, cause);
+        throw CommandFailedException.Of(failure, failed.Index, cause, ReadDetail);
+    }
+
+    TResult Serve<TResult>(Func<Replica, TResult> work)
+    {
+        using var limit = RunLimit.Start(Machine.Replica.Entries.Activity, Limits);
+        return _hosted.Serve(work);
     }
 
     void AppendPieces(Capabilities gained)

@@ -133,6 +133,9 @@ internal enum RequestRefusal
     TooStale,
 
     Transferring,
+
+    /// <summary>The command would send a message, and the outbox is full.</summary>
+    OutboxFull,
 }
 
 internal sealed record RoleChange(RaftRole From, RaftRole To, Term Term, string Reason) : Effect;

@@ -15,6 +15,9 @@ internal sealed record RefusalData(int Status, Payload? Detail)
     /// <summary>Returns null for a plain refusal, which then has the same bytes as in release 0.4.</summary>
     public static RefusalData? Of(int status, Payload? detail) =>
         status == DefaultStatus && detail is null ? null : new(status, detail);
+
+    /// <summary>For a failure that is no refusal: its detail is the table's name, so no type must be agreed.</summary>
+    public static RefusalData OfDuplicateRow(string table) => new(409, new(0, "", Encoding.UTF8.GetBytes(table)));
 }
 
 /// <summary>An exception that gives its <see cref="CommandFailure"/> more than a message.</summary>

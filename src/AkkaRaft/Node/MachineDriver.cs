@@ -141,13 +141,6 @@ internal sealed class MachineDriver(NodeContext context)
         Start();
     }
 
-    /// <summary>Gives up a machine that is blocked. The node must then restart from its storage.</summary>
-    public void Abandon()
-    {
-        context.Children.AbandonMachine(Activity.Abandon());
-        context.Options.Liveness?.OnMachineReplaced();
-    }
-
     RaftNodeException Refusal(string why, Exception? cause = null) =>
         new(RaftNodeFailure.RefusedToStart, $"Node \"{context.Id}\" refuses to start: {why}", cause);
 

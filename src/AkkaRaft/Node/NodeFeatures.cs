@@ -56,7 +56,7 @@ internal sealed class NodeFeatures
             proposals, requests, peers, checks, digests, resync, Transfers);
         var replies = new ClientReplies(context, retained.Connections, node.State.Seed);
         var writes = new PendingWrites(context, replies, retained.Connections, waiting, deterministic);
-        var reads = new PendingReads(context, node, replies, retained.Connections, handover,
+        var reads = new PendingReads(context, node, replies, retained.Connections, handover, retained.HandlerStops,
             new QueryScheduler(context, node, () => waiting.Count + waiting.Buffered),
             new LongQueryScheduler(context, node, types.Machine));
         var large = new LargeRequests(context, replies, budget);
@@ -64,8 +64,7 @@ internal sealed class NodeFeatures
         var fragments = new FragmentFeed(context, node, proposals, writes, budget);
         var unreadable = new UnreadableRows(context, node, types.Machine);
         var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
-            unreadable, fatal, peers, migration, indexes, new MachineReplacement(context, node, agreement),
-            retained.StallBackoff);
+            unreadable, fatal, peers, migration, indexes, retained.HandlerStops, retained.StallBackoff);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
         // Every hook runs in this order. FeatureOrder says where it matters, and why.

@@ -339,13 +339,10 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
         {
             Context.Parent.Tell(new NodeFailed(cause));
             _active?.Peers.SendStopReason(cause.Message, Self);
-            // The host waits for this actor's end, which a handler that never returns would prevent.
-            if (_children.Abandoned is not null) _options.Liveness?.GiveUp(cause.Message);
         }
 
         LeaveProtocol(cause is null ? "it was asked to stop" : "it cannot continue", RaftRole.Stopping);
         CancelTimer(ReopenTimer);
-        _children.AwaitAbandoned();
         return _children.AllGone ? Stop() : GoTo(RaftRole.Stopping).Using(NodeData.Idle);
     }
 

@@ -20,6 +20,8 @@ internal sealed class RetainedState(NodeContext context)
 
     public FatalHandlers FatalHandlers { get; } = new(context.Id, context.Options.Marker, context.Options.Time);
 
+    public HandlerStops HandlerStops => field ??= new(context, FatalHandlers);
+
     public StallBackoff StallBackoff { get; } = new(context.Settings.StallTimeout);
 
     public DeterministicReplica.Retained Deterministic { get; } = new();

@@ -81,14 +81,14 @@ internal sealed class WaitingProposals(ProposalBudget budget)
     /// tracks only the last of each. So for one of these, all of them are taken out.
     /// </summary>
     /// <returns>An action that refuses them; null if the candidate is not the next of its lane.</returns>
-    public Action? Withdraw(Candidate candidate)
+    public Action? Withdraw(Candidate candidate, RequestRefusal reason)
     {
         var lane = LaneOf(candidate.Proposal.ProposalId);
         if (lane.NextReady != candidate) return null;
         List<WaitingProposal> withdrawn = [Take(lane)];
         if (lane == _own)
             withdrawn.AddRange(_own.TakeAll(own => own.Proposal.Note is TimerFired or DeliveryEnded or AttemptMarked));
-        return () => Refuse(withdrawn, RequestRefusal.Transferring);
+        return () => Refuse(withdrawn, reason);
     }
 
     /// <summary>Refuses the proposals that are ready. The buffered wait for the next leader to be known.</summary>

@@ -35,6 +35,9 @@ internal interface INodeObserver
     /// <summary>A query handler is about to run.</summary>
     void QueryRuns() { }
 
+    /// <summary>A transactional handler is about to run, unless it is a long query. This may stop it.</summary>
+    void RunBegins(HandlerRun run) { }
+
     /// <summary>A leader's machine begins a batch of transactions. Its state is still the applied one.</summary>
     void EvaluationBegins() { }
 

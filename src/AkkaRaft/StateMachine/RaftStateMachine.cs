@@ -108,7 +108,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <remarks>
     /// Each run has its own scope, which is disposed when the result is serialized. A parameter may have
     /// <c>[FromKeyedServices]</c>. If a service is not registered, the node refuses to start, unless the parameter has
-    /// the default value null.
+    /// the default value null. A <c>CancellationToken</c> parameter is canceled when the run reaches its time limit.
     /// </remarks>
     /// <param name="handler">Takes the command, followed by the services. It may return a result.</param>
     /// <param name="since">The <see cref="Version"/> from which this handler is used.</param>
@@ -252,8 +252,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     {
         // The application's handlers may block, and this thread could be the one that reads the sockets.
         _wait.Begin();
-        // A long query that sends a message may have started this thread, and passed its view on.
-        Scope.View = null;
+        HandlerRun.Leave();
         try
         {
             Handle(message);
@@ -304,6 +303,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
                 (NodeTime, _activity) = (start.Time, start.Activity);
                 (Definition.Services.Provider, Definition.Services.Log) = (start.Services, Context.GetLogger());
+                Definition.Services.LogWarnings();
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:
@@ -335,10 +335,9 @@ public abstract partial class RaftStateMachine : UntypedActor
         _activity.Begin(MachineWork.Message, 0, message.GetType());
         try
         {
-            Scope.TakeQueryFault();
             OnMessage(message);
         }
-        catch (IncompatibleStateException unfinished) when (Scope.TakeQueryFault() is not null)
+        catch (IncompatibleStateException unfinished) when (unfinished.IsOfIndex)
         {
             // Every node would stop here whenever an index is built.
             Context.GetLogger().Warning("OnMessage has dropped a {0}: {1}", message.GetType(), unfinished.Message);

@@ -32,7 +32,7 @@ internal sealed class Replica
             { Observer = start.Observer, Capture = CaptureForCheck, Activity = start.Activity, Time = start.Time };
         _evaluator = new(() => new BatchEvaluator(machine, scope, state, start,
             new CommandEvaluator(machine, scope, state, start, actions)));
-        Queries = new QueryRunner(machine, scope, state, start.Codec, start.MaxAnswerBytes);
+        Queries = new QueryRunner(machine, scope, state, start);
         QueryTurn = new QueryTurn(Queries, start) { AdvisesLongQuery = machine.TransactionsSince is not null };
     }
 

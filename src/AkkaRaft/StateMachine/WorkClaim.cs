@@ -19,6 +19,9 @@ internal class WorkClaim
     /// <summary>How long a deterministic machine took to apply the command. It is set before the result.</summary>
     public TimeSpan ApplyTime { get; set; }
 
+    /// <summary>Whether the caller of a query has canceled it. Only the node's thread uses it.</summary>
+    public bool IsCanceled { get; set; }
+
     public bool IsWithdrawn => Volatile.Read(ref _state) == Withdrawn;
 
     public TimeSpan? BeganAt => Volatile.Read(ref _state) is > Withdrawn and var at ? new TimeSpan(at) : null;

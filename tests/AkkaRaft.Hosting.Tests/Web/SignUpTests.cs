@@ -68,10 +68,17 @@ public sealed class SignUpTests : HostedTest
     {
         public Blog()
         {
+            var tags = Table<long, bool>("tags");
+            Command((long tag, CurrentUser user) => tags.Add(tag, user.IsKnown));
             // System.Text.Json cannot write such a key.
-            Refuse((ArgumentException _) => new Dictionary<Problem, int> { [new("count")] = 1 }, status: 416);
+            Refuse((ArgumentOutOfRangeException _) => new Dictionary<Problem, int> { [new("count")] = 1 }, status: 416);
             Query((Articles q) => Enumerable.Range(0, q.Count).Select(i => new Random(i).GetHexString(4096)).ToList());
         }
+    }
+
+    public sealed class CurrentUser(IHttpContextAccessor request)
+    {
+        public bool IsKnown => request.HttpContext is not null;
     }
 
     public sealed class Captive<TService> : TransactionalStateMachine
@@ -90,11 +97,13 @@ public sealed class SignUpTests : HostedTest
         builder.Host.UseDefaultServiceProvider(options => options.ValidateScopes = true);
         builder.Logging.AddProvider(_warnings);
         builder.Services.AddScoped<IValidator<Register>, RegisterValidator>();
+        builder.Services.AddHttpContextAccessor().AddScoped<CurrentUser>();
         builder.Services.AddRoutingCore().AddRaft().AddAkka("story", akka => Logged(akka).WithRaft<Blog>(App.Alone()));
         await using var app = builder.Build();
         app.UseRaft().UseRouting();
         var patience = HostedApp.Patience;
         app.MapGet("/add/{name}", (string name, IRaft<Blog> blog) => blog.Propose(new Register(name), patience));
+        app.MapGet("/tag", (IRaft<Blog> blog) => blog.Propose(7L, patience));
         app.MapGet("/of/{name}", (string name, IRaft<Blog> raft) => raft.Query(new JoinedAt(name), timeout: patience));
         app.MapGet("/page/{size}", (int size, IRaft<Blog> blog) => blog.Query(new Articles(size), timeout: patience));
         await app.StartAsync();
@@ -104,6 +113,9 @@ public sealed class SignUpTests : HostedTest
         var taken = await Refusal("/add/ann", 409);
         $"{taken["detail"]} {taken["data"]!.ToJsonString()}".ShouldBe("""This name is taken. {"field":"name"}""");
         (await Refusal("/of/bob", 404))["data"].ShouldBeNull();
+        await http.GetStringAsync("/tag");
+        (await Refusal("/tag", 409))["data"]!.ToJsonString().ShouldBe("""{"table":"tags","index":""}""");
+        _warnings.Told.ShouldContain(warning => warning.Contains("CurrentUser, which depends on IHttpContextAccessor"));
         _warnings.Told.ShouldNotContain(warning => warning.Contains("Exception"));
         (await Refusal("/page/-1", 416))["data"].ShouldBeNull();
         _warnings.Told.ShouldContain(warning => warning.Contains("omits the detail"));

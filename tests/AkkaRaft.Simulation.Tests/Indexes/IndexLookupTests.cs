@@ -59,7 +59,7 @@ public sealed class IndexLookupTests
     }
 
     [Fact]
-    public void A_scan_skips_the_rows_that_its_command_has_removed_or_moved()
+    public void A_scan_skips_a_removed_row_and_gives_a_moved_one_at_its_new_place()
     {
         using var app = new PeopleTester(WithMail);
         app.Do(people => people.Fill(4));
@@ -69,7 +69,7 @@ public sealed class IndexLookupTests
             people.Rows.Remove(2);
             people.Rows.AsNoTracking()[3] = new Person(3, "z");
             return row;
-        }))).ShouldBe("1 4");
+        }))).ShouldBe("1 4 3");
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class IndexLookupTests
             .ShouldBe("(131, 0)");
         app.Read(_ => byAmount.From(122).First().Key).ShouldBe("122");
         Should.Throw<QueryFailedException>(() => Amounts(sales => sales.Prefix(1).From(2)))
-            .Message.ShouldContain("must repeat the members of the prefix");
+            .Message.ShouldContain("must repeat the fixed members");
         Should.Throw<QueryFailedException>(() => Amounts(sales => sales.From("1")))
             .Message.ShouldContain("does not begin with String");
 

@@ -22,6 +22,18 @@ public sealed class TransactionInvariantTests
             .ShouldBreak(what);
     }
 
+    [Theory, InlineData(false, false), InlineData(true, true)]
+    public void A_stopped_handler_that_succeeds_or_writes_is_reported(bool hasFailed, bool hasEffects)
+    {
+        Begin(_ => new StoppedHandlersChangeNothing());
+
+        Stopped(new() { HasFailed = true }).ShouldHold();
+        Stopped(new() { HasFailed = hasFailed, HasEffects = hasEffects }).ShouldBreak("has stopped a handler");
+
+        World Stopped(EvaluatedTransaction transaction) =>
+            _world.Tells(invariant => invariant.OnStopped(_world[1], transaction, _world.View));
+    }
+
     [Fact]
     public void A_handler_that_runs_to_apply_a_transaction_is_reported()
     {

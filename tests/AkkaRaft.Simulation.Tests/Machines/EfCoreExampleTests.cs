@@ -49,7 +49,7 @@ public sealed class Shop : TransactionalStateMachine
             order.Address = c.Address;                            // saved when the handler returns
             order.Revision++;
         });
-        Query((OrdersOf q) => byCustomer.Prefix(q.CustomerId).Reverse().Page(20, q.Continuation));
+        Query((OrdersOf q) => byCustomer.Matching(q.CustomerId).Reverse().Page(20, q.Continuation));
     }
 }
 

@@ -22,7 +22,7 @@ public sealed class Blog : TransactionalStateMachine
 
         Command((Publish c) => articles.Add(c.Article));   // refused if the slug is taken
         Query((FindArticle q) => bySlug.Find(q.Slug));
-        Query((Newest q) => byAuthor.Prefix(q.Author).Reverse().Page(20, q.Continuation));
+        Query((Newest q) => byAuthor.Matching(q.Author).Reverse().Page(20, q.Continuation));
         Query((Tagged q) => byTag[q.Tag].Values.Take(100).ToArray());
     }
 }

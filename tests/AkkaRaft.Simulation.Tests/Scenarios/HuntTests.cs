@@ -159,6 +159,7 @@ public sealed class HuntTests(ITestOutputHelper output)
             ("local operations", total.LocalOperations > 0),
             ("state machine stalls", total.StateMachineStalls > 0),
             ("state machine hangs", total.StateMachineHangs > 0),
+            ("stopped handlers", total.StoppedHandlers > 0),
             ("handlers that threw on one replica", total.InjectedHandlerFailures > 0),
             ("cuts", total.Cuts > 0),
             ("duplicated messages", total.MessagesDuplicated > 0),

@@ -45,6 +45,18 @@ public sealed class FatalHandlersTests : IDisposable
     }
 
     [Fact]
+    public void While_two_nodes_hang_each_type_that_hangs_on_one_of_them_is_withheld()
+    {
+        _fatal.OnReport(Peer, [Seven with { CommandType = Pay, MayReturn = true }]);
+        _fatal.Withheld.Of(1, Pay).ShouldBe(Withholding.None);
+
+        _fatal.OnReport(new NodeId("3"), [Seven with { Run = 8, CommandType = 43, MayReturn = true }]);
+
+        new long[] { Pay, 43, 44 }.Select(type => _fatal.Withheld.Of(1, type))
+            .ShouldBe([Withholding.WhileHanging, Withholding.WhileHanging, Withholding.None]);
+    }
+
+    [Fact]
     public void An_older_run_that_is_reported_later_does_not_hide_another()
     {
         DieIn(9);

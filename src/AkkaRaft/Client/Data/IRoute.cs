@@ -15,6 +15,10 @@ internal interface IRoute
     /// <summary>The operation in flight with this request id; null if the id is not current on this route.</summary>
     CommandOrQuery? InFlight(long requestId);
 
+    /// <summary>The copies of the operation that nodes may be working on.</summary>
+    IEnumerable<(long Id, NodeAddress To)> Unanswered(CommandOrQuery operation) =>
+        operation.Attempt is { } attempt ? [(operation.RequestId, attempt.Address)] : [];
+
     /// <summary>Completes the operation, retries it, or passes it to another route.</summary>
     /// <returns>Whether the node that was taken for the leader has refused to be it.</returns>
     bool OnReply(CommandOrQuery operation, ClientReply reply, ClientReplyBatch batch, RaftClientActor client);

@@ -95,6 +95,8 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
 
     public CommandOrQuery? InFlight(long requestId) => _inFlight.GetValueOrDefault(requestId)?.Operation;
 
+    public IEnumerable<(long Id, NodeAddress To)> Unanswered(CommandOrQuery query) => _open[query.Sequence].Unanswered;
+
     public bool OnReply(CommandOrQuery query, ClientReply reply, ClientReplyBatch batch, RaftClientActor client)
     {
         if (client.TryPostpone(query, reply) || AwaitsOtherNode(reply, client.Now)) return false;

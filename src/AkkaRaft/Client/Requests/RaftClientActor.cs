@@ -28,6 +28,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     // The first one that accepts an operation gets it.
     readonly IRoute[] _routes;
     readonly ClientOverload _overload;
+    readonly CanceledQueries _canceled;
     readonly OperationMetrics _metrics;
     readonly RefusalDetails _details;
     readonly SystemClients _clients = SystemClients.Of(Context.System);
@@ -52,6 +53,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _leader = new LeaderRoute(settings, _table, _router, _session, _overload);
         _direct = new DirectReads(settings, _table, _leader, replica, Self);
         _routes = [_nodeReads, _direct, _leader];
+        _canceled = new CanceledQueries(settings, _router);
         _metrics = new OperationMetrics(settings, open);
         _details = new RefusalDetails(Serialization.PayloadCodec.Get(Context.System),
             Logging.GetLogger(Context.System, typeof(RaftClient)));
@@ -159,6 +161,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
                 break;
             case CancelOperation cancel:
                 BeginArrived();   // it may be among them
+                if (_canceled.Add(cancel.Operation)) ScheduleFlush();
                 if (End(cancel.Operation, OperationMetrics.Canceled)) cancel.Operation.Cancel(cancel.Token);
                 break;
             case Flush:
@@ -298,6 +301,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         BeginArrived();
         _flushing = false;
         var now = _open.Now;
+        _canceled.Send();
         _direct.Send(now, _open.Format);
         _nodeReads.Send(now, _open.Format);
         if (!_router.MaySendToLeader(now)) return;

@@ -118,6 +118,9 @@ public class CommandFailedException : RaftException
     /// <summary>Its message, truncated to 500 characters. A node that ran the handler logs the stack trace.</summary>
     public string ExceptionMessage { get; }
 
+    /// <summary>Set if the handler added a key that its table had already. The HTTP status is then 409.</summary>
+    public DuplicateKey? DuplicateKey { get; internal init; }
+
     internal static CommandFailedException Of(CommandFailure failure, LogIndex index, Exception? cause = null,
         DetailReader? read = null) => failure.Type == RequestRefusedException.TypeName
             ? RequestRefusedException.Received(OutcomeOf(failure), failure.Message, index, failure.Refusal, read, cause)
@@ -136,7 +139,10 @@ public class CommandFailedException : RaftException
             FailureEffect.Partial => "What it changed before it threw stays (akka.raft.on-handler-error = "
                 + "fail-command). Read the state before you propose the command again.",
             _ => "It was rolled back on the node that answered.",
-        }, index, failure.Type, failure.Message, cause);
+        }, index, failure.Type, failure.Message, cause)
+    {
+        DuplicateKey = failure.Refusal?.Detail is { } table ? new(Encoding.UTF8.GetString(table.Bytes.Span), "") : null,
+    };
 }
 
 /// <summary>

@@ -55,6 +55,9 @@ internal record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<Clien
 
     public QueryOptions Options { get; init; } = QueryOptions.AtLeader;
 
+    /// <summary>Earlier queries whose callers have left. Such a batch has no requests, and no reply.</summary>
+    public IReadOnlyList<long> Canceled { get; init; } = [];
+
     /// <summary>The newest wire format version that the client reads.</summary>
     public int HighestFormat { get; init; } = Formats.First;
 }

@@ -25,8 +25,6 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
 
     public IActorRef Scrubber { get; private set; } = ActorRefs.Nobody;
 
-    public AbandonedMachine? Abandoned { get; private set; }
-
     public bool AllGone => _alive.Count == 0;
 
     public void Open()
@@ -43,20 +41,6 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
     {
         if (_alive.Contains(Machine)) context.Stop(Machine);
         _generation++;
-    }
-
-    /// <summary>Stops the machine once its handler returns. A restart of the children does not wait for that.</summary>
-    public void AbandonMachine(object? query)
-    {
-        StopMachine();
-        _alive.Remove(Machine);
-        Abandoned = new AbandonedMachine(Machine, query);
-    }
-
-    /// <summary>Akka stops no parent before its children, so a node that stops must wait for that one too.</summary>
-    public void AwaitAbandoned()
-    {
-        if (Abandoned is { Actor: var machine } && !_alive.Contains(machine)) _alive.Add(machine);
     }
 
     /// <summary>Starts the digester on first use, off the node's dispatcher, where it would delay writes.</summary>
@@ -109,7 +93,6 @@ internal sealed class NodeChildren(IActorContext context, RaftNodeOptions option
     public string? OnTerminated(IActorRef child)
     {
         _alive.Remove(child);
-        if (child.Equals(Abandoned?.Actor)) Abandoned = null;
         return child.Equals(TermJournal) ? "the term journal" : child.Equals(LogJournal) ? "the log journal"
             : child.Equals(SnapshotStore) ? "the snapshot store" : child.Equals(Machine) ? "the state machine" : null;
     }

@@ -44,6 +44,7 @@ internal static class ClientFormat
     {
         var written = WriteBatch(m.Cluster, m.Group, m.HighestFormat);
         ReadFormat.Write(m.Options, written);
+        if (m.Canceled.Count > 0) written.Canceled.AddRange(m.Canceled);
         return written;
     }
 
@@ -71,7 +72,11 @@ internal static class ClientFormat
         var m = Parser<Proto.ClientRequestBatch>.Read(parts.Head.Span);
         WireChecks.Version(m.Version);
         return new QueryBatch(WireChecks.Cluster(m.Cluster), WireChecks.Group(m.Group), Read(parts.Elements, "query"))
-            { Options = ReadFormat.Read(m), HighestFormat = WireChecks.ReadFormatNumber(m.HighestFormat) };
+        {
+            Options = ReadFormat.Read(m),
+            HighestFormat = WireChecks.ReadFormatNumber(m.HighestFormat),
+            Canceled = m.Canceled.Count == 0 ? Array.Empty<long>() : [.. m.Canceled],
+        };
     }
 
     public static ClientReplyBatch ReadReplies(byte[] bytes)

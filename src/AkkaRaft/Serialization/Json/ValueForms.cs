@@ -27,9 +27,13 @@ internal sealed class GuidForm : JsonForm<Guid>
 /// <summary>Writes local times as UTC. Otherwise a node in another time zone would read a different instant.</summary>
 internal sealed class DateTimeForm : JsonForm<DateTime>
 {
+    /// <summary>Grows whenever this thread writes a local time, which then reads back as another value.</summary>
+    [field: ThreadStatic]
+    public static int Conversions { get; private set; }
+
     public override void Write(JsonOutput output, DateTime value)
     {
-        if (value.Kind == DateTimeKind.Local) value = value.ToUniversalTime();
+        if (value.Kind == DateTimeKind.Local) (value, Conversions) = (value.ToUniversalTime(), Conversions + 1);
         output.Writer.WriteStringValue(output.IsNormalized ? DateTime.SpecifyKind(value, DateTimeKind.Utc) : value);
     }
 

@@ -11,17 +11,14 @@ internal sealed class ApplyScope
 
     ReplicatedState? _state;
     EntryRandom? _random;
-    Exception? _queryFault;
     int _selectingThread;
-
-    // It flows to other threads, on which AsParallel reads. Null unless the machine has long queries.
-    AsyncLocal<FrozenView?>? _views;
+    bool _hasLongQueries;
 
     /// <summary>
     /// The state of the caller's long query; null in any other code. Such a query runs concurrently with other
     /// handlers, so their entry and their transaction, which has uncommitted rows, are hidden from it.
     /// </summary>
-    public FrozenView? View { get => _views?.Value; set => _views?.Value = value; }
+    public FrozenView? View => _hasLongQueries ? HandlerRun.Current?.View : null;
 
     /// <summary>The entry being applied; null outside of command handlers and upgrade steps.</summary>
     public EntryContext? Entry { get => View is null ? field : null; private set; }
@@ -79,23 +76,10 @@ internal sealed class ApplyScope
     public T OutsideSelector<T>(T value, string name) => !IsSelecting ? value
         : throw Misuse.Error($"The selector uses \"{name}\". Compute the key from the row alone.");
 
-    public void AllowViews() => _views ??= new();
+    public void AllowViews() => _hasLongQueries = true;
 
     /// <summary>Like <see cref="Poison"/>, but it also fails a query whose handler catches the error.</summary>
-    public Exception FailRequest(Exception fault)
-    {
-        if (View is { } view) view.Fault ??= fault;
-        else _queryFault ??= fault;
-        return Poison(fault);
-    }
-
-    /// <summary>The first error of <see cref="FailRequest"/> since the last call, or the fault of the view.</summary>
-    public Exception? TakeQueryFault()
-    {
-        if (View is { } view) return view.Fault;
-        (var fault, _queryFault) = (_queryFault, null);
-        return fault;
-    }
+    public Exception FailRequest(Exception fault) => Poison(HandlerRun.Current?.Fail(fault) ?? fault);
 
     public void End() => (_running, Entry) = (null, null);
 

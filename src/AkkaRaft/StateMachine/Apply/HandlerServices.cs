@@ -45,6 +45,15 @@ internal sealed class HandlerServices
             ? Explain(missing)
             : null;
 
+    public void LogWarnings()
+    {
+        if (_parameters.Count == 0 || Provider?.GetService<IServiceReview>() is not { } review) return;
+        foreach (var warning in _parameters.DistinctBy(one => (one.Type, one.Key)).Select(review.WarningFor))
+        {
+            if (warning is not null) Log.Warning("{0}", warning);
+        }
+    }
+
     /// <summary>Disposes the run's services. Call it after serializing the result, which may be lazy.</summary>
     public void EndRun()
     {
@@ -98,6 +107,13 @@ internal sealed class HandlerServices
                     + "disposed. Correct the service: {1}", count, UserErrors.MessageOf(cause));
         }
     }
+}
+
+/// <summary>A host's knowledge of its registrations, which a service provider does not expose.</summary>
+internal interface IServiceReview
+{
+    /// <summary>Why the service will not work in a handler; null if nothing is known against it.</summary>
+    string? WarningFor(ServiceParameter parameter);
 }
 
 /// <summary>A handler was not run, because one of its services is missing or cannot be created.</summary>

@@ -30,8 +30,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     volatile int _steps;
     volatile int _taken;
     volatile bool _isRenameTrialWithheld = marker?.Deaths.Any(death => death.Run == HandlerRunId.RenameTrial) == true;
-    volatile HandlerMarker? _marker = marker;
-    object? _type;
+    volatile HandlerRun? _run;
     string? _timer;
 
     /// <summary>Changes whenever the machine makes progress.</summary>
@@ -44,6 +43,12 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 
     /// <summary>The entry's index, or the query's read id.</summary>
     public long Number { get; private set; }
+
+    /// <summary>The type of the command, query or message; only its name while it is being decoded.</summary>
+    public object? Subject { get; private set; }
+
+    /// <summary>The run that the node may stop. Read it before <see cref="Steps"/>, which is then as new.</summary>
+    public HandlerRun? Run => _run;
 
     /// <summary>The values of the last <see cref="Prepare"/>.</summary>
     public (long CommandType, long Applied) Transaction { get; private set; }
@@ -76,20 +81,27 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 
     public void OnTaken() => _taken++;
 
+    /// <summary>Offers a run to the node. It counts as progress, so no earlier stall is blamed on this run.</summary>
+    public void Watch(HandlerRun? run)
+    {
+        if (run is not null) _steps++;
+        _run = run;
+    }
+
     /// <summary>Records what a <see cref="HandlerDeath"/> in the next transaction would report.</summary>
     public void Prepare(long commandType, LogIndex applied)
     {
         if (Transaction == (commandType, applied.Value)) return;
         Transaction = (commandType, applied.Value);
-        _marker?.Prepare(commandType, applied.Value);
+        marker?.Prepare(commandType, applied.Value);
     }
 
     /// <summary>Begins some work. The type is a <see cref="Type"/>, or a name if nothing is decoded yet.</summary>
     public void Begin(MachineWork work, long number, object? type = null, string? timer = null)
     {
         if (IsAborted) return;
-        (Work, Number, _type, _timer) = (work, number, type, timer);
-        _marker?.Write(work, number, type, timer);
+        (Work, Number, Subject, _timer) = (work, number, type, timer);
+        marker?.Write(work, number, type, timer);
         _steps++;
     }
 
@@ -97,7 +109,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     public void BeginSteps(long run, LogIndex applied)
     {
         // Steps have no command, so their build takes the place of its type.
-        Prepare(_marker?.Build ?? 0, applied);
+        Prepare(marker?.Build ?? 0, applied);
         Begin(MachineWork.Transaction, run);
     }
 
@@ -107,16 +119,8 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     public void Abort()
     {
         IsAborted = true;
-        _marker?.IsKept = true;
+        marker?.IsKept = true;
     }
 
-    /// <summary>Leaves the marker to the next machine, which starts while this one is still in a handler.</summary>
-    /// <returns>The type that the handler is for.</returns>
-    public object? Abandon()
-    {
-        _marker = null;
-        return _type;
-    }
-
-    public override string ToString() => Describe(Work, Number, _type?.ToString(), _timer);
+    public override string ToString() => Describe(Work, Number, Subject?.ToString(), _timer);
 }

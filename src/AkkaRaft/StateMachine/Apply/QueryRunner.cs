@@ -4,23 +4,22 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Answers queries from the current state, or on any thread from a frozen view.</summary>
-internal sealed class QueryRunner(
-    MachineDefinition machine, ApplyScope scope, ReplicatedState live, IPayloadCodec codec, int maxBytes)
+internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, ReplicatedState live, StartMachine start)
 {
+    readonly IPayloadCodec _codec = start.Codec;
+    readonly int _maxBytes = start.MaxAnswerBytes;
+
     ReplicatedState State => scope.View?.State ?? live;
 
     public QueryAnswered Answer(RunQuery request)
     {
-        try
-        {
-            scope.TakeQueryFault();
-            var answer = Run(request);
-            return scope.TakeQueryFault() is { } fault ? Threw(request, fault) : answer;
-        }
-        finally
-        {
-            machine.Services.EndRun();
-        }
+        if (machine.TransactionsSince is null || request.Query is Inspection) return RunWithServices(request);
+        var run = new HandlerRun { Claim = request.Claim };
+        start.Activity.Watch(run);
+        start.Observer?.RunBegins(run);
+        var answer = Answer(request, run);
+        start.Activity.Watch(null);
+        return answer;
     }
 
     public FrozenView Freeze() => new(machine.Tables!, live);
@@ -28,15 +27,35 @@ internal sealed class QueryRunner(
     /// <summary>Answers from a view, and closes it.</summary>
     public QueryAnswered Answer(RunQuery request, FrozenView view)
     {
-        scope.View = view;
         try
         {
-            return Answer(request);
+            return Answer(request, view.Run);
         }
         finally
         {
-            scope.View = null;
             view.Close();
+        }
+    }
+
+    QueryAnswered Answer(RunQuery request, HandlerRun run)
+    {
+        using (run.Enter())
+        {
+            var answer = RunWithServices(request);
+            return run.Failure is not { } failure ? answer
+                : Threw(request, failure) with { IsTooDeep = failure is InsufficientExecutionStackException };
+        }
+    }
+
+    QueryAnswered RunWithServices(RunQuery request)
+    {
+        try
+        {
+            return Run(request);
+        }
+        finally
+        {
+            machine.Services.EndRun();
         }
     }
 
@@ -66,13 +85,13 @@ internal sealed class QueryRunner(
 
         try
         {
-            if (request.MayShare && codec.MayShare(answer, maxBytes))
+            if (request.MayShare && _codec.MayShare(answer, _maxBytes))
                 return new QueryAnswered(request.ReadId, State.Applied, null, null) { Shared = answer };
-            using var limit = PayloadLimit.ForMessage(maxBytes);
-            var encoded = codec.EncodeAnswer(answer, State.Format);
+            using var limit = PayloadLimit.ForMessage(_maxBytes);
+            var encoded = _codec.EncodeAnswer(answer, State.Format);
             // An oversized answer is dropped here, because the node gets the answers of a whole batch at once.
-            if (encoded.Size > maxBytes) encoded = EncodedResult.Of(codec, encoded, Formats.Newest, maxBytes);
-            return encoded.Size > maxBytes
+            if (encoded.Size > _maxBytes) encoded = EncodedResult.Of(_codec, encoded, Formats.Newest, _maxBytes);
+            return encoded.Size > _maxBytes
                 ? TooLarge(request, $"has {encoded.Size} bytes")
                 : new QueryAnswered(request.ReadId, State.Applied, encoded, null);
         }
@@ -90,7 +109,7 @@ internal sealed class QueryRunner(
     }
 
     QueryAnswered? Refused(RunQuery request, Exception cause) =>
-        machine.Refusals.Translate(cause, codec, State.Format, isStored: false) switch
+        machine.Refusals.Translate(cause, _codec, State.Format, isStored: false) switch
         {
             null => null,
             RequestRefusedException refusal =>
@@ -110,7 +129,7 @@ internal sealed class QueryRunner(
             + $"Query<{query.Name}>.";
 
     QueryAnswered TooLarge(RunQuery request, string what) => new(request.ReadId, State.Applied, null,
-        $"The result {what}; the limit is {maxBytes} bytes. Make the result smaller, or raise "
+        $"The result {what}; the limit is {_maxBytes} bytes. Make the result smaller, or raise "
         + "akka.raft.max-payload-size, up to 16MiB.")
         { IsTooLarge = true };
 

@@ -27,6 +27,51 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
     /// <exception cref="PayloadUnwritableException">The value is refused.</exception>
     public Payload Write(object value, bool borrows, Func<object, ExtraMembers?>? extraOf = null, int allowance = 0)
     {
+        try
+        {
+            return Encode(value, borrows, extraOf, allowance);
+        }
+        catch (PayloadUnwritableException refused)
+        {
+            FailCommand(refused);
+            throw;
+        }
+    }
+
+    /// <summary>Whether a row needs a trial decoding: not if its type or serializer guarantees success.</summary>
+    public bool MustReadBackRow(Payload stored, object value) => stored.SerializerId == JsonPayloadSerializer.Id
+        ? !IsStrict || ExtendedJson.IsMarked(stored.Manifest) || !Codec.AlwaysReadsBack(value.GetType())
+        : IsStrict && value is not (string or int or long or byte[]) && stored.SerializerId != AkkaProtobufId;
+
+    /// <summary>
+    /// Decodes a value that was just encoded, as a check. An unreadable value found now fails only this command; once
+    /// stored, it would fail on every node that reads it.
+    /// </summary>
+    /// <exception cref="PayloadUnreadableException">It cannot be read.</exception>
+    /// <exception cref="PayloadUnwritableException">The decoded value is not of the declared type.</exception>
+    public object ReadBack(Payload stored, object value, Type declared)
+    {
+        try
+        {
+            var read = Codec.Decode(stored);
+            if (!IsStrict) return read;
+            if (read.GetType() != value.GetType()) StopIfAgreed(value.GetType());
+            return declared.IsInstanceOfType(read) ? read : throw ComesBackAs(read, value, declared);
+        }
+        catch (Exception refused) when (refused is PayloadUnreadableException or PayloadUnwritableException)
+        {
+            FailCommand(refused);
+            throw;
+        }
+    }
+
+    public static PayloadUnwritableException ComesBackAs(object read, object value, Type declared) => new(
+        value.GetType(), $"A {value.GetType()} was not stored, because it would come back as a {read.GetType()}, which "
+        + $"is not a {declared}. Use the declared type, keep the elements of a sequence in a member, or register an "
+        + "IPayloadConverter for the type on every node.");
+
+    Payload Encode(object value, bool borrows, Func<object, ExtraMembers?>? extraOf, int allowance)
+    {
         var format = Math.Max(state.Format, Formats.Tables);
         try
         {
@@ -58,29 +103,11 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         }
     }
 
-    /// <summary>Whether a row needs a trial decoding: not if its type or serializer guarantees success.</summary>
-    public bool MustReadBackRow(Payload stored, object value) => stored.SerializerId == JsonPayloadSerializer.Id
-        ? !IsStrict || ExtendedJson.IsMarked(stored.Manifest) || !Codec.AlwaysReadsBack(value.GetType())
-        : IsStrict && value is not (string or int or long or byte[]) && stored.SerializerId != AkkaProtobufId;
-
-    /// <summary>
-    /// Decodes a value that was just encoded, as a check. An unreadable value found now fails only this command; once
-    /// stored, it would fail on every node that reads it.
-    /// </summary>
-    /// <exception cref="PayloadUnreadableException">It cannot be read.</exception>
-    /// <exception cref="PayloadUnwritableException">The decoded value is not of the declared type.</exception>
-    public object ReadBack(Payload stored, object value, Type declared)
+    // A type is at fault, and not the input. If a catch-all hid that, half of the command would be committed.
+    void FailCommand(Exception refused)
     {
-        var read = Codec.Decode(stored);
-        if (!IsStrict) return read;
-        if (read.GetType() != value.GetType()) StopIfAgreed(value.GetType());
-        return declared.IsInstanceOfType(read) ? read : throw ComesBackAs(read, value, declared);
+        if (scope.Transaction is { IsMigration: false } command) command.Run.Fail(refused);
     }
-
-    public static PayloadUnwritableException ComesBackAs(object read, object value, Type declared) => new(
-        value.GetType(), $"A {value.GetType()} was not stored, because it would come back as a {read.GetType()}, which "
-        + $"is not a {declared}. Use the declared type, keep the elements of a sequence in a member, or register an "
-        + "IPayloadConverter for the type on every node.");
 
     // If the group has agreed on the type, the other replicas store the value, and may have acknowledged it long ago.
     // So this node must stop instead of failing the command.

@@ -80,7 +80,7 @@ internal sealed class IdempotentEvaluator(
         var hasOnlyLiveKeys = Evict(entry.Moment, limits);
         outcome = _tables.Bytes >= limits.MaxBytes
             ? outcome with { IdempotencyFailure = IdempotencyFailures.Full(limits.MaxBytes) }
-            : commands.Run(entry, new Candidate(candidate.Proposal, command), rules);
+            : commands.Run(entry, new Candidate(candidate.Proposal, command) { Claim = candidate.Claim }, rules);
         if (outcome.Gap is not null)
         {
             // The command may be left to another leader, and then no entry would hold the evictions.

@@ -24,7 +24,7 @@ internal sealed class IndexKeys(ApplyScope scope)
 
     readonly ArrayBufferWriter<byte> _list = new();
 
-    /// <summary>The result of the last call of <see cref="Of"/>.</summary>
+    /// <summary>The list that was computed last.</summary>
     public ReadOnlyMemory<byte> Last => _list.WrittenMemory;
 
     /// <summary>Why the last list lacks the keys of some indexes.</summary>
@@ -48,7 +48,7 @@ internal sealed class IndexKeys(ApplyScope scope)
     }
 
     /// <returns>The list of a row, which is valid until the next call.</returns>
-    public ReadOnlySpan<byte> Of(ReadOnlySpan<BegunIndex> indexes, ReadOnlySpan<byte> rowKey, object? value)
+    public ReadOnlySpan<byte> Of(scoped ReadOnlySpan<BegunIndex> indexes, ReadOnlySpan<byte> rowKey, object? value)
     {
         _list.ResetWrittenCount();
         Rejections.Clear();
@@ -75,10 +75,18 @@ internal sealed class IndexKeys(ApplyScope scope)
         return _list.WrittenSpan;
     }
 
+    /// <returns>The list of a value for one index, which is valid until the next call.</returns>
+    public ReadOnlySpan<byte> Of(IndexDefinition index, object? value) =>
+        Of([new BegunIndex(index, 0, IsReady: true)], [], value);
+
+    /// <returns>The key of a value in an index with one key for each row; empty if it has none.</returns>
+    public ReadOnlySpan<byte> Single(IndexDefinition index, object? value) =>
+        Of(index, value) is { IsEmpty: false } list ? list[HeaderBytes..] : [];
+
     /// <summary>Whether a value has this key in an index.</summary>
     public bool Has(IndexDefinition index, ReadOnlySpan<byte> key, object value)
     {
-        Of([new BegunIndex(index, 0, IsReady: true)], [], value);
+        Of(index, value);
         for (var rest = Last; !rest.IsEmpty; rest = rest[FirstOf(rest).Length..])
         {
             if (FirstOf(rest).Span[HeaderBytes..].SequenceEqual(key)) return true;

@@ -7,8 +7,9 @@ namespace AkkaRaft;
 /// with equal keys are in the order of the table's own key.
 /// </summary>
 /// <remarks>
-/// A lookup sees what the command has added, removed and written back. As in EF Core, it does not find a tracked object
-/// by a key that the running handler has only assigned. Call <c>Update</c> on the table first if you need that.
+/// A lookup sees what the command has added, removed and written back. A change in place counts as a write at
+/// <c>Update</c>, or when the handler returns. Until then, a lookup gives the changed object if it matched before and
+/// still matches. As in EF Core, it does not find the object by a key that was only assigned.
 /// </remarks>
 /// <typeparam name="TKey">The type of the index's keys.</typeparam>
 /// <typeparam name="TValue">The type of the table's values.</typeparam>
@@ -18,7 +19,7 @@ public sealed class TableIndex<TKey, TValue> : TableRange<TKey, TValue> where TK
 
     /// <summary>The rows with exactly this key. There may be none.</summary>
     /// <param name="key">Not null, because null is not indexed.</param>
-    public TableRange<TKey, TValue> this[TKey key] => From(key).Through(key);
+    public TableRange<TKey, TValue> this[TKey key] => WithKey(key);
 
     /// <summary>Whether any row has this key.</summary>
     /// <param name="key">The key. No row has null.</param>

@@ -49,10 +49,5 @@ public sealed class UniqueIndex<TKey, TValue> : TableRange<TKey, TValue> where T
 
     /// <summary>All rows with this key. There may be several if they were stored before the index existed.</summary>
     /// <param name="key">Not null, because null is not indexed.</param>
-    public TableRange<TKey, TValue> All(TKey key) => From(key).Through(key);
+    public TableRange<TKey, TValue> All(TKey key) => WithKey(key);
 }
-
-/// <summary>The <see cref="RequestRefusedException.Detail"/> of a command that a unique index has refused.</summary>
-/// <param name="Table">The name of the table.</param>
-/// <param name="Index">The name of the index.</param>
-public sealed record DuplicateKey(string Table, string Index);

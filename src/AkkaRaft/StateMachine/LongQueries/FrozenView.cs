@@ -19,6 +19,7 @@ internal sealed class FrozenView
         _tables = store.All.ToDictionary(table => table, table => table.CopyFor(this, store.WhyUnusable(table)));
         Indexes = store.Indexes.Tables.ToDictionary(table => table, store.Indexes.Catalog.StateOf);
         State = state.CopyOfPosition();
+        Run = new HandlerRun { View = this };
     }
 
     /// <inheritdoc cref="ReplicatedState.CopyOfPosition" />
@@ -26,8 +27,8 @@ internal sealed class FrozenView
 
     public IReadOnlyDictionary<TableIndexes, IndexState> Indexes { get; }
 
-    /// <summary>The first read that has failed. It fails the query, even if the handler has caught it.</summary>
-    public Exception? Fault { get; set; }
+    /// <summary>The run that reads it. A failed read fails that run.</summary>
+    public HandlerRun Run { get; }
 
     /// <summary>The frozen copy of a declared table.</summary>
     public StoredTable Of(StoredTable live) => (_tables ?? throw Closed())[live];
@@ -51,7 +52,7 @@ internal sealed class FrozenView
         _pinned?.Unpin(this);
     }
 
-    Exception Closed() => Fault ??= Misuse.Error("A table was read after its LongQuery had ended.");
+    Exception Closed() => Run.Fail(Misuse.Error("A table was read after its LongQuery had ended."));
 
     bool MoveNext(IEnumerator<Row> rows)
     {
@@ -63,7 +64,7 @@ internal sealed class FrozenView
         }
         catch (Exception cause)
         {
-            Fault ??= cause;
+            Run.Fail(cause);
             throw;
         }
     }

@@ -68,7 +68,9 @@ internal sealed class LongRun(RunQuery query) : INoSerializationVerificationNeed
         lock (_lock)
         {
             _isCanceled = true;
-            Volatile.Read(ref _view)?.Close();
+            if (Volatile.Read(ref _view) is not { } view) return;
+            view.Run.TryStop(new OperationCanceledException("The long query has been canceled."));
+            view.Close();
         }
     }
 }

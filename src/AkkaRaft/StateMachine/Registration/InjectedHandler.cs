@@ -34,9 +34,11 @@ internal static class InjectedHandler
         List<Expression> arguments = [Expression.Convert(input, message)];
         foreach (var (type, parameter) in types.Skip(1).Zip(declared))
         {
-            var resolve = services.Declare(new ServiceParameter(message, type,
-                parameter.GetCustomAttribute<FromKeyedServicesAttribute>()?.Key,
-                !type.IsValueType && parameter is { HasDefaultValue: true, DefaultValue: null }));
+            var key = parameter.GetCustomAttribute<FromKeyedServicesAttribute>()?.Key;
+            var resolve = type == typeof(CancellationToken) && key is null
+                ? () => HandlerRun.Current?.Token ?? CancellationToken.None
+                : services.Declare(new ServiceParameter(message, type, key,
+                    !type.IsValueType && parameter is { HasDefaultValue: true, DefaultValue: null }));
             arguments.Add(Expression.Convert(Expression.Invoke(Expression.Constant(resolve)), type));
         }
 

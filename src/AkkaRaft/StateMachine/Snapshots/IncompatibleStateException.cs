@@ -8,4 +8,7 @@ internal sealed class IncompatibleStateException(string message, Exception? caus
 {
     /// <summary>Whether it only waits for an index that is being built. The message is then for the caller.</summary>
     public bool IsTemporary { get; init; }
+
+    /// <summary>Whether the cause is an index that is not ready, whether its build goes on or has halted.</summary>
+    public bool IsOfIndex { get; init; }
 }

@@ -1,5 +1,3 @@
-using static AkkaRaft.Storage.KeyRange;
-
 namespace AkkaRaft;
 
 /// <summary>Narrows a table or an index by only the first members of a composite key.</summary>
@@ -7,31 +5,31 @@ namespace AkkaRaft;
 public static class PartialKeyExtensions
 {
     /// <summary>
-    /// The rows whose keys begin with these members or higher ones: <c>Prefix("ann").From(("ann", may))</c>.
+    /// The rows whose keys begin with these members or higher ones: <c>Matching("ann").From(("ann", may))</c>.
     /// </summary>
     /// <typeparam name="TKey">The type of the keys.</typeparam>
     /// <typeparam name="TValue">The type of the values.</typeparam>
     /// <typeparam name="TPart">The type of the key's first member, or a tuple of its first members.</typeparam>
     /// <param name="rows">A table, an index, or a range of one.</param>
-    /// <param name="part">The first members of a key, including those of an earlier <c>Prefix</c>.</param>
+    /// <param name="part">The first members of a key, including those of an earlier <c>Matching</c>.</param>
     /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
     public static TableRange<TKey, TValue> From<TKey, TValue, TPart>(this TableRange<TKey, TValue> rows, TPart part)
-        where TKey : notnull where TPart : notnull => Checked(rows).Within([.. rows.BoundOf(part)], null);
+        where TKey : notnull where TPart : notnull => Checked(rows).With(rows.Bounds.From(rows.BoundOf(part)));
 
     /// <summary>The rows whose keys begin with higher members.</summary>
     /// <inheritdoc cref="From" path="/typeparam|/param|/exception" />
     public static TableRange<TKey, TValue> After<TKey, TValue, TPart>(this TableRange<TKey, TValue> rows, TPart part)
-        where TKey : notnull where TPart : notnull => Checked(rows).Within([.. rows.BoundOf(part), AboveAll], null);
+        where TKey : notnull where TPart : notnull => Checked(rows).With(rows.Bounds.After(rows.BoundOf(part)));
 
     /// <summary>The rows whose keys begin with lower members.</summary>
     /// <inheritdoc cref="From" path="/typeparam|/param|/exception" />
     public static TableRange<TKey, TValue> Before<TKey, TValue, TPart>(this TableRange<TKey, TValue> rows, TPart part)
-        where TKey : notnull where TPart : notnull => Checked(rows).Within(null, [.. rows.BoundOf(part)]);
+        where TKey : notnull where TPart : notnull => Checked(rows).With(rows.Bounds.Before(rows.BoundOf(part)));
 
     /// <summary>The rows whose keys begin with these members or lower ones.</summary>
     /// <inheritdoc cref="From" path="/typeparam|/param|/exception" />
     public static TableRange<TKey, TValue> Through<TKey, TValue, TPart>(this TableRange<TKey, TValue> rows, TPart part)
-        where TKey : notnull where TPart : notnull => Checked(rows).Within(null, [.. rows.BoundOf(part), AboveAll]);
+        where TKey : notnull where TPart : notnull => Checked(rows).With(rows.Bounds.Through(rows.BoundOf(part)));
 
     /// <summary>From some first members (inclusive) to others: <c>Range(("ann", may), ("ann", june))</c>.</summary>
     /// <inheritdoc cref="From" path="/typeparam|/exception" />

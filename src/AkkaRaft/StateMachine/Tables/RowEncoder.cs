@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Serialization;
+using AkkaRaft.Serialization.Json;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
@@ -6,6 +8,8 @@ namespace AkkaRaft.StateMachine;
 /// <summary>Turns the objects of handlers into rows, and finds out whether an object differs from its row.</summary>
 internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplyScope scope, ReplicatedState state)
 {
+    readonly TransactionScope _aside = new();
+
     /// <param name="table">The row's table.</param>
     /// <param name="key">A copy of the key: lookups and the key selector reuse the buffer that it came from.</param>
     /// <param name="value">What the handler stores.</param>
@@ -36,13 +40,17 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     }
 
     /// <summary>Whether the handler has changed an object. A new member with a random default is no change.</summary>
-    public bool WasChanged(in RowObject kept)
+    public bool WasChanged(RowObject kept) => Aside(kept, static (encoder, kept) =>
     {
         var (table, row) = (kept.Table, kept.Row);
-        var now = Encode(table, row.Key, kept.Value!, row.Bytes.Length).Payload;
-        return !table.Holds(row, now) && Fresh(table, row) is var fresh && !fresh.Equals(now)
-            && fresh.Equals(Fresh(table, row));
-    }
+        var now = encoder.Encode(table, row.Key, kept.Value!, row.Bytes.Length).Payload;
+        return !table.Holds(row, now) && encoder.Fresh(table, row) is var fresh && !fresh.Equals(now)
+            && fresh.Equals(encoder.Fresh(table, row));
+    });
+
+    /// <summary>The bytes that an object has now; null if it cannot be serialized.</summary>
+    public byte[]? BytesOf(RowObject kept) => Aside(kept, static (encoder, kept) =>
+        encoder.Encode(kept.Table, kept.Row.Key, kept.Value!, kept.Row.Bytes.Length).Payload.Bytes.ToArray());
 
     Payload Fresh(StoredTable table, Row row)
     {
@@ -54,10 +62,12 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     {
         var kept = scope.Transaction?.Kept;
         var (members, rows) = (kept?.BeginWrite(codec, table, key, value), kept?.RowCount);
+        var conversions = DateTimeForm.Conversions;
         var payload = store.Values.Write(value, borrows: true, members is null ? null : members.ExtraOf, allowance);
         // A lazy member has read rows with unknown members, too late for this attempt to write them.
         return mayRepeat && kept?.RowCount != rows ? Encode(table, key, value, allowance, mayRepeat: false)
-            : new Encoded(RenamedRows.Marked(payload, value, table.ValueType!, state.Format), members);
+            : new Encoded(RenamedRows.Marked(payload, value, table.ValueType!, state.Format), members,
+                HasLocalTime: DateTimeForm.Conversions != conversions);
     }
 
     Row Accept(StoredTable table, ReadOnlySpan<byte> key, object value, Encoded encoded)
@@ -67,8 +77,46 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
                 + $"stored, because its value has the key {KeyText.Of(own)}. To give a row another key, remove it, "
                 + "change it, and add it again.");
         if (store.Values.MustReadBackRow(encoded.Payload, value)) RequireReadable(table, encoded.Payload, value);
+        if (encoded.HasLocalTime && scope.Transaction is { IsMigration: false } command
+            && KeyThatMoves(table, key, value, encoded.Payload) is { } moved)
+            throw command.Run.Fail(Misuse.Error($"The row with the key {KeyText.Of(key)} in \"{table.Name}\" was not "
+                + $"stored. It has a local DateTime, which is stored as UTC, and that changes its key in {moved}. Use "
+                + "DateTime.UtcNow, a DateTimeOffset or a DateOnly."));
         encoded.Members?.Complete();
         return table.RowOf(key, encoded.Payload);
+    }
+
+    // Storing the row under the keys that it has when read back would make the handler's own lookups miss it.
+    string? KeyThatMoves(StoredTable table, ReadOnlySpan<byte> key, object value, Payload stored)
+    {
+        if (table is { IsTracked: false, Indexes: null }) return null;
+        var read = store.Values.ReadBack(stored, value, table.ValueType!);
+        if (table.IsTracked && !table.KeyType!.Encode(table.KeyOf!(read)).SequenceEqual(key)) return "the table";
+        var keys = store.Indexes.Keys;
+        return table.Indexes?.All.Find(index =>
+            !keys.Of(index, value).ToArray().AsSpan().SequenceEqual(keys.Of(index, read)))?.ToString();
+    }
+
+    // For a check that must not alter the outcome: neither a limit that it exceeds, nor a row that a lazy member reads,
+    // counts for the command.
+    [SuppressMessage("Design", "CA1031", Justification = "An object that nobody stores may be unwritable.")]
+    T? Aside<T>(RowObject kept, Func<RowEncoder, RowObject, T> check)
+    {
+        var transaction = scope.Transaction;
+        _aside.Reset();
+        scope.Transaction = _aside;
+        try
+        {
+            return check(this, kept);
+        }
+        catch (Exception cause) when (cause is not RaftInvariantException)
+        {
+            return default;
+        }
+        finally
+        {
+            scope.Transaction = transaction;
+        }
     }
 
     void RequireReadable(StoredTable table, Payload stored, object value)
@@ -84,5 +132,5 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
         }
     }
 
-    readonly record struct Encoded(Payload Payload, KeptMembers.Rewrite? Members);
+    readonly record struct Encoded(Payload Payload, KeptMembers.Rewrite? Members, bool HasLocalTime);
 }

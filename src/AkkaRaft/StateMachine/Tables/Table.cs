@@ -37,11 +37,11 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     }
 
     /// <inheritdoc />
-    public bool ContainsKey(TKey key) => Stored.Rows.Find(KeyType.Encode(key)).Exists;
+    public bool ContainsKey(TKey key) => Stored.Rows.Find(Lookup(key)).Exists;
 
     /// <inheritdoc />
     public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value) =>
-        TryRead(Stored.Rows.Find(KeyType.Encode(key)), out value);
+        TryRead(Stored.Rows.Find(Lookup(key)), out value);
 
     /// <summary>Adds a row.</summary>
     /// <param name="key">The row's key.</param>
@@ -49,8 +49,7 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     /// <exception cref="ArgumentException">The key has a row already.</exception>
     public void Add(TKey key, TValue value)
     {
-        if (!TryAdd(key, value))
-            throw new ArgumentException($"The table \"{Stored.Name}\" already has the key {TextOf(key)}.");
+        if (!TryAdd(key, value)) throw DuplicateRows.Error(Stored, KeyType.Encode(key));
     }
 
     /// <summary>Adds a row, unless the key has one.</summary>
@@ -79,13 +78,13 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     /// <summary>Removes a row, if there is one.</summary>
     /// <param name="key">The row's key.</param>
     /// <returns>Whether there was one.</returns>
-    public bool Remove(TKey key) => Store.Remove(Stored, KeyType.Encode(key)).Exists;
+    public bool Remove(TKey key) => Store.Remove(Stored, Lookup(key)).Exists;
 
     /// <inheritdoc cref="Remove(TKey)" />
     /// <param name="key">The row's key.</param>
     /// <param name="value">The value that the row had.</param>
     public bool Remove(TKey key, [MaybeNullWhen(false)] out TValue value) =>
-        TryRead(Store.Remove(Stored, KeyType.Encode(key)), out value);
+        TryRead(Store.Remove(Stored, Lookup(key)), out value);
 
     /// <summary>Removes all rows.</summary>
     public void Clear() => Store.Clear(Stored);

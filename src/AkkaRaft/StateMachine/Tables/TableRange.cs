@@ -3,7 +3,6 @@ using System.Collections;
 using System.IO.Hashing;
 using AkkaRaft.StateMachine;
 using AkkaRaft.Storage;
-using static AkkaRaft.Storage.KeyRange;
 
 namespace AkkaRaft;
 
@@ -12,16 +11,13 @@ namespace AkkaRaft;
 /// A scan gives the rows of the moment at which it began, so a handler may write meanwhile. But a command of a
 /// <see cref="TransactionalStateMachine"/> fails if its scan reads the value of a row that the command has changed
 /// since then. Call <c>ToList()</c> first for the old values, or scan <see cref="Keys"/> and look up the new ones.
-/// A scan of an index instead gives each row's current value, and skips a row that no longer has the key.
+/// A scan of an index instead gives each row's current value, and skips a row that has left the range.
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>
 public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> where TKey : notnull
 {
     readonly StoredTable _table;
-    readonly byte[]? _from;
-    readonly byte[]? _before;
-    readonly bool _isDescending;
 
     private protected TableRange(TableStore store, StoredTable stored, KeyType keyType) =>
         (Store, _table, KeyType) = (store, stored, keyType);
@@ -29,22 +25,11 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     private protected TableRange(TableStore store, IndexDefinition index)
         : this(store, index.Owner.Table, index.Keys) => Definition = index;
 
-    TableRange(TableRange<TKey, TValue> wider, byte[]? from, byte[]? before, bool isDescending)
-        : this(wider.Store, wider._table, wider.KeyType)
-    {
-        _from = from is null || from.AsSpan().SequenceCompareTo(wider._from) < 0 ? wider._from : from;
-        _before = before is null || (wider._before is { } end && end.AsSpan().SequenceCompareTo(before) < 0)
-            ? wider._before
-            : before;
-        (_isDescending, Tracks) = (isDescending, wider.Tracks);
-        (Definition, FixedParts) = (wider.Definition, wider.FixedParts);
-    }
-
     /// <summary>The keys, in order. No value is decoded.</summary>
-    public IEnumerable<TKey> Keys => Rows().Select(KeyOf);
+    public IEnumerable<TKey> Keys => Decoded(KeyOf);
 
     /// <summary>The values, in the order of their keys.</summary>
-    public IEnumerable<TValue> Values => Rows().Select(ValueOf);
+    public IEnumerable<TValue> Values => Decoded(ValueOf);
 
     internal TableStore Store { get; }
 
@@ -52,19 +37,20 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     internal bool Tracks { get; init; } = true;
 
+    internal RangeBounds Bounds { get; private init; } = new();
+
     private protected KeyType KeyType { get; }
 
     /// <summary>Null unless the keys are those of an index.</summary>
-    private protected IndexDefinition? Definition { get; }
+    private protected IndexDefinition? Definition { get; private init; }
 
-    /// <summary>How many parts of the keys a prefix has fixed.</summary>
-    int FixedParts { get; init; }
+    KeyRange Scanned => Definition is null ? Bounds.Keys : Bounds.WithoutNulls;
 
     /// <summary>
     /// The same rows, as copies that the command does not keep. Changes to them are not stored, and they lack the
     /// changes that were made to tracked objects. A scan gives the values of the moment at which it began.
     /// </summary>
-    public TableRange<TKey, TValue> AsNoTracking() => new(this, null, null, _isDescending) { Tracks = false };
+    public TableRange<TKey, TValue> AsNoTracking() => With(Bounds, tracks: false);
 
     /// <summary>The rows from one key (inclusive) to another (exclusive).</summary>
     /// <param name="from">The lowest key.</param>
@@ -73,23 +59,49 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     /// <summary>The rows with this key or a higher one.</summary>
     /// <param name="key">It need not exist.</param>
-    public TableRange<TKey, TValue> From(TKey key) => Within([.. KeyType.Encode(key)], null);
+    public TableRange<TKey, TValue> From(TKey key) => With(Bounds.From(Lookup(key)));
 
     /// <summary>The rows with a higher key.</summary>
     /// <param name="key">It need not exist.</param>
-    public TableRange<TKey, TValue> After(TKey key) => Within([.. KeyType.Encode(key), AboveAll], null);
+    public TableRange<TKey, TValue> After(TKey key) => With(Bounds.After(Lookup(key)));
 
-    /// <summary>The rows with a lower key.</summary>
+    /// <summary>The rows with a lower key. In an index, null is not lower than a value, as in SQL.</summary>
     /// <param name="key">It need not exist.</param>
-    public TableRange<TKey, TValue> Before(TKey key) => Within(null, [.. KeyType.Encode(key)]);
+    public TableRange<TKey, TValue> Before(TKey key) => With(Bounds.Before(Lookup(key)));
 
     /// <summary>The rows with this key or a lower one.</summary>
     /// <param name="key">It need not exist.</param>
-    public TableRange<TKey, TValue> Through(TKey key) => Within(null, [.. KeyType.Encode(key), AboveAll]);
+    public TableRange<TKey, TValue> Through(TKey key) => With(Bounds.Through(Lookup(key)));
 
     /// <summary>
-    /// The rows whose keys have this prefix. A string or <c>byte[]</c> key starts with it. The first members of a tuple
-    /// or record key equal it: <c>Prefix("ann")</c> or <c>Prefix(("ann", 2026))</c>.
+    /// The rows whose keys equal these first members: <c>Matching("ann")</c> or <c>Matching(("ann", 2026))</c>.
+    /// </summary>
+    /// <typeparam name="TPart">The key's type, that of its first member, or a tuple of its first members.</typeparam>
+    /// <param name="members">The first members of the keys.</param>
+    /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
+    public TableRange<TKey, TValue> Matching<TPart>(TPart members) where TPart : notnull =>
+        Matching(TypeOfPart(typeof(TPart), nameof(members), isStrict: true), members);
+
+    /// <summary>
+    /// The rows whose keys start with a text. <c>StartingWith(("ann", "2026-"))</c> needs the first member to equal
+    /// "ann", and the second to start with "2026-". Texts are compared by their characters, so case counts.
+    /// </summary>
+    /// <typeparam name="TPart">The key's type, that of its first member, or a tuple of its first members.</typeparam>
+    /// <param name="members">The first members of the keys. The last is a string or a <c>byte[]</c>.</param>
+    /// <exception cref="ArgumentException">The keys do not begin with this type, or it ends with no text.</exception>
+    public TableRange<TKey, TValue> StartingWith<TPart>(TPart members) where TPart : notnull
+    {
+        var type = TypeOfPart(typeof(TPart), nameof(members), isStrict: true);
+        var start = Lookup(type, members);
+        return start.Length > KeyType.MaxBytes || KeyEncoding.EndsWithSequence(start)
+            ? With(Bounds.StartingWith(start, type.Parts.Count))
+            : throw new ArgumentException("The last member must be a string or a byte[], and not null. To find equal "
+                + "members, use Matching.", nameof(members));
+    }
+
+    /// <summary>
+    /// <see cref="StartingWith"/> if the whole key is a string or a <c>byte[]</c>, and otherwise
+    /// <see cref="Matching{TPart}(TPart)"/>. Prefer those two, whose meaning does not depend on the key.
     /// </summary>
     /// <typeparam name="TPrefix">The key's type, that of its first member, or a tuple of its first members.</typeparam>
     /// <param name="prefix">The beginning of the keys.</param>
@@ -98,18 +110,11 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     {
         // Released code may pass another enum or id type to a table.
         var type = TypeOfPart(typeof(TPrefix), nameof(prefix), isStrict: Definition is not null);
-        var start = type.Encode(prefix);
-        if (!KeyType.IsSequence)
-            return new(this, [.. start], [.. start, AboveAll], _isDescending) { FixedParts = type.Parts.Count };
-
-        // Drops the string's terminator. The range ends at the first key that does not have this prefix.
-        byte[] before = [.. start[..^1].TrimEnd(byte.MaxValue)];
-        before[^1]++;
-        return Within([.. start[..^1]], before);
+        return KeyType.IsSequence ? With(Bounds.StartingWith(Lookup(type, prefix), parts: 1)) : Matching(type, prefix);
     }
 
     /// <summary>The same rows in the opposite order. Unlike LINQ, it reads only the rows that are used.</summary>
-    public TableRange<TKey, TValue> Reverse() => new(this, null, null, !_isDescending);
+    public TableRange<TKey, TValue> Reverse() => With(Bounds.Reverse());
 
     /// <summary>The first row.</summary>
     /// <exception cref="InvalidOperationException">There are no rows.</exception>
@@ -128,28 +133,18 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <summary>One page of the rows, for a query's answer.</summary>
     /// <param name="size">The maximum number of rows, at least 1.</param>
     /// <param name="continuation">The previous page's continuation, of the same range; null at first.</param>
-    /// <exception cref="ArgumentException">The size is below 1, or the continuation is malformed.</exception>
+    /// <exception cref="ArgumentException">The size is below 1, or the continuation is not of this range.</exception>
     public TablePage<TKey, TValue> Page(int size, string? continuation = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(size);
-        if (!string.IsNullOrEmpty(continuation))
-        {
-            var last = Base64Url.IsValid(continuation, out var length) && length >= sizeof(uint)
-                ? Base64Url.DecodeFromChars(continuation)[sizeof(uint)..]
-                : [];
-            if (ContinuationAfter(last) != continuation)
-                throw new ArgumentException("This is not a continuation of a page. Pass the previous page's "
-                    + "Continuation unchanged, or null for the first page.", nameof(continuation));
-            return (_isDescending ? Within(null, last) : Within(Successor(last), null)).Page(size);
-        }
-
-        List<Row> rows = [.. Rows().Take(size == int.MaxValue ? size : size + 1)];
+        var page = string.IsNullOrEmpty(continuation) ? Scanned : Continued(continuation, Scanned);
+        List<Row> rows = [.. Rows(page).Take(size == int.MaxValue ? size : size + 1)];
         return new TablePage<TKey, TValue>(rows.Take(size).Select(PairOf).ToArray(),
             rows.Count > size ? ContinuationAfter(rows[size - 1].Key) : null);
     }
 
     /// <inheritdoc />
-    public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => Rows().Select(PairOf).GetEnumerator();
+    public IEnumerator<KeyValuePair<TKey, TValue>> GetEnumerator() => Decoded(PairOf).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -159,9 +154,19 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     /// <summary>The entries of one key of an index, for a caller that writes nothing meanwhile.</summary>
     private protected IEnumerable<Row> EntriesOf(TKey? key) => key is null ? []
-        : Store.Indexes.Reader.Scan(Definition!, Of(KeyType.Encode(key)), Tracks, isBrief: true);
+        : Store.Indexes.Reader.Scan(Definition!, KeyRange.Of(Lookup(key)), Tracks, isBrief: true);
 
-    private protected string TextOf(TKey key) => KeyText.Of(KeyType.Encode(key));
+    private protected string TextOf(TKey key) =>
+        Lookup(key) is { Length: <= KeyType.MaxBytes } bytes ? KeyText.Of(bytes) : "of that length";
+
+    private protected TableRange<TKey, TValue> WithKey(TKey key) => With(Bounds.Matching(Lookup(key), parts: 0));
+
+    private protected ReadOnlySpan<byte> Lookup(TKey key) => Lookup(KeyType, key);
+
+    // Replicas of earlier releases fail a command that looks up a key which is too long to be stored.
+    ReadOnlySpan<byte> Lookup(KeyType type, object key) =>
+        type.EncodeAny(key) is var bytes && (bytes.Length <= KeyType.MaxBytes || !Store.MayBeReplicated) ? bytes
+            : type.Encode(key);
 
     KeyType TypeOfPart(Type part, string parameter, bool isStrict) =>
         KeyType.OfPrefix(part) is var type && KeyType.StartsWith(type, isStrict) ? type
@@ -169,12 +174,12 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
             + $"{KeyType.Describe(isStrict)}, which does not begin with {type.Describe(isStrict)}. "
             + "Give the first members of a key, in their order.", parameter);
 
-    // In Prefix(customer).From(number), the number would silently be compared with the customer.
+    // In Matching(customer).From(number), the number would silently be compared with the customer.
     internal ReadOnlySpan<byte> BoundOf<TPart>(TPart part) where TPart : notnull =>
-        TypeOfPart(typeof(TPart), nameof(part), isStrict: true) is var type && type.Parts.Count > FixedParts
-        ? type.Encode(part)
-        : throw new ArgumentException("A bound after Prefix must repeat the members of the prefix, as in "
-            + "Prefix(customer).From((customer, number)).", nameof(part));
+        TypeOfPart(typeof(TPart), nameof(part), isStrict: true) is var type && type.Parts.Count > Bounds.FixedParts
+        ? Lookup(type, part)
+        : throw new ArgumentException("A bound after Matching or Prefix must repeat the fixed members, as in "
+            + "Matching(customer).From((customer, number)).", nameof(part));
 
     // Adds a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.
     static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);
@@ -183,14 +188,44 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 
     KeyValuePair<TKey, TValue> PairOf(Row row) => new(KeyOf(row), ValueOf(row));
 
-    internal TableRange<TKey, TValue> Within(byte[]? from, byte[]? before) => new(this, from, before, _isDescending);
+    internal TableRange<TKey, TValue> With(RangeBounds bounds, bool? tracks = null) =>
+        new(Store, _table, KeyType) { Bounds = bounds, Tracks = tracks ?? Tracks, Definition = Definition };
+
+    TableRange<TKey, TValue> Matching(KeyType type, object members) =>
+        With(Bounds.Matching(Lookup(type, members), type.Parts.Count));
+
+    // A row that cannot be decoded must fail the same command on replicas of all releases.
+    IEnumerable<T> Decoded<T>(Func<Row, T> decode) =>
+        Store.MayBeReplicated ? Rows().Select(decode) : new DecodedRows<T>(Rows(), decode);
+
+    KeyRange Continued(string continuation, KeyRange range)
+    {
+        var last = Base64Url.IsValid(continuation, out var length) && length >= sizeof(uint)
+            ? Base64Url.DecodeFromChars(continuation)[sizeof(uint)..]
+            : [];
+        if (ContinuationAfter(last) != continuation)
+            throw new ArgumentException("This is not a continuation of a page. Pass the previous page's "
+                + "Continuation unchanged, or null for the first page.", nameof(continuation));
+        if (!Bounds.Fixed.Has(last) && !Store.MayBeReplicated)
+            throw new ArgumentException("This is a continuation of other rows, such as another customer's. Pass null "
+                + "for the first page whenever the filter changes.", nameof(continuation));
+        var hasBegun = range.IsDescending ? last.AsSpan().SequenceCompareTo(range.To) < 0
+            : last.AsSpan().SequenceCompareTo(range.From) >= 0;
+        return hasBegun ? range.After(last) : range;
+    }
 
     // An iterator, so that a range or its Keys kept in a field shows the rows of each later enumeration.
-    IEnumerable<Row> Rows()
+    IEnumerable<Row> Rows(KeyRange? page = null)
     {
-        var range = new KeyRange(_from ?? All.From, _before ?? All.To, _isDescending);
-        var rows = Definition is { } index ? Store.Indexes.Reader.Scan(index, range, Tracks) : Stored.Rows.Scan(range);
-        foreach (var row in rows) yield return row;
+        var run = HandlerRun.Current;
+        var rows = Definition is not { } index ? Stored.Rows.Scan(page ?? Scanned)
+            : page is { } part ? Store.Indexes.Reader.Page(index, Scanned, part, Tracks)
+            : Store.Indexes.Reader.Scan(index, Scanned, Tracks);
+        foreach (var row in rows)
+        {
+            run?.Check();
+            yield return row;
+        }
     }
 }
 

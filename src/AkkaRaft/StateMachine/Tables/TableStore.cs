@@ -47,6 +47,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public bool HasTrackedTables => _tables.Values.Any(table => table.IsTracked);
 
+    /// <summary>Whether the caller may run on every replica, and so must behave as in earlier releases.</summary>
+    public bool MayBeReplicated => HandlerRun.Current is null && scope.Migration is null;
+
     IPayloadCodec Codec => _codec ?? throw Misuse.Error(
         "A table or cell was used before its state machine started. Use it in a handler.");
 
@@ -75,7 +78,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// <exception cref="IncompatibleStateException">This build would misread the table.</exception>
     public StoredTable Usable(StoredTable table)
     {
-        var frozen = scope.View?.Of(table);
+        var run = HandlerRun.Current;
+        run?.Check();
+        var frozen = run?.View?.Of(table);
         scope.OutsideSelector(table, table.Name);
         return (frozen is null ? WhyUnusable(table) : frozen.WhyUnusable) is { } why
             ? throw scope.Poison(new IncompatibleStateException(why))
@@ -123,8 +128,19 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             throw Misuse.Error($"\"{table.Name}\" was read on another thread than its handler's, as "
                 + "in Parallel.ForEach, where changes cannot be tracked. Read the rows first, with ToList().");
         var kept = objects.Find(table, row);
-        if (kept.Value is null) objects.Set(kept = Read(table, row));
+        if (kept.Value is null) Keep(kept = Read(table, row));
         return (TValue)kept.Value!;
+    }
+
+    /// <summary>The objects of a table that the transaction tracks, in the order of their first use.</summary>
+    public IEnumerable<object> TrackedObjects(StoredTable table)
+    {
+        if (scope is not { IsRunning: true, Transaction: { } transaction }) yield break;
+        for (var i = 0; i < transaction.Objects.Count; i++)
+        {
+            if (transaction.Objects.At(i) is { } kept && kept.Table == table && !transaction.HasRemoved(kept))
+                yield return kept.Value!;
+        }
     }
 
     /// <summary>Decodes a row into a new object.</summary>
@@ -167,7 +183,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         var row = Row.Of([], Row.NoValue, []);
         var copy = scope.Transaction?.Objects.Find(cell, row).Value ?? NewInitial(cell);
-        scope.Transaction?.Objects.Set(new RowObject(cell, row, copy));
+        if (scope.Transaction is not null) Keep(new RowObject(cell, row, copy));
         return copy;
     }
 
@@ -185,8 +201,15 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             ? table.RowOf(ownKey, ValueForm.Bytes, ((ReadOnlyMemory<byte>)(object)value!).Span)
             : Encoder.RowOf(table, ownKey, value);
         Indexes.Writer.BeforePut(table, ownKey, value, isAdded);
-        if (table.HasMutableValues)
-            scope.Transaction?.Objects.Set(new RowObject(table, row, value, IsVerbatim: true), tracks);
+        if (scope.Transaction is { } transaction)
+        {
+            var old = !table.HasMutableValues ? default
+                : transaction.Objects.Set(new RowObject(table, row, value, IsVerbatim: true), tracks);
+            if (table.IsTracked && !isAdded && old.Value is { } replaced && !ReferenceEquals(replaced, value)
+                && !transaction.IsMigration) transaction.LostChanges.OnReplaced(this, old, row);
+            if (table.IsTracked && isAdded && table.KeyType!.IsUnsetId(ownKey)) transaction.UnsetId = table;
+        }
+
         Write(Proto.WriteKind.Put, table, row);
     }
 
@@ -243,6 +266,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         RequireStep(name);
         Indexes.Writer.BeforeDrop(name);
+        scope.Transaction?.LostChanges.BeforeRemoval(this, name, scope.Transaction.Writes);
         scope.Migration?.AddDrop(name);
         Schema.Drop(name);
     }
@@ -260,6 +284,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         // The objects of the old table are not tracked under the new name.
         StoreChanges();
         Indexes.Writer.BeforeRename(from, to);
+        scope.Transaction?.LostChanges.BeforeRemoval(this, from, scope.Transaction.Writes);
         scope.Migration?.AddRename(from, target);
         Schema.Rename(from, target);
     }
@@ -424,6 +449,15 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             scope.TornWrite = cause;
             throw;
         }
+    }
+
+    void Keep(RowObject read)
+    {
+        scope.Transaction!.Objects.Set(read);
+        // Only on the leader: a step that runs on every replica must not fail on some of them.
+        if (scope.Migration is not null && read is { Table: { IsTracked: false, HasMutableValues: true } }
+            && scope.Transaction is { IsMigration: true, IsOnOwnThread: true } step)
+            step.LostChanges.OnReadByStep(read);
     }
 
     void RequireStep(string name)

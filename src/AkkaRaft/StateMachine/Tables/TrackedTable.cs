@@ -9,7 +9,8 @@ namespace AkkaRaft;
 /// <remarks>
 /// When a command handler or a <c>Version</c> step returns, each object that it has read or added is stored if it has
 /// changed. Only an exception that leaves the handler discards the changes; returning an error does not. An object is
-/// no longer tracked once its row is removed or replaced. Queries get copies, and store nothing.
+/// no longer tracked once its row is removed or replaced, and a command that changes a replaced object fails. Queries
+/// get copies, and store nothing.
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values. It is a class, because a struct is copied when read.</typeparam>
@@ -28,6 +29,12 @@ public sealed class TrackedTable<TKey, TValue> : Table<TKey, TValue> where TKey 
         (_keyOf, _untracked) = (keyOf, new Table<TKey, TValue>(store, stored, KeyType, tracks: false));
         stored.KeyOf = value => keyOf((TValue)value);
     }
+
+    /// <summary>
+    /// The objects that the running command or step has read or added so far, and not removed, as in EF Core. Use it
+    /// to collect their domain events. It is a copy of that list, and empty in a query.
+    /// </summary>
+    public IReadOnlyList<TValue> Local => [.. Store.TrackedObjects(Stored).Cast<TValue>()];
 
     /// <summary>
     /// The same table without tracking, for a command that reads many rows. Each read gives a copy of the stored row,

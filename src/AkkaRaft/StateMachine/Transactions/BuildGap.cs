@@ -6,6 +6,9 @@ namespace AkkaRaft.StateMachine;
 /// <param name="Why">A sentence that says what is missing, and what to do.</param>
 internal sealed record BuildGap(string Why)
 {
+    /// <summary>No build closes this one: the command sends a message, and its client must retry later.</summary>
+    public static readonly BuildGap FullOutbox = new("The outbox is full.");
+
     /// <summary>The members that this build would drop; empty for any other gap.</summary>
     public IReadOnlyList<UnknownMember> Members { get; init; } = [];
 
@@ -26,6 +29,8 @@ internal sealed record BuildGap(string Why)
 
     /// <summary>Whether no other build is needed, but only time: the work needs an index that is being built.</summary>
     public bool AwaitsIndex => Cause is IncompatibleStateException { IsTemporary: true };
+
+    public bool AwaitsOutbox => ReferenceEquals(this, FullOutbox);
 
     /// <summary>Exact for members and handlers. Whether a build reads a value can only be guessed.</summary>
     public bool MayBeClosedBy(Capabilities other, Capabilities mine)

@@ -22,7 +22,7 @@ internal readonly record struct Decision(Transaction Transaction, string Type, F
 internal sealed class CandidateEvaluator(
     CommandEvaluator commands, IdempotentEvaluator idempotent, SliceEvaluator slices, BatchOverlay overlay)
 {
-    /// <returns>Null if the candidate is deferred: it is left to a successor, or waits for an index.</returns>
+    /// <returns>Null if the candidate is deferred: it is left to a successor, or must wait.</returns>
     public Decision? Decide(in Evaluation work)
     {
         commands.Reset();
@@ -58,7 +58,7 @@ internal sealed class CandidateEvaluator(
     {
         if (overlay.Find(fired) is not { } timer) return Skip("");
         var (outcome, transaction) = Run(work, ActionRows.PayloadOf(timer.Command), fired);
-        // The hang was reported after this was proposed. The timer stays due.
+        // The hang or the pause began after this was proposed. The timer stays due.
         return outcome.Withheld == Withholding.WhileHanging ? Skip(outcome.Type) : Conclude(work, outcome, transaction);
     }
 
@@ -70,7 +70,7 @@ internal sealed class CandidateEvaluator(
         if ((ended.Error is null ? ended.Result : ActionRows.PayloadOf(message.Message)) is not { } command)
             return new Decision(new Transaction(commands.Writes) { Cause = cause }, "");
         var (outcome, transaction) = Run(work, command, cause);
-        // The hang was reported after this was proposed. The message is delivered again.
+        // The hang or the pause began after this was proposed. The message is delivered again.
         return outcome.Withheld == Withholding.WhileHanging && ended.Error is null ? Skip(outcome.Type)
             : Conclude(work, outcome, transaction);
     }
@@ -96,14 +96,14 @@ internal sealed class CandidateEvaluator(
         if (outcome.Error is { } error)
         {
             var failure = outcome.MaySucceedLater ? Withhold(transaction, work.Entry, outcome.Type, error)
-                : Fail(transaction, work.Entry, outcome.Type, error, kept: null);
+                : Fail(transaction, work.Entry, outcome.Type, error, kept: null, outcome.Duplicate);
             // A held type may have thousands of timers, so the log does not name each of them.
             return outcome.Withheld != Withholding.HeldType ? failure
                 : failure with { Failed = failure.Failed! with { Kept = null } };
         }
 
         if (outcome.Gap is not { } gap) return new Decision(transaction, outcome.Type);
-        return gap.AwaitsIndex || work.Rules.HasSuccessor(gap) ? Defer(work, gap)
+        return gap.AwaitsIndex || gap.AwaitsOutbox || work.Rules.HasSuccessor(gap) ? Defer(work, gap)
             : Withhold(transaction, work.Entry, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
     }
 
@@ -139,7 +139,11 @@ internal sealed class CandidateEvaluator(
         }
     }
 
-    static Decision Fail(Transaction transaction, EntryId id, string type, Exception cause, string? kept) =>
-        new(transaction with { Failure = CommandFailure.Of(FailureEffect.RolledBack, cause) }, type,
-            new FailedEvaluation(id, type, cause, kept));
+    static Decision Fail(Transaction transaction, EntryId id, string type, Exception cause, string? kept,
+        RefusalData? duplicate = null)
+    {
+        var failure = CommandFailure.Of(FailureEffect.RolledBack, cause);
+        return new(transaction with { Failure = duplicate is null ? failure : failure with { Refusal = duplicate } },
+            type, new(id, type, cause, kept) { IsRefusal = duplicate is not null || cause is RequestRefusedException });
+    }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Serialization;
+using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
@@ -18,6 +19,9 @@ internal readonly record struct HandlerOutcome(string Type)
     public bool MaySucceedLater { get; init; }
 
     public BuildGap? Gap { get; init; }
+
+    /// <summary>Set if the error is a duplicate primary key, which is the caller's mistake and no bug.</summary>
+    public RefusalData? Duplicate { get; init; }
 
     /// <summary>Set if no handler ran, because the command's idempotency key is reused or has no room.</summary>
     public CommandFailure? IdempotencyFailure { get; init; }
@@ -40,7 +44,7 @@ internal sealed class CommandEvaluator(
 
     public long ReplacedBytes => _transaction.ReplacedBytes;
 
-    public RowWarnings Warnings { get; } = new(machine.Tables!, scope);
+    public RowWarnings Warnings { get; } = new(machine.Tables!);
 
     /// <summary>Forgets the last run, without a rollback.</summary>
     public void Reset() => _transaction.Reset();
@@ -61,12 +65,16 @@ internal sealed class CommandEvaluator(
             {
                 Withheld = reason,
                 MaySucceedLater = true,
-                Error = new InvalidOperationException(WithheldRuns.Explain(reason)),
+                Error = new InvalidOperationException(rules.Withheld.Explain(reason, type)),
             };
 
         start.Activity.Prepare(type, state.Applied);
+        var running = _transaction.Run = new HandlerRun { Claim = candidate.Claim };
         scope.Transaction = _transaction;
         _transaction.Kept.IsEnabled = !rules.DropsUnknownMembers;
+        start.Activity.Watch(running);
+        start.Observer?.RunBegins(running);
+        var context = running.Enter();
         try
         {
             Run(entry, candidate, run, rules, ref outcome);
@@ -74,29 +82,37 @@ internal sealed class CommandEvaluator(
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
             // Nobody would receive the refusal of a timer or a delivery, so its exception stays one that is logged.
-            outcome = outcome
-                with { Error = candidate.Proposal.Note is null ? AsRefusal(cause) ?? cause : Loud(cause) };
+            outcome = candidate.Proposal.Note is not null ? outcome with { Error = Loud(cause) }
+                : AsRefusal(cause) is { } refusal ? outcome with { Error = refusal }
+                : outcome with { Error = cause, Duplicate = DuplicateRows.RefusalOf(cause, state.Format) };
         }
         finally
         {
             scope.End();
             scope.Transaction = null;
             machine.Services.EndRun();
+            context.Dispose();
+            start.Activity.Watch(null);
         }
 
+        if (running.Failure is { } failure && !Reports(outcome.Error, failure))
+            outcome = outcome with { Error = failure, Duplicate = null };
         var error = outcome.Error;
         // A refusal is never logged, and its class is sealed.
         if (error is not (null or RequestRefusedException))
             outcome = outcome
                 with { Error = UserErrors.Capture(error), MaySucceedLater = ProcessFaults.IsOutOfMemory(error) };
         RequireSoundNode(entry, outcome);
-        // The handler has not run, so its timer or message must not be consumed.
-        if (error is ServiceResolutionException) outcome = outcome with { MaySucceedLater = true };
+        // The handler has not come to an end, so its timer or message must not be consumed.
+        if (error is ServiceResolutionException || running.IsStopped) outcome = outcome with { MaySucceedLater = true };
         // The handler is not to blame for what happens from here on.
         start.Activity.Begin(MachineWork.Batch, 0);
         Writes.AddRange(actions.Staged);
         actions.Discard();
         outcome = Judge(outcome, rules);
+        if (rules.IsOutboxFull && outcome is { Error: null, Gap: null } && candidate.Proposal.Note is null
+            && Writes.Exists(write => write.Kind == Proto.WriteKind.Send))
+            outcome = outcome with { Gap = BuildGap.FullOutbox };
         if (outcome is { Error: null, Gap: null }) return outcome;
         _tables.Undo.RollBackTo(mark);
         Reset();
@@ -135,8 +151,16 @@ internal sealed class CommandEvaluator(
         if (result is not null) outcome = outcome with { Result = Encode(result) };
         _tables.StoreChanges();
         _tables.Indexes.Writer.RequireUnique();
+        _transaction.LostChanges.RequireNone(_tables, _transaction, actions.Staged, outcome.Result);
         Warnings.FindDroppedChanges(outcome.Type, _transaction);
+        if (_transaction.UnsetId is { } table) Warnings.NoteUnsetId(outcome.Type, table);
     }
+
+    // The error for a value that cannot be stored may have been given more context on its way out of the handler. If a
+    // lazy member has thrown the application's own exception, it may also have become a refusal.
+    static bool Reports(Exception? error, Exception failure) =>
+        error is not null && failure is PayloadUnwritableException or PayloadUnreadableException
+        && UserErrors.ChainOf(error).Intersect(UserErrors.ChainOf(failure), ReferenceEqualityComparer.Instance).Any();
 
     static Exception Loud(Exception cause) => cause is RequestRefusedException { Detail: DuplicateKey }
         ? new InvalidOperationException(cause.Message, cause)
@@ -182,12 +206,11 @@ internal sealed class CommandEvaluator(
         }
     }
 
-    // The handler may have caught these errors, and gone on with a default.
+    // The handler may have caught that error, and gone on with a default.
     HandlerOutcome Judge(HandlerOutcome outcome, EvaluationRules rules)
     {
         if (_transaction.Unreadable is { } unreadable)
             return outcome with { Gap = BuildGap.Of(unreadable), Error = null };
-        if (_transaction.TooLarge is { } tooLarge) return outcome with { Error = tooLarge };
         // A write could put a row back without its new members, or rest on a decision that ignored them.
         return outcome is { Error: null, Gap: null } && Writes.Count > 0
             ? outcome with { Gap = DroppedMembers(rules) ?? Warnings.JudgeDroppedIndexes(_transaction, rules) }

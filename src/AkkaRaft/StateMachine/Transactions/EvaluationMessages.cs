@@ -42,6 +42,9 @@ internal sealed record EvaluationRules(int MaxEntryBytes, int FragmentBytes)
     /// <summary>Whether a command drops the members that no voter's build has, instead of keeping them.</summary>
     public bool DropsUnknownMembers { get; init; }
 
+    /// <summary>Whether a client's command may not send a message now.</summary>
+    public bool IsOutboxFull { get; init; }
+
     public IdempotencyLimits Idempotency { get; init; } = IdempotencyLimits.Default;
 
     /// <summary>The runs and types in which too many processes have died or hung.</summary>
@@ -56,7 +59,7 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
     /// <summary>Whether the next batch needs these entries applied, because they cannot be staged.</summary>
     public bool IsBarrier { get; set; }
 
-    /// <summary>Set if the next candidate needs another member's build, or must wait for an index.</summary>
+    /// <summary>Set if the next candidate needs another member's build, an index, or room in the outbox.</summary>
     public (Candidate Candidate, BuildGap Gap)? Deferred { get; set; }
 
     public ImmutableList<FailedEvaluation> Failures { get; set; } = [];
@@ -72,4 +75,8 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
 /// <param name="Type">The type of its command.</param>
 /// <param name="Cause">What the handler threw, or why it did not run.</param>
 /// <param name="Kept">Names the timer or outbox message that now waits for an operator, if any.</param>
-internal sealed record FailedEvaluation(EntryId Entry, string Type, Exception Cause, string? Kept);
+internal sealed record FailedEvaluation(EntryId Entry, string Type, Exception Cause, string? Kept)
+{
+    /// <summary>Whether the caller is to blame, so that nothing is logged.</summary>
+    public bool IsRefusal { get; init; }
+}

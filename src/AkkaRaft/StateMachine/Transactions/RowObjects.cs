@@ -15,8 +15,8 @@ namespace AkkaRaft.StateMachine;
 /// silently lack that change. So that read fails the command. For constant memory, only the range of these later keys
 /// is remembered, which a single scan in either direction never enters again.</para>
 /// </remarks>
-/// <param name="isMigration">A migration keeps the objects of tracked tables only, and has no limit.</param>
-internal sealed class RowObjects(bool isMigration)
+/// <param name="owner">A migration keeps the objects of tracked tables only, and has no limit.</param>
+internal sealed class RowObjects(TransactionScope owner)
 {
     const int MaxBytes = 64 * 1024 * 1024;
     const int MaxTrackedBytes = 256 * 1024 * 1024;
@@ -28,9 +28,6 @@ internal sealed class RowObjects(bool isMigration)
     readonly Dictionary<TableRows, (Row Lowest, Row Highest)> _notKept = [];
     long _bytes;
     long _trackedBytes;
-
-    /// <summary>Set once a read has failed because of a limit.</summary>
-    public Exception? Exceeded { get; private set; }
 
     public bool HasUntracked => _bytes > 0;
 
@@ -50,7 +47,7 @@ internal sealed class RowObjects(bool isMigration)
         if (_kept.TryGetValue(new RowKey(table.Rows, row), out var kept)) return kept;
         if (_bytes <= MaxBytes || !_notKept.TryGetValue(table.Rows, out var range) || IsBelow(row, range.Lowest)
             || IsBelow(range.Highest, row)) return default;
-        throw Exceeded ??= new InvalidOperationException($"The command has used more than {MaxBytes >> 20} MiB of "
+        throw Exceeded($"The command has used more than {MaxBytes >> 20} MiB of "
             + $"rows, and returns to a part of \"{table.Name}\" whose objects were not kept, so changes to them could "
             + "be lost. Read the rows once in key order, split the work into several commands, or make the rows' "
             + "type immutable.");
@@ -58,11 +55,12 @@ internal sealed class RowObjects(bool isMigration)
 
     /// <param name="next">The key's object from now on.</param>
     /// <param name="tracks">False for a write through <c>AsNoTracking</c>, which only displaces another object.</param>
+    /// <returns>The key's object until now; the default if it had none.</returns>
     /// <exception cref="InvalidOperationException">The command tracks too many rows.</exception>
-    public void Set(RowObject next, bool tracks = true)
+    public RowObject Set(RowObject next, bool tracks = true)
     {
         var (table, row) = (next.Table, next.Row);
-        if (!Keeps(table)) return;
+        if (!Keeps(table)) return default;
         var key = new RowKey(table.Rows, row);
         if (_kept.TryGetValue(key, out var old, out var index))
         {
@@ -78,6 +76,8 @@ internal sealed class RowObjects(bool isMigration)
             var (lowest, highest) = _notKept.GetValueOrDefault(table.Rows, (row, row));
             _notKept[table.Rows] = (IsBelow(row, lowest) ? row : lowest, IsBelow(highest, row) ? row : highest);
         }
+
+        return old;
     }
 
     public void Clear()
@@ -85,19 +85,21 @@ internal sealed class RowObjects(bool isMigration)
         _kept.Clear();
         if (_kept.Capacity > RowKey.MaxKeptCapacity) _kept.TrimExcess();
         _notKept.Clear();
-        (_bytes, _trackedBytes, Exceeded) = (0, 0, null);
+        (_bytes, _trackedBytes) = (0, 0);
     }
 
-    bool Keeps(StoredTable table) => table.HasMutableValues && (!isMigration || table.IsTracked);
+    bool Keeps(StoredTable table) => table.HasMutableValues && (!owner.IsMigration || table.IsTracked);
 
     bool HasRoom(StoredTable table, Row row)
     {
         if (!table.IsTracked) return (_bytes += row.Bytes.Length + Overhead) <= MaxBytes;
-        if (isMigration || (_trackedBytes += row.Bytes.Length + Overhead) <= MaxTrackedBytes) return true;
-        throw Exceeded ??= new InvalidOperationException($"The command tracks more than {MaxTrackedBytes >> 20} MiB of "
+        if (owner.IsMigration || (_trackedBytes += row.Bytes.Length + Overhead) <= MaxTrackedBytes) return true;
+        throw Exceeded($"The command tracks more than {MaxTrackedBytes >> 20} MiB of "
             + $"rows, the last of them in \"{table.Name}\". Read the rows that it does not change through "
             + "AsNoTracking(), or split the work into several commands.");
     }
+
+    Exception Exceeded(string limit) => owner.Run.Fail(new InvalidOperationException(limit));
 
     static bool IsBelow(Row row, Row other) => row.Key.SequenceCompareTo(other.Key) < 0;
 }

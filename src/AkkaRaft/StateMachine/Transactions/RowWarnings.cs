@@ -1,11 +1,10 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Finds what a developer should know about the rows of successful commands, and says each once.</summary>
-internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
+internal sealed class RowWarnings(TableStore tables)
 {
     // The search for dropped changes costs as much as tracking, so only a sample of each command type's runs has it.
     const int FirstRuns = 100;
@@ -14,6 +13,7 @@ internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
     readonly Dictionary<string, long> _runs = [];
     readonly HashSet<(string Command, StoredTable Table)> _dropped = [];
     readonly HashSet<UnknownMember> _kept = [];
+    readonly HashSet<StoredTable> _unsetIds = [];
     readonly HashSet<object> _indexes = [];
     ImmutableList<string> _new = [];
 
@@ -29,6 +29,14 @@ internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
                 + "Commands keep its value, but cannot see or update it. That is expected after a rollback. If the "
                 + $"member was removed on purpose, write [Removed(\"{member.Name}\")] before the type.");
         }
+    }
+
+    public void NoteUnsetId(string command, StoredTable table)
+    {
+        if (!_unsetIds.Add(table)) return;
+        _new = _new.Add($"The handler of {command} added a row to \"{table.Name}\" whose id is 0 or an empty Guid. A "
+            + "table generates no keys, so the next row without an id will fail. Assign the id before Add, for example "
+            + "from a Cell that counts, or with Guid.CreateVersion7().");
     }
 
     public void NoteOutdated(IndexDefinition index)
@@ -60,7 +68,7 @@ internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
         {
             if (transaction.Objects.At(i) is not { Table: { IsTracked: false } table } kept
                 || kept.Value is ReadOnlyMemory<byte> || _dropped.Contains((command, table))
-                || transaction.HasRemoved(kept) || !WasChanged(kept)) continue;
+                || transaction.HasRemoved(kept) || !tables.Encoder.WasChanged(kept)) continue;
             _dropped.Add((command, table));
             _new = _new.Add($"The handler of {command} changed an object of \"{table.Name}\" and did not write it "
                 + "back, so the change was not stored. " + (table.KeyType is null
@@ -68,26 +76,6 @@ internal sealed class RowWarnings(TableStore tables, ApplyScope scope)
                     : "Assign the object to its key after changing it, or declare a tracked table, which stores such "
                     + $"changes: Table(\"{table.Name}\", ({table.ValueType!.Name} row) => row.Id). To change only a "
                     + "copy, read it through AsNoTracking()."));
-        }
-    }
-
-    [SuppressMessage("Design", "CA1031", Justification = "A sampled check must never alter an outcome.")]
-    bool WasChanged(RowObject kept)
-    {
-        // A limit that the check exceeds, or a row that a lazy member reads, must not count for the command.
-        var transaction = scope.Transaction;
-        scope.Transaction = new TransactionScope();
-        try
-        {
-            return tables.Encoder.WasChanged(kept);
-        }
-        catch (Exception cause) when (cause is not RaftInvariantException)
-        {
-            return false;
-        }
-        finally
-        {
-            scope.Transaction = transaction;
         }
     }
 }

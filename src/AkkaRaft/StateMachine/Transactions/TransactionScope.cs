@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using AkkaRaft.Serialization;
 using AkkaRaft.Storage;
 using WriteKind = AkkaRaft.Serialization.Proto.WriteKind;
@@ -29,7 +30,9 @@ internal sealed class TransactionScope
     /// <summary>The writes to tables, with only the last one of each key.</summary>
     public List<StateWrite> Writes { get; } = [];
 
-    public RowObjects Objects => field ??= new RowObjects(IsMigration);
+    public RowObjects Objects => field ??= new RowObjects(this);
+
+    public LostChanges LostChanges { get; } = new();
 
     public KeptMembers Kept { get; } = new();
 
@@ -52,8 +55,12 @@ internal sealed class TransactionScope
     /// <summary>Why this build could not read a row or write a type. It counts even if the handler caught it.</summary>
     public Exception? Unreadable { get; set; }
 
-    /// <summary>Set once a limit is exceeded. It counts even if the handler caught it.</summary>
-    public Exception? TooLarge { get => field ?? Objects.Exceeded; private set; }
+    /// <summary>The run that fails if a limit is exceeded. Work without a handler gets one that nobody reads.</summary>
+    [AllowNull]
+    public HandlerRun Run { get => field ??= new HandlerRun(); set; }
+
+    /// <summary>A tracked table to which it has added a row whose id is 0 or an empty Guid.</summary>
+    public StoredTable? UnsetId { get; set; }
 
     /// <summary>Empties <see cref="Writes"/>. The objects stay tracked.</summary>
     public void ForgetWrites()
@@ -74,7 +81,8 @@ internal sealed class TransactionScope
         Kept.Clear();
         UncheckedKeys.Clear();
         DroppedIndexes.Clear();
-        (Bytes, ReplacedBytes, Unreadable, TooLarge, _hasRemoved) = (0, 0, null, null, false);
+        LostChanges.Clear();
+        (Bytes, ReplacedBytes, Unreadable, Run, UnsetId, _hasRemoved) = (0, 0, null, null, null, false);
     }
 
     /// <summary>Notes what the command of a timer or a delivery has lost in decoding, and returns it.</summary>
@@ -123,16 +131,16 @@ internal sealed class TransactionScope
     }
 
     /// <summary>Adds bytes to the transaction's size.</summary>
-    /// <exception cref="InvalidOperationException">It exceeds a limit, or did before.</exception>
+    /// <exception cref="InvalidOperationException">It exceeds a limit.</exception>
     public void Count(int bytes)
     {
         if (IsMigration) return;
-        if ((Bytes += bytes) <= MaxBytes && ReplacedBytes <= MaxReplacedBytes && TooLarge is null) return;
-        throw TooLarge ??= new InvalidOperationException(
+        if ((Bytes += bytes) <= MaxBytes && ReplacedBytes <= MaxReplacedBytes) return;
+        throw Run.Fail(new InvalidOperationException(
             (Bytes > MaxBytes ? $"The command's writes and result exceed {MaxBytes >> 20} MiB"
                 : $"The rows that the command replaces or removes exceed {MaxReplacedBytes >> 20} MiB")
             + ", the limit of a transaction. Split it into several commands, or let it do a part and set a timer for "
-            + "the rest. Clear() counts as one small write, and a Version step has no limit.");
+            + "the rest. Clear() counts as one small write, and a Version step has no limit."));
     }
 
     Row LastWritten(StoredTable table, Row row) =>

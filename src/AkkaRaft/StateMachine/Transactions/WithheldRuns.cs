@@ -5,7 +5,7 @@ internal enum Withholding
 {
     None,
 
-    /// <summary>Earlier leaders hang in the handler, and may still return. Timers and outbox results wait.</summary>
+    /// <summary>Earlier leaders hang in the handler, or its type is paused. Timers and outbox results wait.</summary>
     WhileHanging,
 
     /// <summary>Two processes have ended in this run.</summary>
@@ -20,6 +20,9 @@ internal sealed record WithheldRuns
 {
     public static readonly WithheldRuns None = new();
 
+    public const string WhyPaused = "The handler was not run: the node has paused its type for a while, because it had "
+        + "to stop two earlier runs. Check the handler for an endless loop, or make it do less.";
+
     const string Advice = "Check the handler for a stack overflow, an endless loop, a blocking call, or running out of "
         + "memory.";
 
@@ -30,8 +33,12 @@ internal sealed record WithheldRuns
     /// <summary>The runs and types that are withheld only until a hanging handler returns.</summary>
     public ImmutableHashSet<long> Hanging { get; init; } = [];
 
-    public static string Explain(Withholding reason) => reason switch
+    /// <summary>Those of the <see cref="Hanging"/> types that wait because this node has had to stop them.</summary>
+    public ImmutableHashSet<long> Paused { get; init; } = [];
+
+    public string Explain(Withholding reason, long type) => reason switch
     {
+        Withholding.WhileHanging when Paused.Contains(type) => WhyPaused,
         Withholding.WhileHanging => "Two leaders have died or hung in this handler, so it was not run. The group runs "
             + $"it again when the hanging runs have returned. {Advice}",
         Withholding.FatalRun =>

@@ -80,7 +80,8 @@ public sealed class TrackedTableTests : CodecTest
             Wallets.Remove(old[0]).ShouldBeTrue();
             Wallets.Update(next);
             Wallets.AsNoTracking()[3] = untracked;
-            old.ForEach(wallet => wallet.Coins = 9);
+            // A change of old[2] would fail the command, because its row stays as it is.
+            old[0].Coins = old[1].Coins = 9;
             next.Coins = untracked.Coins = 2;
         });
         Coins.ShouldBe([2, 0]);

@@ -319,7 +319,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
     (Payload? Command, string? WhyNot) Offer(Delivery delivery, DeliveryResult result)
     {
         if (fatal.Withheld.Postpones(new DeliveryEnded(delivery.Ordinal, null, null), result.Written.Manifest))
-            return (null, "Earlier leaders still hang in its handler.");
+            return (null, "Earlier leaders still hang in its handler, or its type is paused.");
         var offered = upgrades.ForAllMembers(result.Written, result.Read);
         return offered.Command?.Bytes.Length > Settings.MaxCommandSize
             ? (null, "In the form that all members read, it exceeds max-command-size.")

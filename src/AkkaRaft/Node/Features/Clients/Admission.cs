@@ -55,10 +55,9 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
                 replies.Refuse(client, request.RequestId, "The application has retired commands of type "
                     + $"{decoded.Value.GetType()}. This one was definitely not applied. Send the command that replaces "
                     + "it.");
-            else if (context.Machine.Actions.Outbox.IsFullUnder(_settings))
-                replies.Refuse(client, request.RequestId, $"The outbox has reached {SettingKeys.OutboxMaxMessages} or "
-                    + $"{SettingKeys.OutboxMaxBytes}. Nothing was done. Retry later; akkaraft outbox shows what is "
-                    + "not delivered.", ClientOutcome.Overloaded, _settings.OutboxBackoffMin);
+            // Only an evaluation can find out whether a command sends a message, and then still roll it back.
+            else if (!writes.AreEvaluated && context.Machine.Actions.Outbox.IsFullUnder(_settings))
+                replies.Batches.AddOrDrop(client, replies.OutboxFull(request.RequestId, copies: default));
             else AdmitIfRoom(batch, request, client, decoded);
         }
 

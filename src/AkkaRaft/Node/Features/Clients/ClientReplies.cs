@@ -75,11 +75,16 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         if (reason is RequestRefusal.NotLeader or RequestRefusal.Transferring)
             Fail(request, new ClientReply(request.RequestId, ClientOutcome.NotLeader, LogIndex.Zero, null,
                 $"Node {context.Id} {why}. The request was not appended.") { Refused = request.Copies });
+        else if (reason == RequestRefusal.OutboxFull) Fail(request, OutboxFull(request.RequestId, request.Copies));
         else
             Fail(request, Overloaded(request.RequestId, request.Copies, request.IsQuery, AtLimit(request.IsQuery
                 ? SettingKeys.MaxPendingReads
                 : $"{SettingKeys.MaxPendingProposals} or {SettingKeys.MaxPendingProposalBytes}"), RetryAfter));
     }
+
+    public ClientReply OutboxFull(long requestId, RequestCopies copies) => Overloaded(requestId, copies, isQuery: false,
+        $"The outbox has reached {SettingKeys.OutboxMaxMessages} or {SettingKeys.OutboxMaxBytes}. Nothing was done. "
+        + "Retry later; akkaraft outbox shows what is not delivered.", _settings.OutboxBackoffMin);
 
     /// <summary>For a query that needs an unfinished index. A client of release 0.4 sees an overload.</summary>
     public void Postpone(PendingRequest query, string why) =>

@@ -15,7 +15,8 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
 
     public bool OnMessage(object message, IActorRef sender)
     {
-        if (message is IClientBatch batch) OnRequests(batch, sender);
+        if (message is QueryBatch { Canceled: [_, ..] canceled }) reads.Cancel(sender, canceled);
+        else if (message is IClientBatch batch) OnRequests(batch, sender);
         else if (message is Flush) OnFlush();
         else return false;
         return true;

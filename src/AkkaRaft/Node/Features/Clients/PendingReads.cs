@@ -10,8 +10,8 @@ namespace AkkaRaft.Node;
 /// memory for the answer (<see cref="ClientConnections"/>). Confirmed reads survive a loss of leadership.
 /// </summary>
 internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientReplies replies,
-    ClientConnections connections, BuildHandover handover, QueryScheduler scheduler, LongQueryScheduler longQueries)
-    : INodeFeature
+    ClientConnections connections, BuildHandover handover, HandlerStops stops, QueryScheduler scheduler,
+    LongQueryScheduler longQueries) : INodeFeature
 {
     readonly ReadBatch _batch = new();
     readonly Dictionary<long, PendingRequest> _pending = replies.NewBacklog<long>();
@@ -68,6 +68,27 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         }
 
         return taken;
+    }
+
+    /// <summary>Drops the client's canceled queries that wait. Those that run are stopped at the next tick.</summary>
+    public void Cancel(IActorRef client, IReadOnlyList<long> requestIds)
+    {
+        HashSet<long> ids = [.. requestIds];
+        foreach (var query in _pending.Values.Where(query => ids.Contains(query.RequestId)).ToList())
+        {
+            if (!query.Client.Equals(client)) continue;
+            query.IsCanceled = true;
+            if (!query.TryWithdraw()) continue;
+            (query.HasFailed, _mayResume) = (true, true);
+            Remove(query);
+            replies.Batches.Forget(client, query.RequestId);
+        }
+    }
+
+    /// <summary>Fails the waiting queries of a type that has just been paused.</summary>
+    public void FailPaused()
+    {
+        foreach (var query in _pending.Values.ToList()) FailsWhilePaused(query);
     }
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();
@@ -203,7 +224,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
     void OnReady(long id)
     {
-        if (!_pending.TryGetValue(id, out var query) || FailsWhileHanging(query)) return;
+        if (!_pending.TryGetValue(id, out var query) || FailsWhilePaused(query)) return;
         var run = new RunQuery(id, query.Options!.Inspects
             ? Inspection.Of((Serialization.Proto.Inspection)query.Decoded.Value, node.State)
             : query.Decoded.Value, query) { MayShare = query.Options.IsDirect };
@@ -219,11 +240,12 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (query.HasReservation) Schedule(run, now);
     }
 
-    bool FailsWhileHanging(PendingRequest query)
+    bool FailsWhilePaused(PendingRequest query)
     {
-        if (context.Children.Abandoned?.WhyRefused(query.Decoded.Value, context.Id) is not { } why) return false;
+        if (!stops.IsPaused(query.Decoded.Value.GetType()) || !query.TryWithdraw()) return false;
         Remove(query);
-        replies.Fail(query, ClientOutcome.QueryFailed, why);
+        replies.Fail(query, ClientOutcome.QueryFailed,
+            $"The query {query.Decoded.Value.GetType()} failed. {WithheldRuns.WhyPaused} Nothing was changed.");
         return true;
     }
 

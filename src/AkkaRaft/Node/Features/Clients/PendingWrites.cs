@@ -24,6 +24,8 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     /// <summary>The most writes that a flush would propose now.</summary>
     public int NextBatchCount => NextFitsWindow ? waiting.Buffered : waiting.Openings.BufferedCount;
 
+    public bool AreEvaluated => waiting.IsInUse;
+
     bool NextFitsWindow => waiting.Commands.NextBuffered is { } next && _window.HasRoomFor(next.Request!);
 
     public LoadShedder Shedder => field ??= new LoadShedder(late =>
@@ -158,7 +160,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
 
     // A large command of a deterministic group does not stay in the queue, and LargeRequests bounds its bytes.
     long BytesOf(Payload? command) =>
-        command is null || (!waiting.IsInUse && command.Bytes.Length > context.Settings.MaxCommandSize) ? 0
+        command is null || (!AreEvaluated && command.Bytes.Length > context.Settings.MaxCommandSize) ? 0
         : command.Size;
 
     PendingRequest? Remove(long proposalId)

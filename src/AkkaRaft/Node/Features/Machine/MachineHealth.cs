@@ -11,13 +11,13 @@ namespace AkkaRaft.Node;
 /// A slow handler must not cause repeated elections. A command is slow on every replica: so a leader waits twice as
 /// long as its followers take to report their own stall, and transfers only to one that has not. A query is slow on
 /// each leader in turn: so after a stall that caused a transfer, a node tolerates one of twice that length. A
-/// transactional handler is slow on each leader too: its stall counts as a death in <see cref="FatalHandlers"/>,
-/// until it returns.
+/// transactional handler is stopped instead (<see cref="HandlerStops"/>). Only if it ignores that does the leader hand
+/// over, and the stall counts as a death in <see cref="FatalHandlers"/> until the handler returns.
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
     StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
     UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration, IndexUpkeep indexes,
-    MachineReplacement replacement, StallBackoff backoff) : INodeFeature
+    HandlerStops stops, StallBackoff backoff) : INodeFeature
 {
     int _steps;
     TimeSpan _checkedAt = context.Now.Monotonic;
@@ -25,6 +25,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     TimeSpan _nextTransferAt;
     bool _hasTransferred;
     bool _wasMigrating;
+    bool _isStoppable;
 
     RaftMachineCondition Condition => deterministic.WhyInDoubt is not null ? RaftMachineCondition.InDoubt
         : checks.IsInMinority ? RaftMachineCondition.Diverged
@@ -35,11 +36,11 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     // which may begin before the next tick resets it.
     TimeSpan StallTimeout => _wasMigrating ? context.Settings.MigrationTimeout : context.Settings.StallTimeout;
 
-    bool IsTransferDue => _stalledFor >= (_wasMigrating ? StallTimeout : backoff.Limit);
+    bool IsTransferDue => !_isStoppable && _stalledFor >= (_wasMigrating ? StallTimeout : backoff.Limit);
 
     public void OnTick()
     {
-        var isMigrating = context.Machine.Activity.IsMigrating;
+        var (run, isMigrating) = (context.Machine.Activity.Run, context.Machine.Activity.IsMigrating);
         var (now, steps) = (context.Now.Monotonic, context.Machine.Activity.Steps);
         if (steps != _steps || !context.Machine.IsBusy)
         {
@@ -54,9 +55,11 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
 
         (_checkedAt, _steps) = (now, steps);
         _wasMigrating = isMigrating && node.State.Role == RaftRole.Leader;
-        replacement.Observe(isStalled: _stalledFor > TimeSpan.Zero, now);
+        var pauses = stops.Pauses;
+        _isStoppable = stops.Watch(run, _stalledFor, node.State);
+        if (stops.Pauses != pauses) reads.FailPaused();
         UpdateDeaths(now);
-        context.Options.Liveness?.Update(context.Machine.Activity, _stalledFor,
+        context.Options.Liveness?.Update(context.Machine.Activity, _isStoppable ? TimeSpan.Zero : _stalledFor,
             node.State.Role == RaftRole.Leader, ApplyBacklog.IsFull(node.State));
         Report(Condition);
     }
@@ -67,11 +70,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             peers.SendHandshakes(context.Now.Monotonic, context.Self);
     }
 
-    public void AfterMessage()
-    {
-        Update();
-        if (TryAbandonMachine() is { } hang) node.RequestExit(new NodeExit.Replay(hang));
-    }
+    public void AfterMessage() => Update();
 
     /// <summary>Reports a new condition to the core, and starts a leadership transfer if one is due.</summary>
     public void Update()
@@ -95,18 +94,6 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
 
         if ((node.State.IsStateSuspect || IsTransferDue) && context.Now.Monotonic >= _nextTransferAt
             && LeadershipTransfer.HasSuccessor(node.State)) TransferAway();
-    }
-
-    /// <summary>Gives up a leader's machine that is blocked in a query, if its followers are blocked too.</summary>
-    /// <returns>Why the node must restart from its storage; null if it keeps its machine.</returns>
-    string? TryAbandonMachine()
-    {
-        var running = context.Machine.Activity;
-        if (!IsTransferDue || !replacement.IsAllowed(_checkedAt) || running.Steps != _steps) return null;
-        FailBlockingQuery();
-        backoff.OnResumed(_stalledFor, hasCostElection: true, _checkedAt);
-        context.Machine.Abandon();
-        return $"{running} has blocked it for {Phrase.Time(_stalledFor)}, and no other node can take over";
     }
 
     void TransferAway()
@@ -170,7 +157,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
             _ when deterministic.IsReplaying => before.Trouble,
             _ => deterministic.Problem ?? snapshots.Problem ?? migration.Problem
                 ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? checks.Problem ?? indexes.Problem
-                ?? context.Children.Abandoned?.Problem,
+                ?? stops.Problem,
         };
         if ((condition, problem) == (before.Condition, before.Trouble)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem);

@@ -10,7 +10,7 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class MachineLiveness(RaftSettings settings)
 {
-    const int StallsUntilHung = 12;
+    public const int StallsUntilHung = 12;
 
     /// <summary>A restart repeats some work, so ending it too early would turn a slow run into a crash loop.</summary>
     const int StallsOfRepeatedWork = 10 * StallsUntilHung;
@@ -26,10 +26,6 @@ internal sealed class MachineLiveness(RaftSettings settings)
 
     /// <summary>Completes, with the reason, when a host should no longer wait for the handler or a probe.</summary>
     public Task<string> WhenGivenUp => _givenUp.Task;
-
-    public void OnMachineReplaced() => _whyHung = null;
-
-    public void GiveUp(string why) => _givenUp.TrySetResult(_whyHung = why);
 
     public void Update(MachineActivity activity, TimeSpan stalledFor, bool isLeader, bool isBacklogFull)
     {
@@ -52,6 +48,6 @@ internal sealed class MachineLiveness(RaftSettings settings)
         // Repeated work is slow on all replicas at once, so all hosts would stop, and again after each start.
         if (!wasHung || why is null || limit != StallsUntilHung) return;
         // A follower that still stores entries may be needed for the quorum. A node that still leads has no successor.
-        if (isLeader ? stalls >= GraceFactor * limit : isBacklogFull) GiveUp(why);
+        if (isLeader ? stalls >= GraceFactor * limit : isBacklogFull) _givenUp.TrySetResult(why);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class StallBackoff(TimeSpan stallTimeout)
 
     public TimeSpan Limit { get; private set; } = 2 * stallTimeout;
 
-    /// <summary>The machine has made progress, or was replaced, after it had made none for this long.</summary>
+    /// <summary>The machine has made progress, after it had made none for this long.</summary>
     public void OnResumed(TimeSpan stalledFor, bool hasCostElection, TimeSpan now)
     {
         if (stalledFor >= stallTimeout) _lastStall = now;

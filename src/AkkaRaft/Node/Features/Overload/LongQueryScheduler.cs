@@ -48,14 +48,14 @@ internal sealed class LongQueryScheduler(NodeContext context, ActiveNode node, M
 
     public void OnAnswered(long readId) => _running.RemoveAll(each => each.Run.Query.ReadId == readId);
 
-    /// <summary>Cancels a run that is past its deadline, or whose state is being replaced.</summary>
+    /// <summary>Cancels a run whose caller has left, or whose state is being replaced.</summary>
     /// <returns>Its failure; null if there is no such run.</returns>
     public QueryAnswered? CancelNext(TimeSpan now)
     {
         if (_waiting.Count > 0) _waiting.RemoveAll(query => query.Claim is { IsWithdrawn: true });
         foreach (var (run, activity) in _running)
         {
-            var isLate = now > run.Query.Claim?.ExpiresAt;
+            var isLate = now > run.Query.Claim?.ExpiresAt || run.Query.Claim?.IsCanceled == true;
             var why = isLate
                 ? "it did not end within its caller's timeout. Nothing was changed. Pass a longer timeout"
                 : node.State.IsMachineRestoring || activity != context.Machine.Activity

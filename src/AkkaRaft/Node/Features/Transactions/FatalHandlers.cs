@@ -13,8 +13,8 @@ namespace AkkaRaft.Node;
 /// forgets a death when its node does (<see cref="HandlerMarker"/>). The count is not replicated state: a leader that
 /// lacks a report only dies once more, and then knows of its own death.
 /// <para>A run that hangs may only be waiting for a slow service. So its death is withdrawn when it returns, and until
-/// then nothing is held in the replicated state. While two nodes hang in one type, all runs of that type are withheld,
-/// because the next run would block the last node of a group of three.</para>
+/// then nothing is held in the replicated state. While two nodes hang, each type that hangs on either of them is
+/// withheld, because its next run would block the last node of a group of three.</para>
 /// </remarks>
 internal sealed class FatalHandlers
 {
@@ -36,6 +36,7 @@ internal sealed class FatalHandlers
     (string? Text, long At) _problem;
     string? _typeProblem;
     LogIndex _resumedAt;
+    ImmutableHashSet<long> _paused = [];
 
     public FatalHandlers(NodeId self, HandlerMarker? marker, TimeProvider time)
     {
@@ -117,7 +118,14 @@ internal sealed class FatalHandlers
         if (deaths.Count == 0) _deaths.Remove(node);
         else if (_deaths.Count < MaxReporters || _deaths.ContainsKey(node))
             _deaths[node] = [.. deaths.TakeLast(HandlerDeath.MaxPerNode)];
-        Judge([.. _deaths.SelectMany(report => report.Value.Where(Counts), (report, death) => (report.Key, death))]);
+        Judge();
+    }
+
+    /// <summary>Withholds the command types that <see cref="HandlerStops"/> has paused, as if they hung.</summary>
+    public void Pause(ImmutableHashSet<long> types)
+    {
+        _paused = types;
+        Judge();
     }
 
     bool Counts(HandlerDeath death) => death.MayReturn || death.Applied == 0 || death.Applied >= _resumedAt.Value;
@@ -128,8 +136,10 @@ internal sealed class FatalHandlers
         _marker?.Store(own, isLastRunning: _counted.Activity is not null && own.Count > 0);
     }
 
-    void Judge(List<(NodeId Node, HandlerDeath Death)> all)
+    void Judge()
     {
+        List<(NodeId Node, HandlerDeath Death)> all =
+            [.. _deaths.SelectMany(report => report.Value.Where(Counts), (report, death) => (report.Key, death))];
         var runs = all.GroupBy(each => each.Death.Run).Where(run => run.Count() >= FatalDeaths).ToList();
         var fatal = runs.Where(run => run.Count(each => !each.Death.MayReturn) >= FatalDeaths)
             .Select(run => run.Key).ToImmutableHashSet();
@@ -140,7 +150,9 @@ internal sealed class FatalHandlers
         var held = types.FindAll(type => DeathsOfHeldType <= type
             .Where(death => !death.MayReturn && (death.HasStalled || fatal.Contains(death.Run)))
             .GroupBy(death => death.Run).Sum(run => Math.Min(run.Count(), FatalDeaths)));
-        var hanging = types.FindAll(type => type.Count(death => death.MayReturn) >= FatalDeaths);
+        // A node reports at most one run that may return.
+        var hanging = all.Count(each => each.Death.MayReturn) < FatalDeaths ? []
+            : types.FindAll(type => type.Any(death => death.MayReturn));
 
         if (runs.Count == 0) _problem = default;
         // Reports arrive in any order after a restart, so a run that is new here need not be the latest.
@@ -153,18 +165,19 @@ internal sealed class FatalHandlers
                 + "because leaders have died or hung in several of them. Such commands fail, and their timers are "
                 + "held. Fix the cause, and then run akkaraft timers resume --held, which also lifts this hold."
             : hanging.Count > 0 ? $"two nodes hang in {HandlersOf(hanging)}. Until one of them returns or is "
-                + "restarted, commands of that type fail, and their timers wait."
+                + "restarted, such commands fail, and their timers wait."
             : null;
         IsRenameTrialFatal = all.Exists(each => each.Death.Run == HandlerRunId.RenameTrial);
         IsMigrationFatal |= FatalDeaths <= all.Count(each =>
             each.Death is { Run: HandlerRunId.Migration, MayReturn: false } death
             && death.CommandType == (_marker?.Build ?? 0));
         HangingPeers = [.. all.Where(each => each.Death.MayReturn && each.Node != _self).Select(each => each.Node)];
-        Withheld = runs.Count + held.Count + hanging.Count == 0 ? WithheldRuns.None : new WithheldRuns
+        Withheld = runs.Count + held.Count + hanging.Count + _paused.Count == 0 ? WithheldRuns.None : new WithheldRuns
         {
             FatalRuns = fatal,
             HeldTypes = [.. held.Select(type => type.Key)],
-            Hanging = [.. runs.Select(run => run.Key).Except(fatal), .. hanging.Select(type => type.Key)],
+            Hanging = [.. runs.Select(run => run.Key).Except(fatal), .. hanging.Select(type => type.Key), .. _paused],
+            Paused = _paused,
         };
     }
 

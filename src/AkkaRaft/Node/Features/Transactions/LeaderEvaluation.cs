@@ -57,6 +57,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
                 HasSuccessor = handover.Finder,
                 DropsUnknownMembers = context.Settings.Get(SettingKeys.DropUnknownMembers),
                 Idempotency = _idempotency,
+                IsOutboxFull = context.Machine.Actions.Outbox.IsFullUnder(context.Settings),
                 Withheld = fatal.Withheld,
             }));
     }
@@ -71,10 +72,11 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         _evaluated = node.State.IsStateSuspect ? null : evaluated;
         node.Step(new AppendBatch(evaluated.Basis, _evaluated?.Entries ?? []));
         _evaluated = null;
-        if (evaluated.Deferred is not var (candidate, gap) || waiting.Withdraw(candidate) is not { } refuse)
-            return true;
+        if (evaluated.Deferred is not var (candidate, gap)) return true;
+        var reason = gap.AwaitsOutbox ? RequestRefusal.OutboxFull : RequestRefusal.Transferring;
+        if (waiting.Withdraw(candidate, reason) is not { } refuse) return true;
         if (gap.AwaitsIndex) indexes.AfterBuild(refuse);
-        else if (!handover.TryDefer(gap, refuse)) refuse();
+        else if (gap.AwaitsOutbox || !handover.TryDefer(gap, refuse)) refuse();
         return true;
     }
 
@@ -116,7 +118,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
 
     void Report(FailedEvaluation failed)
     {
-        if (failed.Cause is RequestRefusedException) return;
+        if (failed.IsRefusal) return;
         context.Metrics.Failed(1);
         _unreported++;
         if (failed.Kept is null && !_reports.TryPass(context.Now.Monotonic)) return;

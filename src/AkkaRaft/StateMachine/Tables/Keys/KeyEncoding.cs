@@ -13,6 +13,9 @@ internal static class KeyEncoding
     /// <summary>Sorts above every code. In a string or bytes it escapes a preceding zero.</summary>
     const byte AboveAll = Storage.KeyRange.AboveAll;
 
+    /// <summary>The lowest code of a part that is not null.</summary>
+    public const byte AboveNull = Null + 1;
+
     const byte Null = 0x00;
     const byte Bytes = 0x01;
     const byte Text = 0x02;
@@ -96,6 +99,17 @@ internal static class KeyEncoding
     }
 
     public static bool StartsWithNull(ReadOnlySpan<byte> key) => key is [Null, ..];
+
+    /// <summary>Whether the key is one part, which is the integer 0 or an empty Guid.</summary>
+    public static bool IsZero(ReadOnlySpan<byte> key) =>
+        key is [Zero] || (key is [Uuid, .. { Length: 16 } id] && !id.ContainsAnyExcept((byte)0));
+
+    public static bool EndsWithSequence(ReadOnlySpan<byte> key)
+    {
+        object? last = null;
+        while (!key.IsEmpty) last = Read(ref key);
+        return last is string or byte[];
+    }
 
     public static bool HasNull(ReadOnlySpan<byte> key)
     {

@@ -109,19 +109,28 @@ internal sealed class KeyType
         prefix, static (type, known) => new KeyType(type).Bind(known), _converters ?? PayloadConverters.BuiltIn);
 
     /// <summary>Encodes a key. The bytes are valid until this thread encodes another key.</summary>
-    public ReadOnlySpan<byte> Encode(object key)
+    public ReadOnlySpan<byte> Encode(object key) => EncodeAny(key) is { Length: <= MaxBytes } bytes ? bytes
+        : throw new ArgumentException($"The key has {_buffer!.WrittenCount} bytes; a table's keys have at most "
+            + $"{MaxBytes}. Use a shorter key, and put the rest into the value.");
+
+    /// <summary>
+    /// Like <see cref="Encode"/>, for a lookup. A key that is too long is cut, because the storage relies on the limit.
+    /// It stays too long even without its last byte, so it equals no stored key, and keeps its place among them.
+    /// </summary>
+    public ReadOnlySpan<byte> EncodeAny(object key)
     {
         ArgumentNullException.ThrowIfNull(key);
         if (!IsUsable) throw NotBound();
         var bytes = _buffer is { Capacity: <= 8 * MaxBytes } kept ? kept : _buffer = new ArrayBufferWriter<byte>();
         bytes.ResetWrittenCount();
         Write(bytes, key);
-        return bytes.WrittenCount <= MaxBytes ? bytes.WrittenSpan : throw new ArgumentException(
-            $"The key has {bytes.WrittenCount} bytes; a table's keys have at most {MaxBytes}. Use a shorter key, and "
-            + "put the rest into the value.");
+        return bytes.WrittenSpan[..Math.Min(bytes.WrittenCount, MaxBytes + 2)];
     }
 
     public object Decode(ReadOnlySpan<byte> key) => Read(ref key)!;
+
+    /// <summary>Whether a key is what an id holds until it is assigned: 0, or an empty Guid.</summary>
+    public bool IsUnsetId(ReadOnlySpan<byte> key) => KeyEncoding.IsZero(key) && !Parts[0].IsEnum;
 
     /// <summary>Whether keys of this type begin with the parts of the other. All integers are encoded alike.</summary>
     /// <param name="prefix">The type of the first parts.</param>
