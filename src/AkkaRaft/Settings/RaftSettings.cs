@@ -157,8 +157,8 @@ public sealed class RaftSettings
     public RaftSettings WithTableStore(RaftTableStore value) => With(SettingKeys.TableStore, value);
 
     /// <summary>
-    /// A state machine whose handler has not returned for this long is reported as stalled. A leader transfers
-    /// leadership after twice this time. Default 5 s.
+    /// A state machine whose handler has not returned for this long is reported as stalled. After twice this time a
+    /// leader stops a transactional handler, and transfers leadership if it cannot. Default 5 s.
     /// </summary>
     public TimeSpan StallTimeout => Get(SettingKeys.StallTimeout);
 
@@ -187,14 +187,14 @@ public sealed class RaftSettings
     public RaftSettings WithStateCheckInterval(TimeSpan value) => With(SettingKeys.StateCheckInterval, value);
 
     /// <summary>
-    /// The number of undelivered outbox messages at which the leader refuses commands. Default 100,000.
+    /// The number of undelivered outbox messages at which commands that send are refused. Default 100,000.
     /// </summary>
     public int OutboxMaxMessages => Get(SettingKeys.OutboxMaxMessages);
 
     /// <inheritdoc cref="OutboxMaxMessages" />
     public RaftSettings WithOutboxMaxMessages(int value) => With(SettingKeys.OutboxMaxMessages, value);
 
-    /// <summary>The bytes of undelivered messages at which the leader refuses commands. Default 64 MiB.</summary>
+    /// <summary>The bytes of undelivered messages at which commands that send are refused. Default 64 MiB.</summary>
     public long OutboxMaxBytes => Get(SettingKeys.OutboxMaxBytes);
 
     /// <inheritdoc cref="OutboxMaxBytes" />

@@ -61,11 +61,11 @@ public sealed record RaftActionStatus
                 []);
         if (IsOutboxFull)
             yield return new RaftFinding(RaftCause.OutboxFull,
-                $"The outbox is full with {OutboxMessages} messages, so commands are refused and timers wait.",
+                $"The outbox is full with {OutboxMessages} messages, so senders are refused and timers wait.",
                 "Check the receiver and the leader's log, or raise outbox.max-messages and outbox.max-bytes.", []);
         else if (IsOutboxHalfFull)
             yield return new RaftFinding(RaftCause.OutboxFilling,
-                $"The outbox is at least half full with {OutboxMessages} messages. When full, it refuses all commands.",
+                $"The outbox is at least half full with {OutboxMessages} messages. When full, it refuses commands.",
                 "Check the receiver, and retry or drop failed messages. If messages are sent faster than they are "
                 + "delivered, raise outbox.max-concurrent.", []);
         if (NeededKeyBytes > 0)

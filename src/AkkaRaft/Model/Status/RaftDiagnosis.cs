@@ -177,7 +177,7 @@ public enum RaftCause
     /// <summary>Outbox messages have used up their attempts.</summary>
     OutboxFailed,
 
-    /// <summary>The outbox is full, so commands are refused.</summary>
+    /// <summary>The outbox is full, so commands that send are refused.</summary>
     OutboxFull,
 
     /// <summary>A node's state machine is stalled, may lack a write (is in doubt), or has another problem.</summary>

@@ -72,6 +72,18 @@ public sealed class TrackedTableTests : CodecTest
     }
 
     [Fact]
+    public void The_first_row_without_an_id_causes_a_warning()
+    {
+        _build.Warnings.ShouldBeEmpty();
+
+        _build.Run(() => Wallets.Add(new Wallet(0)));
+        _build.Run(() => Wallets.Remove(0));
+        _build.Run(() => Wallets.Add(new Wallet(0)));
+
+        _build.Warnings.ShouldHaveSingleItem().ShouldContain("whose id is 0");
+    }
+
+    [Fact]
     public void A_removed_or_replaced_object_is_no_longer_tracked()
     {
         _build.Run(() =>
