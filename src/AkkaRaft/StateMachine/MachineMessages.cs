@@ -219,9 +219,6 @@ internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Paylo
     /// <summary>The status and detail of that refusal.</summary>
     public RefusalData? RefusalData { get; init; }
 
-    /// <summary>Whether the error is that the handler has used up its stack.</summary>
-    public bool IsTooDeep { get; init; }
-
     /// <summary>Whether the error is that the answer exceeds the size limit.</summary>
     public bool IsTooLarge { get; init; }
 

@@ -27,26 +27,29 @@ public sealed class StoppedHandlerTests
     [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task Endless_requests_fail_and_the_leader_goes_on(string store)
     {
-        await using var group = await Start(3, $"stall-timeout = 250ms, table-store = {store}");
+        await using var group = await Start(3, $"stall-timeout = 2s, table-store = {store}");
         var term = (await group.Cluster.Groups[1].GetStatus()).Term;
 
         (await Should.ThrowAsync<QueryFailedException>(group.Client.Query(new Loop())))
             .Message.ShouldContain("was stopped after");
-        foreach (var node in group.Cluster.Groups.Values)
-            (await Should.ThrowAsync<QueryFailedException>(node.Query(new Recursion()))).Message.ShouldContain("stack");
+        (await Recurse()).Message.ShouldContain("used up its stack");
+        await Eventually.Holds("a pause of the recursion", Recurse, error => error.Message.Contains("paused its type"));
         (await Should.ThrowAsync<CommandFailedException>(group.Client.Propose(new Spin())))
             .Message.ShouldContain("was stopped after");
 
         (await group.Client.Propose(new Click())).ShouldBe(2);
         (await group.Cluster.Groups[1].GetStatus()).Term.ShouldBe(term);
-        group.Warnings.ShouldContain(warning => warning.Contains($"command {typeof(Spin)} was stopped"));
-        group.Warnings.ShouldContain(warning => warning.Contains("used up its stack"));
+        foreach (var text in (string[])[$"command {typeof(Spin)} was stopped", "used up its stack"])
+            await Eventually.Holds(text, () => group.Warnings.Any(warning => warning.Contains(text)));
+
+        Task<QueryFailedException> Recurse() =>
+            Should.ThrowAsync<QueryFailedException>(group.Client.Query(new Recursion()));
     }
 
     [Fact, Slow]
     public async Task A_stopped_timer_is_held()
     {
-        await using var group = await Start(1, "stall-timeout = 100ms");
+        await using var group = await Start(1, "stall-timeout = 500ms");
 
         await group.Client.Propose(new SpinLater());
 
@@ -94,7 +97,12 @@ public sealed class StoppedHandlerTests
                 return 0;
             }
 
-            int Depth() => count.Value > 0 ? 1 + Depth() : 0;
+            // Large frames use up the stack long before the time limit.
+            int Depth()
+            {
+                Span<byte> frame = stackalloc byte[16 * 1024];
+                return count.Value > 0 ? Depth() + frame[count.Value] : 0;
+            }
         }
     }
 }

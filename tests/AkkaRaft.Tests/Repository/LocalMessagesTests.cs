@@ -59,6 +59,6 @@ public sealed class LocalMessagesTests
         "TableImage", "TableVersion", "TermChanged", "TimerView", "VoteCopy",
         "BuildGap", "EvaluationRules", "FailedEvaluation", "IdempotencyLimits", "RepeatedCommand",
         "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint", "FailedStep", "TableRename",
-        "ServiceParameter", "BegunIndex", "IndexHalt", "IndexSlice", "GroupIndex",
+        "ServiceParameter", "BegunIndex", "IndexHalt", "IndexSlice", "GroupIndex", "RunningHandler",
     ];
 }

@@ -20,6 +20,10 @@ internal enum MachineWork : byte
     Batch = 8,
 }
 
+/// <param name="Type">The type of a query, or the <see cref="HandlerRunId"/> of a command's type.</param>
+/// <param name="Name">For the log.</param>
+internal sealed record RunningHandler(object Type, string Name);
+
 /// <summary>
 /// Tracks which application code a state machine is running. The state machine writes it, and its node reads it on
 /// another thread. It needs no lock: the node uses the details only after <see cref="Steps"/> has not changed for
@@ -31,6 +35,8 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     volatile int _taken;
     volatile bool _isRenameTrialWithheld = marker?.Deaths.Any(death => death.Run == HandlerRunId.RenameTrial) == true;
     volatile HandlerRun? _run;
+    RunningHandler? _tooDeep;
+    object? _type;
     string? _timer;
 
     /// <summary>Changes whenever the machine makes progress.</summary>
@@ -44,8 +50,8 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     /// <summary>The entry's index, or the query's read id.</summary>
     public long Number { get; private set; }
 
-    /// <summary>The type of the command, query or message; only its name while it is being decoded.</summary>
-    public object? Subject { get; private set; }
+    /// <summary>The command or query that is running.</summary>
+    public RunningHandler Handler => new(Work == MachineWork.Query ? _type! : Transaction.CommandType, ToString());
 
     /// <summary>The run that the node may stop. Read it before <see cref="Steps"/>, which is then as new.</summary>
     public HandlerRun? Run => _run;
@@ -85,8 +91,12 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     public void Watch(HandlerRun? run)
     {
         if (run is not null) _steps++;
+        else if (_run is { IsStopped: true, Failure: InsufficientExecutionStackException }) _tooDeep = Handler;
         _run = run;
     }
+
+    /// <summary>The last handler that has used up its stack since the previous call.</summary>
+    public RunningHandler? TakeTooDeep() => Interlocked.Exchange(ref _tooDeep, null);
 
     /// <summary>Records what a <see cref="HandlerDeath"/> in the next transaction would report.</summary>
     public void Prepare(long commandType, LogIndex applied)
@@ -100,7 +110,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     public void Begin(MachineWork work, long number, object? type = null, string? timer = null)
     {
         if (IsAborted) return;
-        (Work, Number, Subject, _timer) = (work, number, type, timer);
+        (Work, Number, _type, _timer) = (work, number, type, timer);
         marker?.Write(work, number, type, timer);
         _steps++;
     }
@@ -122,5 +132,5 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
         marker?.IsKept = true;
     }
 
-    public override string ToString() => Describe(Work, Number, Subject?.ToString(), _timer);
+    public override string ToString() => Describe(Work, Number, _type?.ToString(), _timer);
 }

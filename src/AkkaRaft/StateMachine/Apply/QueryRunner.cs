@@ -42,8 +42,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
         using (run.Enter())
         {
             var answer = RunWithServices(request);
-            return run.Failure is not { } failure ? answer
-                : Threw(request, failure) with { IsTooDeep = failure is InsufficientExecutionStackException };
+            return run.Failure is { } failure ? Threw(request, failure) : answer;
         }
     }
 

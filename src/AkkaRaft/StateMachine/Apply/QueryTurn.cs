@@ -14,7 +14,6 @@ internal sealed class QueryTurn(QueryRunner runner, StartMachine start)
 
     // For each type, the total time of its runs that each took longer than a turn.
     readonly Dictionary<Type, TimeSpan> _slow = [];
-    readonly HashSet<Type> _tooDeep = [];
 
     /// <summary>Whether the machine could have long queries.</summary>
     public bool AdvisesLongQuery { get; init; }
@@ -34,10 +33,9 @@ internal sealed class QueryTurn(QueryRunner runner, StartMachine start)
             start.Activity.Begin(MachineWork.Query, query.ReadId, query.Query.GetType());
             start.Observer?.QueryRuns();
             answers.Add(runner.Answer(query));
-            if (answers[^1].IsTooDeep && _tooDeep.Add(query.Query.GetType())) warning = answers[^1].Error;
             var took = start.Time.GetElapsedTime(0) - now;
             now += took;
-            if (took >= Longest && AdvisesLongQuery) warning ??= CountSlow(query.Query.GetType(), took);
+            if (took >= Longest && AdvisesLongQuery) warning = CountSlow(query.Query.GetType(), took);
         }
 
         return new QueriesAnswered(answers)

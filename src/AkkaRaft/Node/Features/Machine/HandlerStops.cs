@@ -14,7 +14,7 @@ internal sealed class HandlerStops(NodeContext context, FatalHandlers fatal)
     /// <summary>A run that ignores its stop for this long hangs.</summary>
     static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
-    // By the Type of a query, or the HandlerRunId of a command's type. Only the recent ones.
+    // By RunningHandler.Type. Only the recent ones.
     readonly Dictionary<object, StoppedType> _types = [];
     (HandlerRun? Run, TimeSpan After) _stopped;
 
@@ -39,20 +39,21 @@ internal sealed class HandlerStops(NodeContext context, FatalHandlers fatal)
     public bool Watch(HandlerRun? run, TimeSpan ranFor, NodeState node)
     {
         if (_types.Count > 0) Review();
+        var activity = context.Machine.Activity;
+        // However short such a run is, no caller is to blame. Filling and unwinding a stack can take 300 ms.
+        if (activity.TakeTooDeep() is { } recursive)
+            Count(recursive, "was stopped, because it has used up its stack. Check it for an endless recursion");
         if (run is null || ranFor == TimeSpan.Zero) return run is not null;
         if (run == _stopped.Run) return ranFor < _stopped.After + Grace;
 
         // If the stop succeeds, the machine was still in this run when these were read.
-        var activity = context.Machine.Activity;
-        var (isQuery, subject, handler) = (activity.Work == MachineWork.Query, activity.Subject, activity.ToString());
-        var type = isQuery ? subject! : activity.Transaction.CommandType;
+        var (isQuery, handler) = (activity.Work == MachineWork.Query, activity.Handler);
         var (limit, advice) = LimitOf(run.Claim, isQuery, node);
         if (ranFor < limit) return true;
         _stopped = (run, ranFor);
         var why = $"was stopped after {Phrase.Time(ranFor)}. Check it for an endless loop, or {advice}";
         // A short run proves only that its caller was impatient.
-        if (run.TryStop(new TimeoutException($"The handler {why}.")) && 2 * ranFor >= StallTimeout)
-            Count(type, handler, why);
+        if (run.TryStop(new TimeoutException($"The handler {why}.")) && 2 * ranFor >= StallTimeout) Count(handler, why);
         return true;
     }
 
@@ -69,8 +70,9 @@ internal sealed class HandlerStops(NodeContext context, FatalHandlers fatal)
             : (patience > usual ? patience : usual, "pass a longer timeout");
     }
 
-    void Count(object type, string handler, string why)
+    void Count(RunningHandler stopped, string why)
     {
+        var (type, handler) = stopped;
         context.Log.Warning("node {0}: {1} {2}.", context.Id, handler, why);
         // Without a name for the type, a pause would hit all commands of its serializer.
         var pauses = _types.ContainsKey(type) && type is not 0L;
