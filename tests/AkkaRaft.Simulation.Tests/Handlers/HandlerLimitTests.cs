@@ -93,6 +93,8 @@ public sealed class HandlerLimitTests
         var took = group.Cluster.Now - began;
         at.Group!.Liveness.WhyHung.ShouldBeNull();
         at.Machine!.Replica.Entries.Activity.Watch(null);
+        // Ticks may come before the machine's next work. They must not take the stopped run's time for a hang.
+        group.Cluster.RunFor(1200.Milliseconds());
         at.Machine.Replica.Entries.Activity.End();
         at.Host!.MachineStall.End();
         group.Cluster.RunFor(2.Seconds());

@@ -87,11 +87,13 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 
     public void OnTaken() => _taken++;
 
-    /// <summary>Offers a run to the node. It counts as progress, so no earlier stall is blamed on this run.</summary>
+    /// <summary>Offers a run to the node, or takes it back with null.</summary>
+    /// <remarks>Both count as progress. Otherwise the node would blame an earlier stall on this run, or take the time
+    /// of this run for a hang of the work after it, and hand over.</remarks>
     public void Watch(HandlerRun? run)
     {
-        if (run is not null) _steps++;
-        else if (_run is { IsStopped: true, Failure: InsufficientExecutionStackException }) _tooDeep = Handler;
+        if (_run is { IsStopped: true, Failure: InsufficientExecutionStackException }) _tooDeep = Handler;
+        _steps++;
         _run = run;
     }
 

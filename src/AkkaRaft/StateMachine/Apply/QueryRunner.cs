@@ -15,11 +15,9 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
     {
         if (machine.TransactionsSince is null || request.Query is Inspection) return RunWithServices(request);
         var run = new HandlerRun { Claim = request.Claim };
-        start.Activity.Watch(run);
-        start.Observer?.RunBegins(run);
-        var answer = Answer(request, run);
-        start.Activity.Watch(null);
-        return answer;
+        QueryAnswered answer;
+        using (new WatchedRun(start, run)) answer = RunWithServices(request);
+        return UnlessFailed(request, run, answer);
     }
 
     public FrozenView Freeze() => new(machine.Tables!, live);
@@ -29,7 +27,9 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
     {
         try
         {
-            return Answer(request, view.Run);
+            QueryAnswered answer;
+            using (view.Run.Enter()) answer = RunWithServices(request);
+            return UnlessFailed(request, view.Run, answer);
         }
         finally
         {
@@ -37,14 +37,8 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
         }
     }
 
-    QueryAnswered Answer(RunQuery request, HandlerRun run)
-    {
-        using (run.Enter())
-        {
-            var answer = RunWithServices(request);
-            return run.Failure is { } failure ? Threw(request, failure) : answer;
-        }
-    }
+    QueryAnswered UnlessFailed(RunQuery request, HandlerRun run, QueryAnswered answer) =>
+        run.Failure is { } failure ? Threw(request, failure) : answer;
 
     QueryAnswered RunWithServices(RunQuery request)
     {

@@ -72,9 +72,7 @@ internal sealed class CommandEvaluator(
         var running = _transaction.Run = new HandlerRun { Claim = candidate.Claim };
         scope.Transaction = _transaction;
         _transaction.Kept.IsEnabled = !rules.DropsUnknownMembers;
-        start.Activity.Watch(running);
-        start.Observer?.RunBegins(running);
-        var context = running.Enter();
+        var watched = new WatchedRun(start, running);
         try
         {
             Run(entry, candidate, run, rules, ref outcome);
@@ -91,8 +89,7 @@ internal sealed class CommandEvaluator(
             scope.End();
             scope.Transaction = null;
             machine.Services.EndRun();
-            context.Dispose();
-            start.Activity.Watch(null);
+            watched.Dispose();
         }
 
         if (running.Failure is { } failure && !Reports(outcome.Error, failure))

@@ -21,7 +21,7 @@ internal sealed class HandlerStops(NodeContext context, FatalHandlers fatal)
     /// <summary>Names the paused types, or else one that was stopped recently; null if there is none.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Grows whenever a pause begins.</summary>
+    /// <summary>Grows whenever a pause begins. It is no event, because this class outlives its readers.</summary>
     public int Pauses { get; private set; }
 
     TimeSpan StallTimeout => context.Settings.StallTimeout;
@@ -46,27 +46,28 @@ internal sealed class HandlerStops(NodeContext context, FatalHandlers fatal)
         if (run is null || ranFor == TimeSpan.Zero) return run is not null;
         if (run == _stopped.Run) return ranFor < _stopped.After + Grace;
 
-        // If the stop succeeds, the machine was still in this run when these were read.
-        var (isQuery, handler) = (activity.Work == MachineWork.Query, activity.Handler);
-        var (limit, advice) = LimitOf(run.Claim, isQuery, node);
+        // If the stop succeeds, the machine was still in this run when its work and its handler were read.
+        var (limit, advice) = LimitOf(run.Claim, activity.Work == MachineWork.Query, node);
         if (ranFor < limit) return true;
+        var handler = activity.Handler;
         _stopped = (run, ranFor);
+        advice ??= $"raise {context.Settings.PathOf(SettingKeys.StallTimeout)}";
         var why = $"was stopped after {Phrase.Time(ranFor)}. Check it for an endless loop, or {advice}";
         // A short run proves only that its caller was impatient.
         if (run.TryStop(new TimeoutException($"The handler {why}.")) && 2 * ranFor >= StallTimeout) Count(handler, why);
         return true;
     }
 
-    (TimeSpan Limit, string Advice) LimitOf(WorkClaim? request, bool isQuery, NodeState node)
+    /// <returns>No advice if only the setting would raise the limit.</returns>
+    (TimeSpan Limit, string? Advice) LimitOf(WorkClaim? request, bool isQuery, NodeState node)
     {
-        var raise = $"raise {context.Settings.PathOf(SettingKeys.StallTimeout)}";
         // Nobody waits for a timer or a delivery.
-        if (request is not { BeganAt: { } began }) return (Longest, raise);
+        if (request is not { BeganAt: { } began }) return (Longest, null);
         var patience = request.IsCanceled ? TimeSpan.Zero : request.ExpiresAt - began;
         var usual = node.IsOnlyVoter || (isQuery && node.Role != RaftRole.Leader) ? Longest : 2 * StallTimeout;
         if (isQuery) return patience < usual ? (patience, "pass a longer timeout") : (usual, "use LongQuery");
         // A command outlives its caller, because a retry with an idempotency key expects its result.
-        return patience >= Longest || usual == Longest ? (Longest, raise)
+        return patience >= Longest || usual == Longest ? (Longest, null)
             : (patience > usual ? patience : usual, "pass a longer timeout");
     }
 
