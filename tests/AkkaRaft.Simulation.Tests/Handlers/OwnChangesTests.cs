@@ -147,6 +147,16 @@ public sealed class OwnChangesTests : WorkbenchTest
         failure?.Message.ShouldContain("did not write it back");
     }
 
+    [Theory, InlineData(1500), InlineData(1999)]
+    public void A_step_fails_if_it_forgets_one_late_row(int forgotten)
+    {
+        using var tester = new MachineTester<LongStep>(() => new LongStep(forgotten), version: 1);
+        tester.Apply(new Do());
+
+        Should.Throw<StateMachineFailedException>(() => tester.Upgrade())
+            .Message.ShouldContain($"its key, {forgotten},");
+    }
+
     [Fact]
     public void The_tester_refuses_a_key_with_its_own_Equals_as_a_node_does() =>
         Should.Throw<InvalidOperationException>(() => new MachineTester<Mailboxes>())
@@ -169,6 +179,26 @@ public sealed class OwnChangesTests : WorkbenchTest
     sealed class Mailboxes : TransactionalStateMachine
     {
         public Mailboxes() => Table<Mail, int>("mailboxes");
+    }
+
+    sealed class LongStep : TransactionalStateMachine
+    {
+        public LongStep(int forgotten)
+        {
+            var items = Table<int, Item>("items");
+            Command((Do _) =>
+            {
+                for (var id = 0; id < 2000; id++) items[id] = new Item(id);
+            });
+            Version(2, () =>
+            {
+                foreach (var (id, item) in items)
+                {
+                    if (id == forgotten || id % 2 == 0) item.Group = 2;
+                    if (id != forgotten && id % 2 == 0) items[id] = item;
+                }
+            });
+        }
     }
 
     sealed class Migrating : TransactionalStateMachine

@@ -457,7 +457,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         // Only on the leader: a step that runs on every replica must not fail on some of them.
         if (scope.Migration is not null && read is { Table: { IsTracked: false, HasMutableValues: true } }
             && scope.Transaction is { IsMigration: true, IsOnOwnThread: true } step)
-            step.LostChanges.OnReadByStep(read);
+            step.LostChanges.OnReadByStep(this, read);
     }
 
     void RequireStep(string name)

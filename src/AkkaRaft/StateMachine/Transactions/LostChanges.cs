@@ -5,20 +5,25 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>Fails a command or a step that has changed an object whose changes nobody stores.</summary>
 /// <remarks>
-/// In a command these are the tracked objects that another object has replaced. In a step they are the first objects
-/// of each untracked table; a command may change such a copy, but a step runs only once, so its loss would be final.
+/// In a command these are the tracked objects that another object has replaced. In a step they are the objects of
+/// untracked tables; a command may change such a copy, but a step runs only once, so its loss would be final.
 /// <para>A change counts as lost only if the row has not changed too, which spares a copy that shares a list with its
 /// original, and if no write or result contains the object, which spares one that goes into a history.</para>
 /// </remarks>
 internal sealed class LostChanges
 {
-    // Only the first objects are checked, so that a long loop needs no more memory or time than a short one.
+    // Only so many objects are kept to the end, so that a long loop needs no more memory than a short one.
     const int MaxPerTable = 1000;
     const int MaxBytes = 16 * 1024 * 1024;
 
+    /// <summary>A step's further objects are kept for this many reads, in which a loop would change them.</summary>
+    const int Window = 64;
+
     readonly List<Suspect> _suspects = [];
+    readonly Queue<Suspect> _recent = [];
     readonly Dictionary<StoredTable, int> _counts = [];
     long _bytes;
+    int _late;
 
     // Objects are mostly written in the order in which they were read, so a search begins where the last one ended.
     int _foundAt;
@@ -26,8 +31,9 @@ internal sealed class LostChanges
     public void Clear()
     {
         _suspects.Clear();
+        _recent.Clear();
         _counts.Clear();
-        (_bytes, _foundAt) = (0, 0);
+        (_bytes, _late, _foundAt) = (0, 0, 0);
     }
 
     /// <param name="store">The tables.</param>
@@ -39,9 +45,15 @@ internal sealed class LostChanges
             _suspects.Add(new(replaced with { Row = row }, bytes));
     }
 
-    public void OnReadByStep(RowObject read)
+    public void OnReadByStep(TableStore store, RowObject read)
     {
         if (HasRoomFor(read)) _suspects.Add(new(read, Before: null));
+        else if (_late < MaxPerTable) _recent.Enqueue(new(read, Before: null));
+        if (_recent.Count <= Window) return;
+        var oldest = _recent.Dequeue();
+        if (Change(store, oldest) is null) return;
+        _suspects.Add(oldest);
+        _late++;
     }
 
     /// <summary>
@@ -51,6 +63,7 @@ internal sealed class LostChanges
     public void BeforeRemoval(TableStore store, string table, IReadOnlyList<StateWrite> writes)
     {
         HashSet<string> decided = [table];
+        KeepRecent();
         _suspects.RemoveAll(suspect => decided.Contains(suspect.Object.Table.Name)
             || Change(store, suspect) is not { } bytes || IsIn(writes, bytes)
             || !decided.Add(suspect.Object.Table.Name));
@@ -60,6 +73,7 @@ internal sealed class LostChanges
     public void RequireNone(TableStore store, TransactionScope transaction, IReadOnlyList<StateWrite> actions,
         Payload? result = null)
     {
+        KeepRecent();
         foreach (var suspect in _suspects)
         {
             var (table, row) = (suspect.Object.Table, suspect.Object.Row);
@@ -68,13 +82,19 @@ internal sealed class LostChanges
                 || (result is not null && Contains(result.Bytes.Span, bytes))) continue;
             throw Misuse.Error(transaction.IsMigration
                 ? $"The step changed an object of \"{table.Name}\" and did not write it back, so the change would be "
-                + $"lost. Assign the object to its key, {KeyText.Of(row.Key)}, or declare a tracked table. To change "
-                + "only a copy, read it through AsNoTracking()."
+                + (table.KeyType is null ? "lost. Assign the object to the cell's Value."
+                    : $"lost. Assign the object to its key, {KeyText.Of(row.Key)}, or declare a tracked table. To "
+                    + "change only a copy, read it through AsNoTracking().")
                 : $"The command changed an object of \"{table.Name}\" after another object had replaced it, so the "
                 + $"change would be lost. Read the row with the key {KeyText.Of(row.Key)} again, and change that.");
         }
 
         Clear();
+    }
+
+    void KeepRecent()
+    {
+        while (_recent.TryDequeue(out var suspect)) _suspects.Add(suspect);
     }
 
     bool HasRoomFor(in RowObject next) =>
