@@ -10,7 +10,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
     [Fact, Slow]
     public void A_report_says_what_failed_how_to_repeat_it_and_gives_a_small_script()
     {
-        var (failed, failure) = Report("stale reads", new ShrinkBudget());
+        var (failed, failure) = Report("stale reads", Budgets.OfRuns());
         output.WriteLine(failure.Message);
 
         failure.Seed.ShouldBe(failed.Plan.Seed);
@@ -29,7 +29,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
     [Fact, Slow]
     public void The_whole_run_the_script_and_the_picture_are_in_files_that_the_report_names()
     {
-        var (failed, failure) = Report("stale reads", new ShrinkBudget());
+        var (failed, failure) = Report("stale reads", Budgets.OfRuns());
 
         var name = $"Account_survives-{failed.Plan.Seed}";
         string[] files = [.. new[]
@@ -56,7 +56,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void A_budget_that_was_too_small_is_reported()
     {
-        var (_, failure) = Report("stale reads", new ShrinkBudget(maxRuns: 3));
+        var (_, failure) = Report("stale reads", Budgets.OfRuns(3));
 
         failure.Message.ShouldContain("It may not be the smallest: the limit of 3 runs was reached.");
     }
@@ -68,7 +68,7 @@ public sealed class FailureReportTests(ITestOutputHelper output) : IDisposable
         var bug = new PlantedBug("only once", "node stopped", cluster => cluster
             .StateMachine(() => hasThrown ? new Journaled() : new Throwing(() => hasThrown = true)));
 
-        var failure = FailureReport.Of(bug.Scenario, bug.Fail(), "Account_survives", _folder, new ShrinkBudget());
+        var failure = FailureReport.Of(bug.Scenario, bug.Fail(), "Account_survives", _folder, Budgets.OfRuns());
 
         failure.Message.ShouldContain("when it was repeated with the same seed it did not fail. Something in it "
             + "depends on more than the seed");

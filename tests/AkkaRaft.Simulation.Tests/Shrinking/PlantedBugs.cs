@@ -39,7 +39,7 @@ public sealed record PlantedBug(string Name, string Problem, Action<Scenario> De
 
     /// <summary>Shrinking takes seconds, so the tests share one result.</summary>
     internal ShrinkResult Shrunk => s_shrunk.GetOrAdd(this, _ =>
-        new(() => Shrinker.Shrink(Scenario, Fail(), new ShrinkBudget(maxTime: TimeSpan.FromMinutes(10))))).Value;
+        new(() => Shrinker.Shrink(Scenario, Fail(), Budgets.OfRuns()))).Value;
 
     internal RunResult Fail()
     {

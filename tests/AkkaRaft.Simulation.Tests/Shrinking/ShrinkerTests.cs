@@ -79,7 +79,7 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
     {
         var bug = Bug("stale reads");
 
-        var (first, second) = (bug.Shrunk, Shrinker.Shrink(bug.Scenario, bug.Fail(), new ShrinkBudget()));
+        var (first, second) = (bug.Shrunk, Shrinker.Shrink(bug.Scenario, bug.Fail(), Budgets.OfRuns()));
 
         ScriptText.Body(bug.Scenario, first.Plan!).ShouldBe(ScriptText.Body(bug.Scenario, second.Plan!));
         first.Budget.Runs.ShouldBe(second.Budget.Runs);
@@ -90,7 +90,7 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
     {
         var bug = Bug("stale reads");
 
-        var shrunk = Shrinker.Shrink(bug.Scenario, bug.Fail(), new ShrinkBudget(maxRuns: 4));
+        var shrunk = Shrinker.Shrink(bug.Scenario, bug.Fail(), Budgets.OfRuns(4));
 
         shrunk.Budget.Runs.ShouldBe(4);
         shrunk.Budget.Reached.ShouldBe("the limit of 4 runs was reached");
@@ -117,7 +117,7 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
         var bug = new PlantedBug("only once", "node stopped", cluster => cluster
             .StateMachine(() => hasThrown ? new Journaled() : new Throwing(() => hasThrown = true)));
 
-        var shrunk = Shrinker.Shrink(bug.Scenario, bug.Fail(), new ShrinkBudget());
+        var shrunk = Shrinker.Shrink(bug.Scenario, bug.Fail(), Budgets.OfRuns());
 
         shrunk.Plan.ShouldBeNull();
         shrunk.Run!.Failure.ShouldBeNull();
