@@ -219,6 +219,22 @@ tests:
       - { alertname: RaftStateMachineUnhealthy, eval_time: 130m, exp_alerts: *MachineUnhealthy }
       - { alertname: RaftStateMachineUnhealthy, eval_time: 136m, exp_alerts: [] }
 
+  - name: a deployment has halted
+    interval: 1m
+    input_series:
+      - series: 'akkaraft_holds{akkaraft_cluster="c",akkaraft_group="g",akkaraft_node="3",akkaraft_kind="build"}'
+        values: 0x10 1x120 0x10
+    alert_rule_test:
+      - { alertname: RaftHoldsWork, eval_time: 10m, exp_alerts: [] }
+      - alertname: RaftHoldsWork
+        eval_time: 13m
+        exp_alerts: &HoldsWork
+          - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_kind: build }
+            exp_annotations:
+              summary: A build, command types or the expiry of rows are held. Run akkaraft holds.
+      - { alertname: RaftHoldsWork, eval_time: 130m, exp_alerts: *HoldsWork }
+      - { alertname: RaftHoldsWork, eval_time: 133m, exp_alerts: [] }
+
   - name: one operation in ten fails
     interval: 1m
     input_series:

@@ -106,6 +106,14 @@ groups:
         annotations:
           summary: Outbox messages or timers are failed or held. Run akkaraft outbox and akkaraft timers.
 
+      # The alert above covers timers and outbox messages, also on nodes of release 0.5.
+      - alert: RaftHoldsWork
+        expr: >
+          max by (akkaraft_cluster, akkaraft_group, akkaraft_kind) (akkaraft_holds{akkaraft_kind!~"timers|outbox"}) > 0
+        for: 1m
+        annotations:
+          summary: A build, command types or the expiry of rows are held. Run akkaraft holds.
+
       # min(): only the leader at the scheduled time knows about the backup.
       - alert: RaftBackupIsOverdue
         expr: min by (akkaraft_cluster, akkaraft_group) (akkaraft_backup_overdue_seconds) > 3600

@@ -17,6 +17,7 @@ public static class OperatorCommands
         .. app.ServesAnyGroup ? [JournalCommands.Create(app)] : Array.Empty<Command>(),
         .. ReplicaCommands.Create(app),
         .. ActionCommands.Create(app),
+        HoldsCommand.Create(app),
         MigrationCommand.Create(app),
         RestoreCommand.Create(app),
         RecoverCommand.Create(app),

@@ -23,6 +23,7 @@ public sealed class Raft : IExtension
     readonly Lock _starting = new();
     readonly RunningGroups _groups;
     readonly LeaderCensus _census = new();
+    readonly ProcessRehearsals _rehearsals = new();
     readonly Lazy<GroupId> _configured;
     readonly Lazy<HeartbeatCoalescer> _heartbeats;
     readonly Lazy<ProcessWatch> _processes;
@@ -259,6 +260,7 @@ public sealed class Raft : IExtension
                 OtherGroups = () => _groups.WithAutoJoin(except: settings.GroupId),
                 Discovery = ContactDiscovery.Of(_system, settings.Discovery, settings.PathOf(SettingKeys.Discovery)),
                 Census = _census,
+                Rehearsals = _rehearsals,
                 Claim = stores.Claim,
                 BeginScrub = stores.BeginScrub,
                 FoundAtOpen = stores.FoundAtOpen,

@@ -20,7 +20,8 @@ public static class Hunts
     const string Archived = "-archived";
 
     /// <summary>Those that switch are deterministic at first, and with upgrades begin in an older release.</summary>
-    static readonly string[] Transactional = ["bank", "reminders", "switch", "switch-actions", "migration", "indexes"];
+    static readonly string[] Transactional =
+        ["bank", "reminders", "switch", "switch-actions", "migration", "indexes", "standby"];
 
     public static readonly IReadOnlyList<string> Kinds =
     [
@@ -125,6 +126,8 @@ public static class Hunts
             .StateMachine(() => new TransactionalReminders(since: 2)).Faults(faults).WithReminderClients(),
         "migration" or "indexes" => cluster =>
             cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(hasIndexes: machine == "indexes"),
+        "standby" => cluster =>
+            cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(hasIndexes: true, migratesFirst: true),
         "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine,
             $"There is no such machine. There are: {string.Join(", ", Machines)}."),
@@ -134,11 +137,11 @@ public static class Hunts
         .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
             .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024).WithIdempotencyRetention(3.Seconds()));
 
-    static void WithMigration(this Scenario cluster, bool hasIndexes)
+    static void WithMigration(this Scenario cluster, bool hasIndexes, bool migratesFirst = false)
     {
         var smallEntries = cluster.WithSmallEntries().ChangeSettings;
         cluster.StateMachine(() => new Migrating.OldStock(hasIndexes))
-            .NextStateMachine(() => new Migrating.NewStock(hasIndexes))
+            .NextStateMachine(() => new Migrating.NewStock(hasIndexes, migratesFirst))
             .Settings(settings => smallEntries(settings).WithMigrationTimeout(Migrating.MigrationFaults.Timeout))
             .Clients(5, MapInput).LocalReads().Check(history => Linearizability.Of(history, Map))
             .Application = running => new Migrating.MigrationFaults(running);

@@ -28,9 +28,7 @@ internal static class GroupReport
             MachineVersion = report.Explanations.Max(answer => answer.Status.Upgrade?.MachineVersion),
             Actions = report.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions,
             HeldUp = leader?.Status.Upgrade?.HeldUp ?? [],
-            Tables = GroupIndex.RowsOf(report) is [_, ..] indexes
-                ? [new TableData("Indexes", GroupIndex.Columns) { Rows = indexes }]
-                : [],
+            Tables = [.. TablesOf(report).Where(table => table.Rows.Count > 0)],
             Verdict = (hasDiverged ? $"{NodesDiagnosis.DivergedHeadline} " : "")
                 + (leader is null ? report.NoLeader.Verdict : VerdictOf(leader.Status, report)),
             Findings = [.. findings.OrderBy(finding => finding.Cause != RaftCause.StateDiverged).Select(Of)],
@@ -47,6 +45,13 @@ internal static class GroupReport
             Verdict = "The dashboard may not read this group. Its state is unknown.",
             Findings = [new FindingData(why, "Give the dashboard a certificate whose role includes the group.", [])],
         };
+
+    static TableData[] TablesOf(RaftDiagnosis report) =>
+    [
+        new("Holds", ["Kind", "Subject", "Reason", "Remedy"])
+            { Rows = [.. report.Holds.Select(one => new[] { one.KindName, one.Subject, one.Reason, one.Remedy })] },
+        new("Indexes", GroupIndex.Columns) { Rows = GroupIndex.RowsOf(report) },
+    ];
 
     /// <summary>The page's headline is the first sentence, so the worst finding comes first.</summary>
     static string VerdictOf(RaftStatus leader, RaftDiagnosis report)

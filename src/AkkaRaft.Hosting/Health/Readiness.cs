@@ -9,9 +9,6 @@ namespace AkkaRaft.Hosting.Health;
 /// </summary>
 internal static class Readiness
 {
-    // Under load a follower is always a little behind.
-    static readonly TimeSpan OldestState = TimeSpan.FromSeconds(10);
-
     /// <summary>
     /// A release may add a group, whose bootstrap needs all initial members to run that release. A rolling update would
     /// wait forever at the first one, so such a group does not block a process in which another group is ready.
@@ -22,7 +19,7 @@ internal static class Readiness
         if (node is null) return "The node has not started.";
         var progress = await node.GetProgress(cancellationToken).NoContext();
         var why = WhyNot(progress, node.Settings);
-        if (!progress.Status.Bootstrap.IsNewGroup || !(progress.Silence >= LeaderTimeout(node.Settings))) return why;
+        if (!progress.Status.Bootstrap.IsNewGroup || !(progress.Silence >= node.Settings.LongestSilence)) return why;
         foreach (var other in ofProcess.Where(other => other != node))
         {
             if (WhyNot(await other.GetProgress(cancellationToken).NoContext(), other.Settings) is null)
@@ -33,7 +30,7 @@ internal static class Readiness
     }
 
     static string? WhyNot(NodeProgress progress, RaftSettings settings) =>
-        WhyNot(progress, LeaderTimeout(settings)) ?? VoterContact.WhyNot(progress.Status, settings.AutoJoin);
+        WhyNot(progress, settings.LongestSilence) ?? VoterContact.WhyNot(progress.Status, settings.AutoJoin);
 
     /// <param name="progress">The node's status and progress.</param>
     /// <param name="leaderTimeout">After this long without a message, the node concludes that there is no
@@ -55,7 +52,8 @@ internal static class Readiness
         if (status.IsRemoved) return $"Node {status.Node} was removed from its group.";
         if (status.Bootstrap.Waiting is { } waiting) return $"Node {status.Node} is not a member yet: {waiting}.";
 
-        var isBehind = status.Leader is { } leader && leader != status.Node && !(progress.Age <= OldestState);
+        var isBehind = status.Leader is { } leader && leader != status.Node
+            && !(progress.Age <= NodeProgress.OldestState);
         if (isBehind || status.Snapshot.IsRestoring)
             return $"Node {status.Node} is behind its leader: it has applied the log up to {status.AppliedIndex}.";
         if (status.Configuration is { } members && members.Find(status.Node) is null)
@@ -64,14 +62,12 @@ internal static class Readiness
         if (status.Configuration?.Find(status.Node) is { PromoteWhenCaughtUp: true })
             return $"Node {status.Node} is a learner, and waits to become a voter.";
 
+        if (progress.WhyNotFit is { } unfit) return $"Node {status.Node} {unfit}";
         // The leader may have just failed. What counts is how old the node's state was at that time.
-        var isTooEarly = progress.Silence < leaderTimeout && !(progress.Age - progress.Silence <= OldestState);
+        var isTooEarly = progress.Silence < leaderTimeout
+            && !(progress.Age - progress.Silence <= NodeProgress.OldestState);
         return status.Leader is null && isTooEarly
             ? $"Node {status.Node} has not heard yet whether there is a leader."
             : null;
     }
-
-    // The others may have to elect a leader, and the first handshake of a restarted node may be lost.
-    static TimeSpan LeaderTimeout(RaftSettings settings) =>
-        settings.ElectionTimeoutMax + (2 * settings.GreetingInterval);
 }

@@ -1,3 +1,6 @@
+using AkkaRaft.Settings;
+using AkkaRaft.StateMachine;
+
 namespace AkkaRaft.Hosting.Reading;
 
 /// <summary>Turns a node's settings into those of a single-node group, for development and tests.</summary>
@@ -13,8 +16,9 @@ internal static class SingleNode
         settings is { NodeId.Value: null, Members.Count: 0, Join: false, AutoJoin: false };
 
     /// <summary>Makes the node a durable single-node group, with a default data folder.</summary>
+    /// <remarks>Types change with every run, so a schema that does not fit the data causes only a warning.</remarks>
     public static RaftSettings ForDevelopment(RaftSettings settings, string system, string address, string folder) =>
-        Alone(settings, system, address)
+        Alone(settings, system, address).With(SettingKeys.AcceptSchema, BuildTrial.AnySchema)
             .WithDataDir(settings.DataDir.Length > 0 ? settings.DataDir : Path.Combine(folder, DataDir));
 
     /// <summary>Makes the node its group's only member. Options may override the default address.</summary>

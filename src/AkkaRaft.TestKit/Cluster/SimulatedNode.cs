@@ -409,6 +409,11 @@ internal sealed class SimulatedNode : INodeObserver
         Stop.Arm(run);
     }
 
+    public void HandlerFound(bool isCommand)
+    {
+        if (!IsFromReplacedMachine) Failure.Check(() => _transactions.OnHandlerFound(isCommand));
+    }
+
     bool CountStop()
     {
         if (!Stop.TakeStopped()) return false;

@@ -11,8 +11,20 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
 {
     ReplicaImage? _before;
     IReadOnlyList<IndexImage> _indexes = [];
+    bool _hasReadRecord;
 
-    public void OnBegins() => (_before, _indexes) = (Image(), node.View.Indexes());
+    public void OnBegins() => (_before, _indexes, _hasReadRecord) = (Image(), node.View.Indexes(), false);
+
+    public void OnHandlerFound(bool isCommand)
+    {
+        var (versions, state) = (node.Machine!.Definition.Versions, node.Machine.Replicated);
+        // Once for each batch, and not from a disk that may be corrupt.
+        var readsRecord = isCommand && !_hasReadRecord && _before is not null && state.Format >= Formats.Migrations;
+        _hasReadRecord |= readsRecord;
+        var setting = new HandlerSetting(state.Version, versions.LastMigration, versions.Newest,
+            readsRecord ? Unrecorded(node.Machine) : null);
+        foreach (var invariant in node.History.Invariants) invariant.OnRunBegins(node.View, setting, node.History.View);
+    }
 
     public void OnEvaluated(EntryId entry, Proposal proposal, Payload payload, bool wasStopped)
     {
@@ -62,6 +74,14 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
         {
             return true;
         }
+    }
+
+    static string? Unrecorded(RaftStateMachine machine)
+    {
+        var recorded = machine.Definition.Tables!.Record.Read();
+        return machine.Replica.Trial.Schema.Tables
+            .Where(one => !recorded.Contains(new RecordedSection(one.Table.Name, one.Section, SectionState.Latest)))
+            .Select(one => one.Table.Name).FirstOrDefault();
     }
 
     ReplicaImage? Image()

@@ -73,6 +73,11 @@ internal abstract class ClusterInvariant
     {
     }
 
+    /// <summary>A transactional handler of a command or a query is about to run.</summary>
+    public virtual void OnRunBegins(NodeView node, HandlerSetting run, ClusterView cluster)
+    {
+    }
+
     /// <summary>A leader has read its clocks for a batch of transactions.</summary>
     public virtual void OnPrepared(NodeView node, ClusterView cluster)
     {

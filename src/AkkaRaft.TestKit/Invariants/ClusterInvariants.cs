@@ -39,6 +39,7 @@ internal static class ClusterInvariants
             new NoHandlerAtApply(committed),
             new ResultsAreKept(committed),
             new MigrationsAreAtomic(committed),
+            new HandlersFitState(),
             new IndexesMatchRows(),
             new KeysApplyOnce(committed),
             new PromisesAreKept(),

@@ -329,6 +329,24 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
                 + "types so that they read it (docs/changing-types.md), or migrate it in a Version step.", found);
     }
 
+    /// <summary>
+    /// Checks that this build fits the data of the build that wrote a schema file, and keeps the file current. The file
+    /// lists each table's key, indexes and stored members. Commit it, so that a reviewer sees each change of them.
+    /// </summary>
+    /// <remarks>It runs new steps on other, empty tables, to see what they drop and rename.</remarks>
+    /// <param name="path">The file in the source tree. It is created if it does not exist.</param>
+    /// <exception cref="SchemaChangedException">The change is incompatible, and the message has the remedy. Or the file
+    /// has been written, and the next run will pass.</exception>
+    /// <exception cref="InvalidOperationException">The machine has no tables.</exception>
+    /// <exception cref="StateMachineFailedException">A step threw.</exception>
+    public void VerifySchema(string path)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(path);
+        if (Machine.Definition.Tables is null)
+            throw new InvalidOperationException($"{typeof(T)} has no tables, and so no schema.");
+        new SchemaFile(path, Machine).Verify(MovesAfter);
+    }
+
     /// <summary>Stops the machine's actor.</summary>
     public void Dispose() => _hosted.Dispose();
 
@@ -340,8 +358,27 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         Upgrade(version);
     }
 
+    IReadOnlyList<TableMove> MovesAfter(int version)
+    {
+        if (!(Machine.Definition.TransactionsSince <= version) || !Machine.Definition.Versions.HasStepsAfter(version))
+            return [];
+        var own = _hosted;
+        using var empty = _hosted = Host();
+        try
+        {
+            Deploy(version, isTransactional: Machine.Definition.TransactionsSince == 1);
+            return AppendPieces(Capabilities.None with { Version = Machine.Definition.Versions.Newest }).Moves;
+        }
+        finally
+        {
+            _hosted = own;
+        }
+    }
+
+    // As on a node, no index is built on a state that waits for a Migration.
     IndexReport? ReportIndexes() =>
-        _hosted.Started.Indexes.Count == 0 ? null : _hosted.Serve(replica => replica.ReportIndexes(_leadership));
+        _hosted.Started.Indexes.Count == 0 || IsInStandby ? null
+        : _hosted.Serve(replica => replica.ReportIndexes(_leadership));
 
     void BuildIndexes()
     {
@@ -395,6 +432,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
     EntryId NextId => new(Machine.Replicated.Applied.Next, Term);
 
+    bool IsInStandby => Machine.Replica.Entries.Activity.Fitness.IsStandby;
+
     LogMoment Moment => new(Formats.Newest, GroupClock);
 
     // As on a leader, a transactional handler's changes are rolled back, and only its serialized writes are applied.
@@ -413,11 +452,15 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
     TResult Serve<TResult>(Func<Replica, TResult> work)
     {
+        if (IsInStandby)
+            throw new InvalidOperationException($"{typeof(T)} has a pending Migration, and runs no handler on the "
+                + $"state of version {Machine.Replicated.Version}. Call Upgrade first. To get such a state, restore a "
+                + "snapshot or a backup of the previous build.");
         using var limit = RunLimit.Start(Machine.Replica.Entries.Activity, Limits);
         return _hosted.Serve(work);
     }
 
-    void AppendPieces(Capabilities gained)
+    MigrationEvaluated AppendPieces(Capabilities gained)
     {
         var request = new EvaluateMigration(new BatchBasis(NextId, Time, Moment), gained, Limits.FragmentBytes);
         var evaluated = _hosted.Run(replica => replica.Migrations.Evaluate(request));
@@ -428,6 +471,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
                 + "a group would keep serving in its old version. Correct the step or the data.",
                 UserErrors.Restore(failure.Cause));
         while (evaluated.Pieces.TryDequeue(out var piece)) Append(new Proposal(0, piece));
+        return evaluated;
     }
 
     ApplyOutput Append(Proposal proposal) => Append(id => Proposals.EntryOf(proposal, id, Time, Moment));
@@ -489,20 +533,4 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
         public override long GetTimestamp() => now().UtcTicks;
     }
-}
-
-/// <summary>A snapshot that a <see cref="MachineTester{T}"/> took.</summary>
-public sealed class MachineSnapshot
-{
-    internal MachineSnapshot(EntryId last, TimeSpan groupClock, byte[] bytes) =>
-        (Last, GroupClock, Bytes) = (last, groupClock, bytes);
-
-    /// <summary>Its size in bytes.</summary>
-    public int Length => Bytes.Length;
-
-    internal EntryId Last { get; }
-
-    internal TimeSpan GroupClock { get; }
-
-    internal byte[] Bytes { get; }
 }

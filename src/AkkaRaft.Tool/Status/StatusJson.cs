@@ -30,9 +30,13 @@ public static class StatusJson
             ["no_leader"] = Of(told.NoLeader),
             ["commit_stuck"] = Of(told.CommitStuck),
             ["odd_nodes"] = Of(told.OddNodes),
+            ["holds"] = Array(told.Holds, Of),
             ["nodes"] = Status(told)["nodes"]!.DeepClone(),
         };
     }
+
+    internal static JsonObject Of(RaftHold hold) => new()
+        { ["kind"] = hold.KindName, ["subject"] = hold.Subject, ["reason"] = hold.Reason, ["remedy"] = hold.Remedy };
 
     static JsonObject Of(RaftAnswer answer) => new()
     {
@@ -108,6 +112,7 @@ public static class StatusJson
             {
                 ["condition"] = Name(status.Machine.Condition),
                 ["trouble"] = status.Machine.Trouble,
+                ["standby"] = status.Machine.Standby,
             },
             ["state_check"] = new JsonObject
             {

@@ -40,6 +40,8 @@ public static class StatusText
                 text += $"\nnode {answer.Status.Node} could not take its last snapshot, so that its log grows: "
                     + $"{failed}\n";
             if (answer.Status.Machine.Trouble is { } unhealthy) text += $"\nnode {answer.Status.Node}: {unhealthy}\n";
+            if (answer.Status.Machine is { Standby: { } standby, HeldBuild: null })
+                text += $"\nnode {answer.Status.Node} is in standby, because {standby}.\n";
             if (answer.Status.Repair != RaftRepairStatus.None)
                 text += $"\nnode {answer.Status.Node} {answer.Status.Repair}\n";
             if (answer.Status.Bootstrap.PreventedBy is { } existing)
@@ -78,6 +80,8 @@ public static class StatusText
             }
         }
 
+        if (told.Holds is [_, ..] holds)
+            text.Append("This waits for a person:\n").AppendJoin("", holds.Select(hold => $"  * {hold}\n"));
         return text.Append(Releases(told)).ToString().TrimEnd('\n');
     }
 

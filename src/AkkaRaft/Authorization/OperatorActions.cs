@@ -29,6 +29,8 @@ internal static class OperatorActions
         VerifyRequest m => ("a comparison of the replicas", m.RequestId),
         ResyncRequest m => ($"a resync from node {m.Source}", m.RequestId),
         ActionsRequest m when m.Order == ActionOrder.RetryMigration => ("to retry the migration", m.RequestId),
+        ActionsRequest { Order.ReleasedKind: { } kind } m =>
+            ($"to release the holds of {RaftHold.NameOf(kind)}", m.RequestId),
         ActionsRequest { Order: { } order } m =>
             ($"to {(order.Drops ? "drop" : "resume")} {Kind(order.OfOutbox)}: {order.Selection}", m.RequestId),
         ActionsRequest m => ($"a list of {Kind(m.OfOutbox)}", m.RequestId),

@@ -493,6 +493,11 @@ public sealed class RaftClient : IAsyncDisposable
     public Task RetryMigration(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _actions.Order(ActionOrder.RetryMigration, timeout, cancellationToken);
 
+    /// <summary>Ends one kind of hold. Check the leader first, because release 0.5 ignores the order.</summary>
+    /// <returns>How many timers or messages were released.</returns>
+    internal Task<long> Release(RaftHoldKind kind, TimeSpan? timeout = null) =>
+        _actions.Order(ActionOrder.Release(kind), timeout, CancellationToken.None);
+
     /// <summary>Closes the client. Completes when all operations have ended: as not applied, or as unknown.</summary>
     public async ValueTask DisposeAsync() => await Channel.Close().NoContext();
 

@@ -76,5 +76,24 @@ internal sealed record ActionOrder(bool OfOutbox, bool Drops, RaftSelection Sele
     /// <summary>The order that also resumes the expiry of rows.</summary>
     public static readonly ActionOrder ResumeHeldTimers = new(false, false, RaftSelection.Held);
 
+    const string ReleasePrefix = "~release ";
+
+    /// <summary>The only kind of hold that this order ends; null for any other order.</summary>
+    public RaftHoldKind? ReleasedKind => this is { OfOutbox: false, Drops: false, Selection.Name: { } name }
+        && name.StartsWith(ReleasePrefix, StringComparison.Ordinal)
+        && Enum.TryParse<RaftHoldKind>(name[ReleasePrefix.Length..], out var kind) ? kind : null;
+
+    /// <summary>For a release of timers or of the outbox: the order that changes their rows on every release.</summary>
+    public ActionOrder? Releasing => ReleasedKind switch
+    {
+        RaftHoldKind.Timers => ResumeHeldTimers,
+        RaftHoldKind.Outbox => new(true, false, RaftSelection.Held),
+        _ => null,
+    };
+
     public override int Size => Encoding.UTF8.GetByteCount(Selection.Name ?? "") + 24;
+
+    /// <summary>It resumes a timer that does not exist, so release 0.5 can apply it.</summary>
+    public static ActionOrder Release(RaftHoldKind kind) =>
+        new(false, false, RaftSelection.Named($"{ReleasePrefix}{kind}"));
 }

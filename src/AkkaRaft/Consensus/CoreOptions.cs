@@ -69,6 +69,9 @@ internal sealed record CoreOptions
     /// <summary>Whether a group that this node begins runs its handlers on the leader.</summary>
     public bool BeginsTransactional { get; init; }
 
+    /// <summary>Whether this node's build serves only after a migration, which waits for no late member.</summary>
+    public bool HasMigration { get; init; }
+
     public bool TakesSnapshots { get; init; }
 
     /// <summary>Whether the state machine's tables are on disk. A snapshot then only flushes their changes.</summary>

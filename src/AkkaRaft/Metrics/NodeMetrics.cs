@@ -14,6 +14,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     readonly KeyValuePair<string, object?>[] _node = TagsOf(settings);
     long _deliveryFailures;
+    long _expiredRows;
 
     public static KeyValuePair<string, object?>[] TagsOf(RaftSettings settings) =>
     [
@@ -48,6 +49,17 @@ internal sealed class NodeMetrics(RaftSettings settings)
     public IEnumerable<Measurement<long>> OutboxMessages => Actions() is var status
         ? [In("pending", status.OutboxMessages - status.HeldMessages - status.FailedMessages),
             In("held", status.HeldMessages), In("failed", status.FailedMessages)] : [];
+
+    public Func<IEnumerable<RaftHold>> Held { get; init; } = () => [];
+
+    public IEnumerable<Measurement<int>> Holds => Held().ToLookup(hold => hold.Kind) is var held
+        ? Enum.GetValues<RaftHoldKind>().Select(kind =>
+            new Measurement<int>(held[kind].Count(), [.. _node, new("akkaraft.kind", RaftHold.NameOf(kind))]))
+        : [];
+
+    public IEnumerable<Measurement<long>> ExpiredRows => [new(Interlocked.Read(ref _expiredRows), _node)];
+
+    public void Expired(int rows) => Interlocked.Add(ref _expiredRows, rows);
 
     public IEnumerable<Measurement<long>> Changes => [new(Actions().Changes, _node)];
 
@@ -160,7 +172,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
     // The transaction of a timer or a delivery begins with its cause, or has no type if it was obsolete. A large one
     // counts as a command, because its cause is in a fragment.
     static bool IsCommand(LogEntry entry) => entry is CommandEntry { Command: var payload }
-        && (payload.SerializerId != Payload.TransactionId
+        && payload.Manifest != StateMachine.SchemaRecord.Name && (payload.SerializerId != Payload.TransactionId
             || payload is { Manifest.Length: > 0, Bytes.Span: not [(byte)StateMachine.TransactionTags.Cause, ..] });
 
     sealed record Seen(long ApplyLag, long SnapshotSize, bool IsRepairing, (NodeId Node, long Lag)[] Peers)

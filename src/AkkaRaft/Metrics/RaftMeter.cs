@@ -51,6 +51,13 @@ internal static class RaftMeter
         "akkaraft.outbox.failures", () => OfAll(node => node.DeliveryFailures), "{attempt}",
         "Attempts to deliver an outbox message that have failed on a node.");
 
+    public static readonly ObservableGauge<int> Holds = Meter.CreateObservableGauge("akkaraft.holds",
+        () => OfAll(node => node.Holds), "{hold}", "What waits for a person, by kind, as far as a node knows.");
+
+    public static readonly ObservableCounter<long> ExpiredRows = Meter.CreateObservableCounter(
+        "akkaraft.rows.expired", () => OfAll(node => node.ExpiredRows), "{row}",
+        "Rows that a node has removed as a leader, because they had expired.");
+
     public static readonly ObservableGauge<long> Changes = Meter.CreateObservableGauge("akkaraft.feed.changes",
         () => OfAll(node => node.Changes), "{change}", "The changes that a node's feeds retain.");
 

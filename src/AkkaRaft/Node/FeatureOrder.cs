@@ -32,15 +32,19 @@ internal static class FeatureOrder
         .. new[]
         {
             typeof(ArchiveFeed), typeof(FragmentFeed), typeof(StateChecks), typeof(NodeActions), typeof(BuildHandover),
-            typeof(LeaderMigration), typeof(IndexUpkeep),
+            typeof(LeaderMigration), typeof(IndexUpkeep), typeof(Standby),
         }.Select(later => new OrderConstraint(nameof(INodeFeature.AfterMessage), typeof(MachineOutput), later,
             "It acts on the output that has just been released. In an idle group, the next message may come late.")),
+        OrderConstraint.Between<LeaderMigration, Standby>(nameof(INodeFeature.AfterMessage),
+            "The peers must learn that this node is in the steps before a step can end its process."),
         OrderConstraint.Last<LeaderEvaluation>(nameof(INodeFeature.AfterMessage),
             "Its batch takes what all other features have proposed.", typeof(ClientTraffic)),
         OrderConstraint.Last<ClientTraffic>(nameof(INodeFeature.AfterMessage),
             "It sends the replies that all other features have produced."),
 
         OrderConstraint.Between<GroupUpgrades, IndexUpkeep>(nameof(INodeFeature.AddTo),
+            "It adds to the list of what a deployment holds up."),
+        OrderConstraint.Between<GroupUpgrades, Standby>(nameof(INodeFeature.AddTo),
             "It adds to the list of what a deployment holds up."),
         OrderConstraint.Between<NodeActions, ExtraSnapshots>(nameof(INodeFeature.DelayStop),
             "The outbox appends its last entries before the final snapshot is taken, so that snapshot covers them."),

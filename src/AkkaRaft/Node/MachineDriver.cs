@@ -19,6 +19,15 @@ internal sealed class MachineDriver(NodeContext context)
 
     public bool IsBusy => Activity.Work != MachineWork.None || Activity.Taken != _sent;
 
+    public Fitness Fitness => Activity.Fitness;
+
+    /// <summary>Whether the stall that the node announces is only a standby, in which the machine responds.</summary>
+    public bool OnlyStandsBy =>
+        Fitness.IsStandby && Status.Condition == RaftMachineCondition.Healthy && !Activity.IsMigrating;
+
+    /// <summary>The indexes, as the machine has last reported them. Metrics read them on other threads.</summary>
+    public IReadOnlyList<RaftIndexStatus> Indexes { get; set; } = [];
+
     /// <summary>The machine's health. It survives an internal restart; metrics read it on other threads.</summary>
     public RaftMachineStatus Status { get; set; } = RaftMachineStatus.Healthy;
 
@@ -52,6 +61,9 @@ internal sealed class MachineDriver(NodeContext context)
             Observer = context.Options.Observer,
             Time = context.Options.Time,
             Activity = Activity,
+            IsOfNode = true,
+            AcceptedSchema = context.Settings.Get(Settings.SettingKeys.AcceptSchema),
+            MaxFormat = context.Settings.MaxFormat,
             FailsCommands = context.Settings.OnHandlerError == RaftHandlerError.FailCommand,
             MaxAnswerBytes = context.Settings.LargestAnswer,
             Services = context.Options.Services,
@@ -121,16 +133,20 @@ internal sealed class MachineDriver(NodeContext context)
 
     public void Evaluate(EvaluateMigration migration) => Send(migration);
 
+    public void Run(RunTrial trial) => Send(trial);
+
     public void Run(RunQueries queries) => Send(queries);
 
     public void Capture(SnapshotMeta at) => Send(new CaptureSnapshot(at));
 
     /// <param name="snapshot">What to restore.</param>
     /// <param name="transfer">The transfer, if the snapshot is still being received.</param>
-    public void Restore(StoredSnapshot snapshot, TransferId? transfer = null)
+    /// <param name="isFromLeader">False at the node's start.</param>
+    public void Restore(StoredSnapshot snapshot, TransferId? transfer = null, bool isFromLeader = true)
     {
         Store.Tell(new BeginReading(snapshot, Machine, transfer));
-        Machine.Tell(new RestoreSnapshot(snapshot, Store, context.Options.SnapshotPath));
+        Machine.Tell(new RestoreSnapshot(snapshot, Store, context.Options.SnapshotPath)
+            { IsFromLeader = isFromLeader });
     }
 
     /// <summary>Stops the machine, and starts a new one with an empty state.</summary>

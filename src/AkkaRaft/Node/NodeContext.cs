@@ -30,6 +30,7 @@ internal sealed class NodeContext
             CorruptionsFound = () => Repairs.Faults,
             Actions = () => Machine.ActionStatus,
             IsMachineUnhealthy = () => Machine.Status.Trouble is not null,
+            Held = () => RaftHold.Of(Id, Machine.ActionStatus, Machine.Indexes, Machine.Status),
             HasDiverged = () => Machine.Check.Divergence is not null,
         };
         Traced = new TracedCommands(Settings, () => Now);

@@ -44,9 +44,14 @@ internal sealed class NodeFeatures
         var handover = new BuildHandover(context, node, agreement, Transfers, types);
         var clock = new MajorityClock(context, node, peers);
         var indexes = new IndexUpkeep(context, node, proposals, clock, agreement, types.Machine);
+        var majority = new MigrationMajority(context, node, agreement, peers);
+        var trial = new TrialTurn(context, node, agreement, majority);
         var migration = new LeaderMigration(context, node, agreement, waiting, budget, Transfers,
-            new MigrationGate(context, node, agreement, fatal, indexes, types.Machine));
-        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration);
+            new MigrationGate(context, node, agreement, fatal, indexes, types.Machine, majority, trial));
+        Standby = new Standby(context, node, agreement, peers, fatal, majority, migration, trial,
+            new StandbyHandover(context, node, agreement, peers, Transfers, majority));
+        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration,
+            Standby);
         var resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, resync, Transfers, retained);
         var digests = new ReplicaDigests(context, node);
@@ -64,7 +69,7 @@ internal sealed class NodeFeatures
         var fragments = new FragmentFeed(context, node, proposals, writes, budget);
         var unreadable = new UnreadableRows(context, node, types.Machine);
         var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
-            unreadable, fatal, peers, migration, indexes, retained.HandlerStops, retained.StallBackoff);
+            unreadable, fatal, peers, migration, Standby, indexes, retained.HandlerStops, retained.StallBackoff);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
         // Every hook runs in this order. FeatureOrder says where it matters, and why.
@@ -109,6 +114,7 @@ internal sealed class NodeFeatures
             Snapshots,
             handover,
             migration,
+            Standby,
             new LeaderBalancing(context, node, peers, agreement, Transfers, migration),
             new LeaderEvaluation(context, node, waiting, budget, handover, fatal, migration, indexes),
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads,
@@ -133,6 +139,8 @@ internal sealed class NodeFeatures
 
     public SnapshotTraffic Snapshots { get; }
 
+    public Standby Standby { get; }
+
     static RaftCore CreateCore(NodeContext context, StartupStep.Ready ready)
     {
         var (options, settings) = (context.Options, context.Settings);
@@ -142,6 +150,7 @@ internal sealed class NodeFeatures
                 TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
                 ArchiveBytes = options.ArchiveBytes,
                 BeginsTransactional = ready.Admitted.Machine.TransactionsSince == 1,
+                HasMigration = ready.Admitted.Machine.LastMigration > 0,
                 TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
                 QuiesceAfter = options.Heartbeats is null ? null : settings.RestAfter,
                 ElectsEarly = options.Processes is not null,

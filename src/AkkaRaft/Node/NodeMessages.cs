@@ -46,7 +46,14 @@ internal sealed record TellProgress(TaskCompletionSource<NodeProgress> Answer) :
 /// <param name="Age">The time since it was last known to have applied all committed entries; null if never.</param>
 /// <param name="Silence">The time since it heard from a leader, led or started; null unless it is running.</param>
 internal sealed record NodeProgress(RaftStatus Status, TimeSpan? Age, TimeSpan? Silence)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>A node with a newer state has caught up: under load, a follower is always a little behind.</summary>
+    public static readonly TimeSpan OldestState = TimeSpan.FromSeconds(10);
+
+    /// <inheritdoc cref="Standby.WhyNotReady" />
+    public string? WhyNotFit { get; init; }
+}
 
 /// <summary>
 /// Application to group to node: a node's <c>host:port</c> in an address book, such as Akka.Cluster's members; null if

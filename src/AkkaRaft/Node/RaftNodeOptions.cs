@@ -77,6 +77,8 @@ internal sealed record RaftNodeOptions
 
     public LeaderCensus Census { get; init; } = new();
 
+    public ProcessRehearsals Rehearsals { get; init; } = new();
+
     public JournalClaim Claim { get; init; } = new();
 
     /// <summary>Sends heartbeats for the process's idle groups; null if this node is never quiescent.</summary>

@@ -154,7 +154,8 @@ public sealed class RaftStoredData : IDisposable
                 await foreach (var table in TableSnapshots.Read(header, reader).NoContext())
                 {
                     var range = table.Name == filtered ? filter.RangeFor(table.KeyShape) : KeyRange.All;
-                    await foreach (var row in table.Rows.Where(row => range.Has(row.Key)).NoContext())
+                    var isListed = table.Name == filtered || table.Name != SchemaRecord.Name;
+                    await foreach (var row in table.Rows.Where(row => isListed && range.Has(row.Key)).NoContext())
                         yield return RowOf(table.Name, KeyText.Of(row.Key), TableImage.ValueOf(row, table.Forms));
                 }
 

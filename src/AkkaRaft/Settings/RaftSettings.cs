@@ -388,6 +388,9 @@ public sealed class RaftSettings
     /// <inheritdoc cref="GreetingInterval" />
     public RaftSettings WithGreetingInterval(TimeSpan value) => With(SettingKeys.GreetingInterval, value);
 
+    /// <summary>A running peer is heard within this time, even after an election and a lost handshake.</summary>
+    internal TimeSpan LongestSilence => ElectionTimeoutMax + (2 * GreetingInterval);
+
     /// <summary>0 to 100: the eligible node with the highest value starts an election first. Default 50.</summary>
     public int ElectionPriority => Get(SettingKeys.ElectionPriority);
 

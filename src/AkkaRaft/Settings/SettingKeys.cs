@@ -42,6 +42,7 @@ internal static class SettingKeys
 
     public static readonly SettingKey<RaftHandlerError> OnHandlerError = Choice<RaftHandlerError>("on-handler-error");
     public static readonly SettingKey<bool> DropUnknownMembers = Switch("drop-unknown-members");
+    public static readonly SettingKey<string> AcceptSchema = Text("accept-schema");
     public static readonly SettingKey<RaftTableStore> TableStore = Choice<RaftTableStore>("table-store");
     public static readonly SettingKey<RaftStateCheckMode> StateCheck = Choice<RaftStateCheckMode>("state-check");
     public static readonly SettingKey<TimeSpan> StallTimeout = Duration("stall-timeout");

@@ -38,6 +38,9 @@ internal interface INodeObserver
     /// <summary>A transactional handler is about to run, unless it is a long query. This may stop it.</summary>
     void RunBegins(HandlerRun run) { }
 
+    /// <summary>A transactional handler was found for a command or a query, and is called next.</summary>
+    void HandlerFound(bool isCommand) { }
+
     /// <summary>A leader's machine begins a batch of transactions. Its state is still the applied one.</summary>
     void EvaluationBegins() { }
 

@@ -27,6 +27,14 @@ internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerif
     public int MaxAnswerBytes { get; init; } = int.MaxValue;
 
     public MachineActivity Activity { get; init; } = new();
+
+    /// <summary>Only a node's machine checks and records its schema, and goes on in standby if it is too old.</summary>
+    public bool IsOfNode { get; init; }
+
+    /// <summary>The <see cref="MachineSchema.Hash"/> whose findings are overridden.</summary>
+    public string AcceptedSchema { get; init; } = "";
+
+    public int MaxFormat { get; init; } = Formats.Newest;
 }
 
 /// <summary>Machine to node: what it has registered. The node refuses commands of other types.</summary>
@@ -84,6 +92,9 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     public IReadOnlySet<Type> Retired { get; init; } = ReadOnlySet<Type>.Empty;
 
     public int Version { get; init; } = 1;
+
+    /// <inheritdoc cref="MachineVersions.LastMigration" />
+    public int LastMigration { get; init; }
 }
 
 /// <summary>Node to machine: apply these, in log order. Answered by <see cref="EntriesApplied"/>.</summary>
@@ -213,6 +224,9 @@ internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Paylo
     /// <summary>Whether the error is that this node's state was replaced, so that another node could answer.</summary>
     public bool IsInterrupted { get; init; }
 
+    /// <summary>Whether the error is that this node's build runs no handlers.</summary>
+    public bool IsInStandby { get; init; }
+
     /// <summary>Whether the error is the message of a <see cref="RequestRefusedException"/>.</summary>
     public bool IsRefusal { get; init; }
 
@@ -237,7 +251,11 @@ internal sealed record SnapshotNotCaptured(SnapshotMeta At, Exception Cause) : I
 
 /// <summary>Node to machine: replace the state with this. Answered by <see cref="SnapshotRestored"/>.</summary>
 internal sealed record RestoreSnapshot(StoredSnapshot Snapshot, IActorRef Store, string Location)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <summary>Whether it comes from a leader, which may have migrated while this node was running.</summary>
+    public bool IsFromLeader { get; init; }
+}
 
 internal sealed record SnapshotRestored(EntryId Last) : INoSerializationVerificationNeeded
 {

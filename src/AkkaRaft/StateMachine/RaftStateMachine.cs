@@ -272,7 +272,7 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     void Handle(object message)
     {
-        if (message is ApplyEntries or EvaluateBatch or EvaluateMigration or RunQueries or CaptureSnapshot)
+        if (message is ApplyEntries or EvaluateBatch or EvaluateMigration or RunQueries or CaptureSnapshot or RunTrial)
             _activity.OnTaken();
         switch (message)
         {
@@ -284,6 +284,14 @@ public abstract partial class RaftStateMachine : UntypedActor
                 break;
             case EvaluateMigration migration:
                 Reply(Replica.Migrations.Evaluate(migration));
+                break;
+            case RunTrial trial:
+                Replica.Trial.Run(trial);
+                Reply(new TrialEnded());
+                break;
+            case ForgetTrial:
+                Replica.Trial.Assess();
+                Reply(new TrialEnded());
                 break;
             case RunQueries queries:
                 using (Replica.Renames.Use()) Reply(Replica.QueryTurn.Run(queries));
@@ -337,9 +345,9 @@ public abstract partial class RaftStateMachine : UntypedActor
         {
             OnMessage(message);
         }
-        catch (IncompatibleStateException unfinished) when (unfinished.IsOfIndex)
+        catch (IncompatibleStateException unfinished) when (unfinished.IsOfIndex || _activity.Fitness.IsStandby)
         {
-            // Every node would stop here whenever an index is built.
+            // Every node would stop here whenever an index is built, or a migration is deployed.
             Context.GetLogger().Warning("OnMessage has dropped a {0}: {1}", message.GetType(), unfinished.Message);
         }
         finally
@@ -379,6 +387,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 cause.Message);
         if (output.Fault is { } fault) throw fault;
         Replica.Renames.Prepare();
+        foreach (var warning in Replica.Trial.TakeWarnings()) Context.GetLogger().Warning("{0}", warning);
         Sender.Tell(new EntriesApplied(Replicated.Applied, output.Results)
         {
             Agreed = Replicated.Agreed,
@@ -437,7 +446,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         }) { OnDisk = () => read?.Tables };
         try
         {
-            await Replica.Restore(reader, last);
+            await Replica.Restore(reader, last, mayStandBy: restore.IsFromLeader);
         }
         catch (Exception cause) when (read?.Tables?.File.Fault is not null)
         {

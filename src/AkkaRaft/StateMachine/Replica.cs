@@ -27,11 +27,18 @@ internal sealed class Replica
             { Observer = start.Observer, FailsCommands = start.FailsCommands, Disk = Disk, Activity = start.Activity };
         var steps = new StepRunner(machine, scope, state, actions);
         Renames = new PendingRenames(machine, state, new RenameTrial(machine, state, steps, start));
-        Migrations = new MigrationEvaluator(steps, Renames, state, start);
-        Entries = new EntryApplier(machine, state, _commands, steps)
-            { Observer = start.Observer, Capture = CaptureForCheck, Activity = start.Activity, Time = start.Time };
+        Trial = new BuildTrial(machine, state, steps, Renames, start);
+        Migrations = new MigrationEvaluator(steps, Renames, Trial, state, start);
+        Entries = new EntryApplier(machine, state, _commands, steps, Trial)
+        {
+            Observer = start.Observer,
+            Capture = CaptureForCheck,
+            Activity = start.Activity,
+            Time = start.Time,
+            MayStandBy = start.IsOfNode,
+        };
         _evaluator = new(() => new BatchEvaluator(machine, scope, state, start,
-            new CommandEvaluator(machine, scope, state, start, actions)));
+            new CommandEvaluator(machine, scope, state, start, actions), Trial));
         Queries = new QueryRunner(machine, scope, state, start);
         QueryTurn = new QueryTurn(Queries, start) { AdvisesLongQuery = machine.TransactionsSince is not null };
     }
@@ -41,6 +48,8 @@ internal sealed class Replica
     public BatchEvaluator Evaluator => _evaluator.Value;
 
     public MigrationEvaluator Migrations { get; }
+
+    public BuildTrial Trial { get; }
 
     /// <summary>Must be in use whenever a handler of a command, a query or a message runs outside an entry.</summary>
     public PendingRenames Renames { get; }
@@ -90,12 +99,13 @@ internal sealed class Replica
     }
 
     /// <summary>Replaces the state with a snapshot. After an exception the state is unusable.</summary>
-    public async Task Restore(SnapshotReader reader, EntryId last)
+    public async Task Restore(SnapshotReader reader, EntryId last, bool mayStandBy = false)
     {
         var header = await SnapshotLayout.ReadHeader(reader);
         await SnapshotLayout.Restore(reader, _state);
         if ((MachineKinds.WhyNot(_machine.TransactionsSince, _state.IsTransactional, _state.Version)
-            ?? _machine.Versions.WhyTooOld(_state.Agreed)) is { } why)
+            ?? (mayStandBy && _state is { IsTransactional: true, Format: >= Formats.Migrations } ? null
+                : _machine.Versions.WhyTooOld(_state.Agreed))) is { } why)
             throw new IncompatibleStateException(why);
         var lacking = WhyActionsLackHandlers();
         var form = Form!;
@@ -112,6 +122,7 @@ internal sealed class Replica
         _state.Term = last.Term;
         _state.Applied = last.Index;
         _commands.OnRestored(last.Index);
+        Trial.OnRestored();
         _start.Observer?.Restored(last);
     }
 

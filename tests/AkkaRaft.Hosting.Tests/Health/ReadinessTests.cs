@@ -83,6 +83,13 @@ public sealed class ReadinessTests
             .ShouldBeFalse();
     }
 
+    [Theory, InlineData(RaftRole.Leader, "1"), InlineData(RaftRole.Follower, "2"), InlineData(RaftRole.Follower, null)]
+    public void A_node_whose_build_does_not_fit_is_not_ready_whoever_leads(RaftRole role, string? leader) =>
+        Readiness.WhyNot(new NodeProgress(StatusOf(role, leader), TimeSpan.Zero, TimeSpan.Zero)
+        {
+            WhyNotFit = "is in standby.",
+        }, TimeToBeHeard).ShouldBe("Node 1 is in standby.");
+
     static RaftStatus StatusOf(RaftRole role, string? leader) => new(new NodeId("1"), role, new Term(3),
         leader is null ? null : new NodeId(leader), EntryId.Zero, LogIndex.Zero, LogIndex.Zero, LogIndex.Zero);
 

@@ -132,7 +132,7 @@ public sealed class ExpiryTests
         group.Cluster.MendRecoveries();
         group.Cluster.RunFor(30.Seconds());
 
-        group.Status().Machine.Trouble!.ShouldContain("timers resume --held");
+        group.Status().Machine.Trouble!.ShouldContain("holds release expiry");
         group.Entries.ShouldBe(1);
         group.Cluster.World.Clients[0].Run(client => client.ResumeTimers(RaftSelection.Held));
         group.Settle();

@@ -140,7 +140,7 @@ public sealed class IndexDeploymentTests
 
         group.Do(people => (people.Rows.Remove(1), people.Rows[2].Mail = "m1"));
 
-        group.Leader.Machine!.Definition.Tables!.All.Count(table => table.Rows.Count > 0)
+        group.Leader.Machine!.Definition.Tables!.All.Count(table => table.Rows.Count > 0 && table.Name != "~schema")
             .ShouldBe(keepsAnother ? 4 : 1);
         group.Cluster.UpgradeAll();
         group.Read(people => (people.ByMail["m1"].Id, people.ByMail.Count())).ShouldBe("(2, 99)");
@@ -166,9 +166,11 @@ public sealed class IndexDeploymentTests
     [Fact]
     public void A_selector_that_was_edited_without_a_revision_is_noticed_and_repaired()
     {
+        // The source is unchanged, as after an edit in a method that the selector calls.
         using var group = new PeopleCluster(WithMail,
-            people => people.ByMail = people.Rows.UniqueIndex("mail", one => one.Mail?.ToUpperInvariant()), Rows,
-            checksIndexes: false);
+            people => people.ByMail =
+                people.Rows.UniqueIndex("mail", one => one.Mail?.ToUpperInvariant(), source: "one => one.Mail"),
+            Rows, checksIndexes: false);
 
         group.Cluster.UpgradeAll();
         group.RunUntil(() => group.Entries > 0 && !IsReady(group));

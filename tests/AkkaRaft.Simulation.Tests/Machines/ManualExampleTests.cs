@@ -35,6 +35,27 @@ public sealed class StockInFields : RaftStateMachine
 
 public sealed record TotalPieces : IRaftQuery<int>;
 
+public sealed class MigratedStock : TransactionalStateMachine
+{
+    public MigratedStock()
+    {
+        var pieces = Table<string, int>("pieces");
+        var total = Cell("total", 0);   // new; the handlers keep it up to date
+        Migration(2, () => total.Value = pieces.Values.Sum());
+        Command((Deliver c) => Add(c.Article, c.Pieces));
+        Command((Take c) => Add(c.Article, -c.Pieces));
+        Query((TotalPieces _) => total.Value);
+
+        int Add(string article, int change)
+        {
+            var left = pieces.GetValueOrDefault(article) + change;
+            if (left < 0) throw new RequestRefusedException("Out of stock.");
+            total.Value += change;
+            return pieces[article] = left;
+        }
+    }
+}
+
 public sealed class StockWithTotal : TransactionalStateMachine
 {
     public StockWithTotal()
@@ -102,6 +123,19 @@ public sealed class ManualExampleTests
         stock.Upgrade();
 
         stock.Query(new TotalPieces()).ShouldBe(3);
+    }
+
+    [Fact]
+    public void A_Migration_runs_before_the_handlers_of_its_build()
+    {
+        using var old = new MachineTester<Stock>();
+        old.Apply(new Deliver("pen", 2));
+        using var stock = new MachineTester<MigratedStock>();
+        stock.Restore(old.Snapshot());
+
+        stock.Upgrade();
+
+        stock.Query(new TotalPieces()).ShouldBe(2);
     }
 
     [Fact, Slow]

@@ -91,7 +91,7 @@ public sealed class FailedMigrationTests
         group.Try(new Put("b", 2)).Outcome.ShouldBe(OperationOutcome.Done);
         group.Cluster.RunFor(70.Seconds());
         group.Runs.ShouldBe(1);
-        hung.Group!.Liveness.WhyHung!.ShouldContain("the Version steps of a migration");
+        hung.Group!.Liveness.WhyHung!.ShouldContain("the steps or the trial of a migration");
     }
 
     [Fact]

@@ -59,14 +59,17 @@ public sealed class NewStock : TransactionalStateMachine
     readonly Variation _variation;
     readonly Badges? _badges;
 
-    public NewStock(bool hasIndexes)
+    /// <param name="hasIndexes">Whether its queries use indexes.</param>
+    /// <param name="migratesFirst">Whether its last step is a <c>Migration</c>.</param>
+    public NewStock(bool hasIndexes, bool migratesFirst = false)
     {
         _items = Table("stock", (NewItem item) => item.Key);
         (_index, _ballast) = (Table<(string, int), bool>("index"), Table<int, string>("ballast"));
         (_offset, _news) = (Cell<int>("offset"), ChangeFeed<string>("news"));
         _variation = new Variation(() => Clock);
         Version(2, Shift);
-        Version(3, FillIndex);
+        if (migratesFirst) Migration(3, FillIndex);
+        else Version(3, FillIndex);
 
         Command<Put>(put => { Set(put.Key, put.Value); });
         Command((Add add) => !_items.ContainsKey(add.Key) && Set(add.Key, add.Value));

@@ -321,6 +321,7 @@ public sealed class ActionTests : IDisposable
         output.ShouldContain("drop: 1 timer");
         output.ShouldContain("key ann  System.IO.IOException: refused");
         output.ShouldContain("retry: 1 message");
+        output.ShouldContain("released: 0 timers");
         (await Log(group, 2))[1].ShouldBe("mail");
     }
 

@@ -143,7 +143,7 @@ public sealed class ChangedKeyTests
     [Fact]
     public async Task The_name_of_a_dropped_table_is_free_for_other_keys()
     {
-        await using var group = new DeployedGroup(1);
+        await using var group = new DeployedGroup(1, DeployedGroup.AnySchema);
         await DepositWith(group, Build(1));
 
         await DepositWith(group, () => new Wallet<int>(1, "other", step: wallet => wallet.Drop()));

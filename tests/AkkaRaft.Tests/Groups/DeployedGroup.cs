@@ -6,6 +6,9 @@ namespace AkkaRaft.Tests.Groups;
 /// <summary>A group whose nodes are restarted with other builds, and a client that outlives them.</summary>
 internal sealed class DeployedGroup : IAsyncDisposable
 {
+    /// <summary>The setting of the Development environment, with which a build serves despite a finding.</summary>
+    public const string AnySchema = $"akka.raft.accept-schema = \"{AkkaRaft.StateMachine.BuildTrial.AnySchema}\"";
+
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     readonly ActorSystem _clientSystem;

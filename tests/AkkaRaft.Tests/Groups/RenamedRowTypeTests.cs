@@ -53,7 +53,7 @@ public sealed class RenamedRowTypeTests
         where TStored : Client, new() where TDeclared : class
     {
         await using var cluster = new LocalCluster(1,
-            more: $"akka.raft {{ max-format = {format}, client.request-timeout = 60s }}");
+            more: $"akka.raft {{ max-format = {format}, client.request-timeout = 60s }}\n{DeployedGroup.AnySchema}");
         await cluster.Start<Writer<TStored>>(1).Propose(new Increase(1));
         await cluster.Groups[1].Client.Backup(cluster.FileNamed("backup"));   // takes a snapshot
         await cluster.Stop(1);

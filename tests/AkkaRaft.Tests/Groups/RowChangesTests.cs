@@ -134,7 +134,8 @@ public sealed class RowChangesTests
         await group.Client.Propose(new NewLedger.Change("member"));
         await group.Client.Propose(new NewLedger.StartActions());
 
-        if (bySetting) group.Cluster.Configure("akka.raft.drop-unknown-members = on");
+        group.Cluster.Configure(
+            $"{DeployedGroup.AnySchema}\nakka.raft.drop-unknown-members = {(bySetting ? "on" : "off")}");
         await group.Cluster.Stop(1);
         var system = group.Cluster.NewSystem(1);
         if (!bySetting)
@@ -166,7 +167,8 @@ public sealed class RowChangesTests
 
     async Task<DeployedGroup> WithOneNewNode(string more = "", bool hangs = false)
     {
-        var group = new DeployedGroup(3, more);
+        // Each build lacks something of the other, and the tests are about how they serve together all the same.
+        var group = new DeployedGroup(3, $"{DeployedGroup.AnySchema}\n{more}");
         await Task.WhenAll((await Old(group, 1)).WhenReady, (await Old(group, 2)).WhenReady,
             (await New(group, 3, hangs)).WhenReady);
         await group.Cluster.Lead(3);

@@ -178,7 +178,7 @@ public sealed class StoredTransactionsTests
     {
         await cluster.Stop(1);
         using var data = RaftStoredData.Open(DataOf(cluster));
-        return [.. data.Entries()];
+        return [.. data.Entries().Where(entry => entry.Kind != "schema")];
     }
 
     static string WithoutPosition(RaftStoredEntry entry) => StoredText.TextOf(entry).Split("Z  ", 2)[1];

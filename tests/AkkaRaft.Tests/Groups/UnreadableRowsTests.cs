@@ -67,7 +67,7 @@ public sealed class UnreadableRowsTests
 
     static async Task<DeployedGroup> WithOtherFollower<TRow>(string more = "")
     {
-        var group = new DeployedGroup(3, $"akka.raft.max-payload-size = 16MiB\n{more}");
+        var group = new DeployedGroup(3, $"akka.raft.max-payload-size = 16MiB\n{DeployedGroup.AnySchema}\n{more}");
         foreach (var node in new[] { 1, 2 }) await group.Deploy(node, () => new Stock<Wide>(count => new Wide(count)));
         await group.Deploy(3, () => new Stock<TRow>(null));
         await group.Cluster.Lead(1);

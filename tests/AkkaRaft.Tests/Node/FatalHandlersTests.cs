@@ -194,11 +194,28 @@ public sealed class FatalHandlersTests : IDisposable
             [.. Enumerable.Range(0, 6).Select(i => Seven with { Run = 1 + (i / 2), CommandType = Pay, Applied = 10 })];
         _fatal.OnReport(Peer, deaths);
 
-        _fatal.OnResumed(new LogIndex(resumedAt));
+        _fatal.OnResumed(handlers: new LogIndex(resumedAt), steps: LogIndex.Zero);
         _fatal.OnReport(Peer, deaths);
         _time.Advance(TimeSpan.FromDays(1));
 
         (_fatal.Withheld.HeldTypes.Contains(Pay), _fatal.Problem is not null).ShouldBe((isHeld, isHeld));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Handlers_and_steps_are_released_separately(bool releasesSteps)
+    {
+        var migration = new HandlerDeath(HandlerRunId.Migration, "the steps")
+            { Applied = 10, CommandType = _marker.Build };
+        _fatal.OnReport(Peer,
+        [
+            migration, migration,
+            .. Enumerable.Range(0, 6).Select(i => Seven with { Run = 1 + (i / 2), CommandType = Pay, Applied = 10 }),
+        ]);
+        (_fatal.IsMigrationFatal, _fatal.HeldTypes is not null).ShouldBe((true, true));
+
+        _fatal.OnResumed(new LogIndex(releasesSteps ? 0 : 11), new LogIndex(releasesSteps ? 11 : 0));
+
+        (_fatal.IsMigrationFatal, _fatal.HeldTypes is not null).ShouldBe((!releasesSteps, releasesSteps));
     }
 
     public void Dispose()

@@ -58,7 +58,8 @@ public sealed class LocalMessagesTests
         "SessionResult", "SnapshotDirectory", "SnapshotOptions", "SnapshotSlot", "StoredRow", "TableFlush",
         "TableImage", "TableVersion", "TermChanged", "TimerView", "VoteCopy",
         "BuildGap", "EvaluationRules", "FailedEvaluation", "IdempotencyLimits", "RepeatedCommand",
-        "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint", "FailedStep", "TableRename",
+        "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint", "FailedStep", "SchemaRecording",
         "ServiceParameter", "BegunIndex", "IndexHalt", "IndexSlice", "GroupIndex", "RunningHandler",
+        "Fitness", "TableMove", "RecordedSection", "Suspicion", "SchemaSection", "StoredType",
     ];
 }

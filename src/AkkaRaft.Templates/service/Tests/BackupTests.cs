@@ -19,7 +19,7 @@ public sealed class BackupTests
     {
         using var seats = new MachineTester<SeatMachine>();
 
-        // Runs the pending Version steps, and throws with a list of the rows, timers and messages that are unreadable.
+        // Runs the pending migrations, and throws with a list of the rows, timers and messages that are unreadable.
         seats.RestoreBackupFile(Path.Combine(Folder, file));
 
         seats.Apply(new Reserve("a new seat", "eve"));

@@ -15,4 +15,13 @@ public sealed class SeatMachineTests
         Assert.Throws<RequestRefusedException>(() => seats.Apply(new Reserve("A1", "bob")));
         Assert.Equal("ann", seats.Query(new BuyerOf("A1")));
     }
+
+    /// <summary>Fails if this build could not read what the last one stored, as after a rename of a property.</summary>
+    [Fact]
+    public void The_build_fits_the_stored_data()
+    {
+        using var seats = new MachineTester<SeatMachine>();
+
+        seats.VerifySchema((string)AppContext.GetData("SchemaFile")!);
+    }
 }

@@ -4,7 +4,8 @@ namespace AkkaRaft.Client;
 /// Queries that need not go to the leader: to one named node, or to the contact points in turn. Queries change nothing,
 /// so they are retried, and the answer to any attempt will do.
 /// </summary>
-internal sealed class NodeReads(RaftClientSettings settings, OperationTable table, ClientRouter router) : IRoute
+internal sealed class NodeReads(RaftClientSettings settings, OperationTable table, ClientRouter router,
+    LeaderRoute leader, OwnReplica? replica) : IRoute
 {
     /// <summary>Each attempt waits twice as long, so that a slow network gets an answer through.</summary>
     const int MaxDoublings = 4;
@@ -101,7 +102,15 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
     {
         if (client.TryPostpone(query, reply) || AwaitsOtherNode(reply, client.Now)) return false;
         var read = _inFlight[reply.RequestId];
-        if (reply.Outcome is ClientOutcome.NotLeader or ClientOutcome.Unknown
+        if (reply.Outcome == ClientOutcome.NotLeader && replica is { IsInStandby: true } && query.From.Id == replica.Id
+            && !query.Options.Inspects)
+        {
+            End(query);
+            query.Renew(leader);
+            leader.TryBegin(query);
+            client.ScheduleFlush();
+        }
+        else if (reply.Outcome is ClientOutcome.NotLeader or ClientOutcome.Unknown
             || (reply.Outcome == ClientOutcome.TooStale && HasUntriedNodes(read)))
         {
             read.LastRefusal = ClientErrors.FromNode(batch.From, reply.Error ?? "It cannot answer now.");

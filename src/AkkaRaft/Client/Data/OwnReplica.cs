@@ -9,6 +9,13 @@ internal sealed class OwnReplica(RaftMember member)
 
     public string Address => member.Address;
 
+    /// <summary>Whether the node runs no handlers, so that even local reads must go to the leader.</summary>
+    public bool IsInStandby
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>
     /// The node's actor while it expects to answer promptly; otherwise null. This is only a hint for routing: the node
     /// confirms each read with a majority, whatever it has said here.

@@ -82,6 +82,8 @@ internal static class StoredEntries
         NoteEntry { Note: FeedTrimmed trimmed } =>
             ("feed", new { trims = trimmed.Feed, through = trimmed.Through.Index }),
         NoteEntry { Note: var note } when note == ActionOrder.RetryMigration => ("migration", new { order = "retry" }),
+        NoteEntry { Note: ActionOrder { ReleasedKind: { } kind } } =>
+            ("holds", new { releases = RaftHold.NameOf(kind) }),
         NoteEntry { Note: ActionOrder order } => (order.OfOutbox ? "outbox" : "timer",
             new { order = order.Drops ? "drop" : "resume", selection = $"{order.Selection}" }),
         NoteEntry => ("check", new { begins = entry.Index.Value }),

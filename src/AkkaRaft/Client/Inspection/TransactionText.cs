@@ -49,6 +49,7 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
     static string? KindOfOwnWork(string manifest) => manifest switch
     {
         MigrationPieces.Name => "migration",
+        SchemaRecord.Name => "schema",
         IndexCatalog.Name => "index",
         IndexSlice.ExpiryName => "expiry",
         _ => null,

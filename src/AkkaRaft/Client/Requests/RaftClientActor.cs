@@ -48,9 +48,9 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         (_settings, _open, _discovery) = (settings, open, discovery);
         _router = new ClientRouter(settings, open, resolve, Bundler.Of(Context.System), Self);
         _session = new ClientSession(settings, open, _table, _router, Fail, ScheduleFlush);
-        _nodeReads = new NodeReads(settings, _table, _router);
         _overload = new ClientOverload(settings, _table, _router);
         _leader = new LeaderRoute(settings, _table, _router, _session, _overload);
+        _nodeReads = new NodeReads(settings, _table, _router, _leader, replica);
         _direct = new DirectReads(settings, _table, _leader, replica, Self);
         _routes = [_nodeReads, _direct, _leader];
         _canceled = new CanceledQueries(settings, _router);

@@ -51,14 +51,15 @@ internal static class FormatSwitch
     /// <summary>
     /// The format of a new leader's no-op. A new group starts in the newest format, from 5 on, that all its members
     /// can read. It does not wait for a late initial member, and assumes that this member runs release 0.4, because
-    /// format 6 has all that a state machine needs to serve. A late member of an older release refuses the entries
-    /// explicitly.
+    /// format 6 has all that a state machine needs to serve. A <c>Migration</c> needs format 7, so such a build
+    /// assumes that. A late member of an older release refuses the entries explicitly.
     /// </summary>
     public static int OfFirstEntry(NodeState node)
     {
         if (!IsNewGroup(node.Log)) return node.LastMoment.Format;
         var shared = node.Configuration.Members.Where(member => member.Id != node.Self)
-            .Select(member => node.PeerFormats.GetValueOrDefault(member.Id, Formats.Transactions))
+            .Select(member => node.PeerFormats.GetValueOrDefault(member.Id,
+                node.Options.HasMigration ? Formats.Migrations : Formats.Transactions))
             .Append(node.Options.MaxFormat).Min();
         if (BeginsTransactional(node)) return Math.Max(shared, Formats.Transactions);
         // A voter that has not reported its format may run release 0.1, which never reports one.

@@ -63,6 +63,11 @@ internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
         foreach (var each in all) each.QueryRuns();
     }
 
+    public void HandlerFound(bool isCommand)
+    {
+        foreach (var each in all) each.HandlerFound(isCommand);
+    }
+
     public void RunBegins(HandlerRun run)
     {
         foreach (var each in all) each.RunBegins(run);

@@ -73,6 +73,23 @@ internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMes
 
     /// <summary>The latest runs of handlers in which the sender has died or hung as a leader.</summary>
     public IReadOnlyList<HandlerDeath> Deaths { get; init; } = [];
+
+    public BuildState State { get; init; }
+}
+
+/// <summary>What a node reports of its build. The numbers are sent.</summary>
+internal enum BuildState
+{
+    /// <summary>The node runs release 0.5 or older, which has no standby.</summary>
+    Unreported = 0,
+    Serves = 1,
+    Standby = 2,
+
+    /// <summary>It runs steps or a trial, or is about to.</summary>
+    InSteps = 3,
+
+    /// <summary>It is in standby, and leading would not end that.</summary>
+    Unfit = 4,
 }
 
 /// <summary>A run of a transactional handler in which a leader has died or hung.</summary>

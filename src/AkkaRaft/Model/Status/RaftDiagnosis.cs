@@ -20,6 +20,9 @@ public sealed record RaftDiagnosis(
     /// </summary>
     public RaftAnswer OddNodes { get; init; } = new("Nothing is said of single nodes.", []);
 
+    /// <summary>Everything that waits for a person, on all nodes that have answered.</summary>
+    public IReadOnlyList<RaftHold> Holds => RaftHold.Among(Explanations.Select(answer => answer.Status));
+
     /// <summary>Whether there is a leader, and commits progress. Some nodes may still be unhealthy.</summary>
     public bool IsWell => NoLeader.Findings.Count == 0 && CommitStuck.Findings.Count == 0;
 

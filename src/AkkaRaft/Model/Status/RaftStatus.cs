@@ -79,6 +79,9 @@ public sealed record RaftStatus(
     /// <summary>Refused messages since it joined, ordered by reason; at most 65 reasons.</summary>
     public IReadOnlyList<RaftDroppedMessages> Dropped { get; init; } = [];
 
+    /// <summary>Everything that waits for a person, as far as this node knows.</summary>
+    public IReadOnlyList<RaftHold> Holds => [.. RaftHold.Of(Node, Actions, Indexes, Machine)];
+
     /// <summary>One line for logs.</summary>
     public override string ToString() => LogText.Of(this);
 }

@@ -32,7 +32,8 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
                 sender.Tell(new ActivityReply(context.Options.Activity.Report(context.Id, context.Now)));
                 break;
             case TellProgress progress:
-                progress.Answer.TrySetResult(Progress(Status(role, active), active?.Node.State));
+                progress.Answer.TrySetResult(Progress(Status(role, active), active?.Node.State)
+                    with { WhyNotFit = active?.Standby.WhyNotReady });
                 break;
             case ReadCommitted read:
                 read.Answer.TrySetResult(null);

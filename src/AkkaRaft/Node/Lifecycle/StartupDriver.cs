@@ -28,7 +28,7 @@ internal static class StartupDriver
                 children.LogJournal.Tell(new Write(new CompactLog(restart.Base)));
                 break;
             case StartupStep.RestoreTheMachine restore:
-                context.Machine.Restore(restore.Snapshot);
+                context.Machine.Restore(restore.Snapshot, isFromLeader: false);
                 break;
             case StartupStep.RecordLoss loss:
                 children.TermJournal.Tell(new StoreLoss(loss.Lost));

@@ -19,7 +19,8 @@ internal sealed class ContractMember
         Name = name;
         _former = changes.FormerNames(field, NameOf(field));
         FormerNames = [.. _former.Select(former => former.Name).Where(former => former != name).Distinct()];
-        MayBeNull = CanBeNull(field.FieldType) && Nullability(field) != NullabilityState.NotNull;
+        MayBeNull = CanBeNull(field.FieldType)
+            && (Nullability(field) != NullabilityState.NotNull || HasHandwrittenGetter(field));
         IsRequired = ((MemberInfo?)PropertyOf(field) ?? field)
             .IsDefined(typeof(RequiredMemberAttribute), inherit: false);
     }
@@ -87,6 +88,10 @@ internal sealed class ContractMember
         !field.IsDefined(typeof(NonSerializedAttribute)) && !field.IsDefined(typeof(Hyperion.IgnoreAttribute));
 
     static string NameOf(FieldInfo field) => NameOf(field.Name);
+
+    // As in "Tags => field ??= []", which never returns the null of its field.
+    static bool HasHandwrittenGetter(FieldInfo field) => field.Name.StartsWith('<')
+        && PropertyOf(field)?.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) == false;
 
     static NullabilityState Nullability(FieldInfo field)
     {

@@ -127,6 +127,7 @@ internal sealed class TypeContract
             else absent.Add(Members[index]);
         }
 
+        MatchOtherSpellings(stored, indexes, absent);
         RejectUndeclaredRenames(stored, indexes, absent);
         return indexes;
     }
@@ -180,6 +181,24 @@ internal sealed class TypeContract
         }
 
         return found;
+    }
+
+    // A property that gets a backing field is stored as _name instead of Name, although its author has renamed nothing.
+    // This applies only to data that would be rejected otherwise, so no readable row changes its meaning.
+    void MatchOtherSpellings(IReadOnlyList<string> stored, int[] indexes, List<ContractMember> absent)
+    {
+        for (var i = 0; i < indexes.Length && absent.Count > 0; i++)
+        {
+            if (indexes[i] >= 0 || Knows(stored[i])) continue;
+            var name = stored[i];
+            if (absent.FindAll(member => AreSpellings(member.Name, name)) is not [var same]
+                || stored.Count(other => !Knows(other) && AreSpellings(other, name)) > 1) continue;
+            indexes[i] = _indexes[same.Name];
+            absent.Remove(same);
+        }
+
+        static bool AreSpellings(string one, string other) =>
+            one.AsSpan().TrimStart('_').Equals(other.AsSpan().TrimStart('_'), StringComparison.OrdinalIgnoreCase);
     }
 
     void RejectUndeclaredRenames(IReadOnlyList<string> stored, int[] indexes, List<ContractMember> absent)
@@ -236,7 +255,7 @@ internal sealed class TypeContract
         return made!;
     }
 
-    SerializationException MissingValue(ContractMember member) => new(
+    public SerializationException MissingValue(ContractMember member) => new(
         $"the data of \"{Type}\" is older than its member \"{member.Name}\", and nothing says what that should be. "
         + "Give its parameter a default value, make it nullable, or add a constructor without it");
 

@@ -25,6 +25,13 @@ internal static class TypeWarnings
                     + $"another node. Mark the field [NonSerialized] and compute it on demand, or {Converter}.";
             }
 
+            if (IsLazy(member))
+            {
+                yield return $"{type}.{member.Name} is stored, and only a getter assigns it. It keeps its first value "
+                    + "for good, even after the members that it was computed from have changed. Compute the value at "
+                    + "each call, or mark the field [NonSerialized], or a property [field: NonSerialized].";
+            }
+
             if (IgnoringAttribute(member) is { } attribute)
             {
                 yield return $"{type}.{member.Name} is stored and sent although it has [{attribute}]: AkkaRaft writes "
@@ -40,6 +47,18 @@ internal static class TypeWarnings
         }
     }
 
+    /// <summary>Whether only a getter assigns a value. A list or object that is created on demand is state.</summary>
+    public static bool IsLazy(ContractMember member)
+    {
+        if (member.Field is { IsPrivate: false } or { IsInitOnly: true }
+            || (member.Type != typeof(string) && !member.Type.IsValueType)) return false;
+        var type = member.Field.DeclaringType!;
+        var getters = type.GetProperties(ContractMember.Own).Select(property => property.GetMethod);
+        var writers = type.GetMembers(ContractMember.Own | BindingFlags.Static).OfType<MethodBase>()
+            .Where(method => Assigns(method, member.Field)).ToList();
+        return writers.Count > 0 && writers.TrueForAll(getters.Contains);
+    }
+
     static bool CachesHash(Type type, ContractMember member)
     {
         var number = Nullable.GetUnderlyingType(member.Type) ?? member.Type;
@@ -50,7 +69,7 @@ internal static class TypeWarnings
         return member.Name.Contains("hash", StringComparison.OrdinalIgnoreCase) || Assigns(method, member.Field);
     }
 
-    static bool Assigns(MethodInfo method, FieldInfo field)
+    static bool Assigns(MethodBase method, FieldInfo field)
     {
         Span<byte> store = [(byte)OpCodes.Stfld.Value, 0, 0, 0, 0];
         BinaryPrimitives.WriteInt32LittleEndian(store[1..], field.MetadataToken);

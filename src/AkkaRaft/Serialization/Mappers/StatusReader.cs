@@ -32,7 +32,12 @@ internal static partial class StatusReader
             startedAt: m.HasStartedMs ? Time(m.StartedMs) : null,
             uptime: m.HasUptimeUs ? Duration(m.UptimeUs) : null,
             leaderHeardAgo: m.HasLeaderHeardUs ? Duration(m.LeaderHeardUs) : null,
-            machine: new RaftMachineStatus(Read(m.MachineCondition), m.HasMachineTrouble ? m.MachineTrouble : null));
+            machine: new RaftMachineStatus(Read(m.MachineCondition), m.HasMachineTrouble ? m.MachineTrouble : null)
+            {
+                Standby = m.HasMachineStandby ? m.MachineStandby : null,
+                HeldBuild = m.HasMachineHeldBuild ? m.MachineHeldBuild : null,
+                HeldHandlers = m.HasMachineHeldHandlers ? m.MachineHeldHandlers : null,
+            });
     }
 
     private static partial RaftStatus Map(Proto.StatusReply m, NodeId? leader, ClusterId? cluster, GroupId? group,

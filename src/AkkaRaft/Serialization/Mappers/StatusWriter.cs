@@ -34,6 +34,7 @@ internal static partial class StatusWriter
         return written;
     }
 
+    [MapperIgnoreSource(nameof(status.Holds))]
     [MapProperty(nameof(status.Address), nameof(status.Address), Use = nameof(Address))]
     [MapProperty(nameof(status.StartedAt), nameof(Proto.StatusReply.StartedMs))]
     [MapProperty(nameof(status.Uptime), nameof(Proto.StatusReply.UptimeUs))]

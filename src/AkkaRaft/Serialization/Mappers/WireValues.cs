@@ -28,6 +28,11 @@ internal static class WireValues
     public static Proto.LeaderHint Write(LeaderHint hint) => ClientFormat.Write(hint);
     public static ByteString Write(byte[] row) => UnsafeByteOperations.UnsafeWrap(row);
 
+    public static uint Write(BuildState state) => (uint)state;
+
+    public static BuildState ReadBuildState(uint state) =>
+        state <= (uint)BuildState.Unfit ? (BuildState)state : BuildState.Standby;
+
     public static ClusterId ReadCluster(string? cluster) => WireChecks.Cluster(cluster);
     public static GroupId ReadGroup(string? group) => WireChecks.Group(group);
     public static NodeId ReadNode(string? node) => WireChecks.Node(node);

@@ -64,6 +64,14 @@ internal interface IPayloadCodec
     /// </summary>
     bool HasCustomSerializer(Type type) => false;
 
+    /// <summary>Whether values of exactly this type are written by a serializer of the application.</summary>
+    bool IsBound(Type type) => false;
+
+    /// <summary>The registered types that a member of this type can hold.</summary>
+    IEnumerable<Type> TypesAssignableTo(Type type) => [];
+
+    TypeContracts Contracts => TypeContracts.Shared;
+
     /// <summary>Whether everything reachable from a value of this declared type is immutable.</summary>
     bool IsImmutable(Type type) => false;
 

@@ -90,8 +90,13 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public ReadOnlyMemory<byte> Normalized(object value) => Comparing.Normalized(value);
 
-    public bool HasCustomSerializer(Type type) =>
-        Own.Bound.Exists(bound => bound.IsAssignableTo(type) && !PlainTypes.IsPlain(bound));
+    public bool HasCustomSerializer(Type type) => Own.Codec.HasCustomSerializer(type);
+
+    public bool IsBound(Type type) => Own.Codec.IsBound(type);
+
+    public IEnumerable<Type> TypesAssignableTo(Type type) => Own.Codec.TypesAssignableTo(type);
+
+    public TypeContracts Contracts => Own.Contracts;
 
     public Payload Encode(object value, int format) => _process.Encode(value, format);
 

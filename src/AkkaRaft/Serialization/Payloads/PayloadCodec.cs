@@ -206,6 +206,15 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         return isConverted ? members.Add(Converter.Shape) : members;
     }
 
+    public bool HasCustomSerializer(Type type) =>
+        types.Bound.Exists(bound => bound.IsAssignableTo(type) && !PlainTypes.IsPlain(bound));
+
+    public bool IsBound(Type type) => types.Bound.Contains(type) && !PlainTypes.IsPlain(type);
+
+    public IEnumerable<Type> TypesAssignableTo(Type type) => types.Data.Types.Where(type.IsAssignableFrom);
+
+    public TypeContracts Contracts => types.Contracts;
+
     public TypeChanges Changes => types.Contracts.Changes;
 
     public PayloadConverters Converters => types.Contracts.Converters;

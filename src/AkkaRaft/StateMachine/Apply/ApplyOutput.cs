@@ -21,8 +21,14 @@ internal sealed class ApplyOutput(CommandReport commands)
     /// <summary>How many timers or outbox messages each resume or drop by an operator has selected.</summary>
     public ImmutableList<(EntryId Entry, long Selected)> Orders { get; set; } = [];
 
-    /// <summary>The last entry with which an operator has resumed timers or outbox messages; zero if none.</summary>
+    /// <summary>The last entry with which an operator has released the held handlers; zero if none.</summary>
     public LogIndex ResumedAt { get; set; }
+
+    /// <summary>Likewise, for the steps and trials in which nodes have died.</summary>
+    public LogIndex StepsResumedAt { get; set; }
+
+    /// <summary>Whether a leader has recorded its schema.</summary>
+    public bool ChangesSchema { get; set; }
 
     /// <summary>Whether an operator has asked for another attempt at a migration.</summary>
     public bool RetriesMigration { get; set; }

@@ -13,11 +13,17 @@ namespace AkkaRaft.StateMachine;
 /// million entries would be over before tiered compilation got to them.
 /// </remarks>
 internal sealed class EntryApplier(
-    MachineDefinition machine, ReplicatedState state, CommandApplier commands, StepRunner steps)
+    MachineDefinition machine, ReplicatedState state, CommandApplier commands, StepRunner steps, BuildTrial trial)
 {
     readonly TransactionApplier _transactions = new(machine, state);
 
+    // The entry after a release of timers or of the outbox.
+    LogIndex _releasingEntry;
+
     public INodeObserver? Observer { get; init; }
+
+    /// <summary>Whether the machine goes on after a migration to a version that it lacks.</summary>
+    public bool MayStandBy { get; init; }
 
     /// <summary>Captures the state at the entry that begins a state check (a comparison of replicas).</summary>
     public required Func<EntryId, CapturedState> Capture { get; init; }
@@ -42,6 +48,8 @@ internal sealed class EntryApplier(
                 Apply(entry, output);
                 entry.Timed?.ApplyTime = Time.GetElapsedTime(began);
             }
+
+            trial.OnApplied(output);
         }
         catch (Exception fault) when (fault is StateMachineFailedException or ReplayRequiredException)
         {
@@ -105,8 +113,7 @@ internal sealed class EntryApplier(
             case ActionOrder order:
                 var selected = order.OfOutbox ? state.Outbox.ApplyOrder(order) : state.Timers.ApplyOrder(order);
                 output.Orders = output.Orders.Add((entry.Id, selected));
-                if (!order.Drops) output.ResumedAt = entry.Index;
-                output.RetriesMigration |= order == ActionOrder.RetryMigration;
+                if (!order.Drops && entry.Index != _releasingEntry) Resume(order, entry.Index, output);
                 break;
             // Only a deterministic group appends the following. A transaction contains its firing or delivery.
             case TimerFired or DeliveryEnded:
@@ -120,6 +127,16 @@ internal sealed class EntryApplier(
         return null;
     }
 
+    // Deaths in handlers are not replicated state, so it does no harm that release 0.5 forgets them at every order.
+    void Resume(ActionOrder order, LogIndex index, ApplyOutput output)
+    {
+        var only = order.ReleasedKind;
+        if (order.Releasing is not null) _releasingEntry = index.Next;
+        if (only is null or RaftHoldKind.Handlers) output.ResumedAt = index;
+        if (only is null or RaftHoldKind.Build) output.StepsResumedAt = index;
+        output.RetriesMigration |= only == RaftHoldKind.Build || order == ActionOrder.RetryMigration;
+    }
+
     // A new leader never completes its predecessor's migration, because it cannot know whether it has all pieces.
     EntryResult? DiscardPieces()
     {
@@ -130,7 +147,8 @@ internal sealed class EntryApplier(
     EntryResult? Agree(AgreementEntry entry, ApplyOutput output)
     {
         var (from, wasEvaluated) = (state.Version, state.IsTransactional && state.Format >= Formats.Migrations);
-        if (machine.Versions.WhyTooOld(entry.Gained) is { } why)
+        // Pieces need no code of the application, and the group may need this node's vote until it is replaced.
+        if (!(wasEvaluated && MayStandBy) && machine.Versions.WhyTooOld(entry.Gained) is { } why)
             throw ApplyFault.Of(machine, entry, "the group's agreement", why, null);
         state.Agree(entry.Gained);
         RequireSameKind(entry);

@@ -42,7 +42,9 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
         page.Entries.Add(Entries.Select(BytesOf));
         page.Failures.Add(Failures.Select(BytesOf));
         page.FragmentsFrom = FragmentsFrom.Value;
-        foreach (var table in tables.Where(table => Request.Tables || table.Name == Request.Rows?.Table))
+        // The record of the schema is no data, and would fill the listing of every small group.
+        foreach (var table in tables.Where(table =>
+            (Request.Tables && table.Name != SchemaRecord.Name) || table.Name == Request.Rows?.Table))
         {
             page.Tables.Add(new Proto.InspectedTable
                 { Saved = TableSnapshots.HeaderOf(table.Freeze()), Bytes = table.Rows.Bytes });

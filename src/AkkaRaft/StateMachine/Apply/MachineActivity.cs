@@ -56,6 +56,10 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     /// <summary>The run that the node may stop. Read it before <see cref="Steps"/>, which is then as new.</summary>
     public HandlerRun? Run => _run;
 
+    /// <summary>It is set before the machine's reply, so the node never sees one older than its state.</summary>
+    public Fitness Fitness { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } =
+        Fitness.Serving;
+
     /// <summary>The values of the last <see cref="Prepare"/>.</summary>
     public (long CommandType, long Applied) Transaction { get; private set; }
 
@@ -71,7 +75,7 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     {
         MachineWork.Entry => $"the deserialization, version step or state check at index {number}",
         MachineWork.Command => $"the handler of command {type} at index {number}",
-        MachineWork.Transaction when number == HandlerRunId.Migration => "the Version steps of a migration",
+        MachineWork.Transaction when number == HandlerRunId.Migration => "the steps or the trial of a migration",
         MachineWork.Transaction when number == HandlerRunId.RenameTrial =>
             "a trial of the pending Version steps on empty tables",
         MachineWork.Transaction when type is not null && StoredTable.IsHidden(type) =>

@@ -62,9 +62,13 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
         {
             if (query is Inspection raw)
                 return new(request.ReadId, State.Applied, raw.AnswerFrom(machine.Tables?.All ?? []), null);
+            if (machine.Tables?.WhyInStandby is { } standby)
+                return Failed(request, $"The query was not answered, because {standby}.") with { IsInStandby = true };
             if (machine.Queries.Find(query, State.Version) is not { } handler)
                 return Failed(request, WhyNoHandler(query.GetType()));
 
+            // A long query runs on another thread, and on an earlier state.
+            if (State.IsTransactional && scope.View is null) start.Observer?.HandlerFound(isCommand: false);
             answer = handler(query);
         }
         catch (Exception cause) when (cause is not RaftInvariantException)

@@ -29,7 +29,10 @@ internal sealed class IndexCatalog(TableStore store, ReplicatedState state)
     public StoredTable? Declared { get; set; }
 
     /// <summary>Whether expiry waits for an operator, because the group was restored or recovered.</summary>
-    public bool IsExpiryHeld => Content.ExpiryHistory is not 0 and var history && history != state.History;
+    /// <remarks>A backup may be older than the first expiry, which would then delete all of its rows.</remarks>
+    public bool IsExpiryHeld => Content.ExpiryHistory is not 0 and var history
+        ? history != state.History
+        : state.HistoryStart.RestoredAt is not null;
 
     /// <summary>Shared, and therefore changed only in a clone.</summary>
     Proto.IndexCatalog Content
@@ -117,7 +120,9 @@ internal sealed class IndexCatalog(TableStore store, ReplicatedState state)
         }
 
         Store(record);
-        if (declared.Expiry is not null && Content.ExpiryHistory == 0) ResumeExpiry();
+        // Release 0.5 holds expiry only if it finds another history than the group's.
+        if (declared.Expiry is not null && Content.ExpiryHistory == 0)
+            Change(content => content.ExpiryHistory = IsExpiryHeld ? ~state.History | 1 : state.History);
         return StateOf(declared);
     }
 

@@ -25,6 +25,9 @@ internal sealed class IndexDefinition(
 
     public int Revision { get; init; }
 
+    /// <summary>The selector's source code on one line; empty if the compiler has not supplied it.</summary>
+    public string Source { get; init; } = "";
+
     /// <summary>The hidden table, whose name identifies the index. It is set when the machine starts.</summary>
     public StoredTable Entries { get; set; } = null!;
 

@@ -73,7 +73,7 @@ internal sealed class IndexReporter(IndexSet indexes, TimeProvider time)
         if (index.Kind == RaftIndexKind.Expiry && found.ExpiryHalt is { } expiry)
             yield return $"{index} has stopped. {expiry.Why}";
         if (IsHeld(index))
-            yield return $"{index} is held after a restore or recovery. Resume it with akkaraft timers resume --held.";
+            yield return $"{index} is held after a restore or recovery. Resume it with akkaraft holds release expiry.";
         if (found.DuplicatesIn(index) is [_, ..] keys)
             yield return $"{index} is unique, but several older rows share a key, such as "
                 + QuotedError.Short(string.Join(", ", keys.Take(MaxNamed).Select(key => KeyText.Of(key))))

@@ -33,6 +33,16 @@ internal sealed class SliceEvaluator(
         return gap;
     }
 
+    /// <summary>Runs other work of the leader itself, and returns its writes.</summary>
+    public List<StateWrite> WritesOf(Action<TableStore> work)
+    {
+        _transaction.Reset();
+        scope.Transaction = _transaction;
+        work(store);
+        scope.Transaction = null;
+        return Writes;
+    }
+
     [SuppressMessage("Design", "CA1031", Justification = "Whatever a row causes must halt only the work on its table.")]
     void Work(IndexSlice slice, SliceBudget budget, int mark)
     {

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft;
@@ -22,40 +24,53 @@ public static class TableIndexExtensions
     /// <param name="name">The name under which the index is stored.</param>
     /// <param name="key">Computes the key from the row alone. Null leaves the row out of the index.</param>
     /// <param name="revision">Raise it when you change the selector, so that the index is built anew.</param>
+    /// <param name="source">Leave it to the compiler. It lets a deployment notice a changed selector.</param>
     /// <exception cref="ArgumentException">The table has an index of this name.</exception>
     /// <exception cref="InvalidOperationException">The machine has started, or is not transactional.</exception>
     public static TableIndex<TIndexKey, TValue> Index<TKey, TValue, TIndexKey>(this Table<TKey, TValue> table,
-        string name, Func<TValue, TIndexKey?> key, int revision = 1) where TKey : notnull where TIndexKey : notnull =>
-        new(StoreOf(table), Declare(table, name, RaftIndexKind.Plain, key, revision), table.Tracks);
+        string name, Func<TValue, TIndexKey?> key, int revision = 1,
+        [CallerArgumentExpression(nameof(key))] string? source = null)
+        where TKey : notnull where TIndexKey : notnull =>
+        new(StoreOf(table), Declare(table, name, RaftIndexKind.Plain, key, revision, source), table.Tracks);
 
     /// <summary>Declares an index by an optional value. A row without the value is left out.</summary>
     public static TableIndex<TIndexKey, TValue> Index<TKey, TValue, TIndexKey>(this Table<TKey, TValue> table,
-        string name, Func<TValue, TIndexKey?> key, int revision = 1) where TKey : notnull where TIndexKey : struct =>
-        new(StoreOf(table), Declare(table, name, RaftIndexKind.Plain, key, revision), table.Tracks);
+        string name, Func<TValue, TIndexKey?> key, int revision = 1,
+        [CallerArgumentExpression(nameof(key))] string? source = null)
+        where TKey : notnull where TIndexKey : struct =>
+        new(StoreOf(table), Declare(table, name, RaftIndexKind.Plain, key, revision, source), table.Tracks);
 
     /// <summary>
     /// Declares an index that refuses duplicates: <c>users.UniqueIndex("mail", user => user.Mail)</c>. As in SQL, any
     /// number of rows may have null, or a key with a null member. Strings are compared exactly.
     /// </summary>
-    /// <inheritdoc cref="Index{TKey, TValue, TIndexKey}(Table{TKey, TValue}, string, Func{TValue, TIndexKey}, int)" />
+    /// <inheritdoc
+    /// cref="Index{TKey, TValue, TIndexKey}(Table{TKey, TValue}, string, Func{TValue, TIndexKey}, int, string)" />
     public static UniqueIndex<TIndexKey, TValue> UniqueIndex<TKey, TValue, TIndexKey>(this Table<TKey, TValue> table,
-        string name, Func<TValue, TIndexKey?> key, int revision = 1) where TKey : notnull where TIndexKey : notnull =>
-        new(StoreOf(table), Declare(table, name, RaftIndexKind.Unique, key, revision), table.Tracks);
+        string name, Func<TValue, TIndexKey?> key, int revision = 1,
+        [CallerArgumentExpression(nameof(key))] string? source = null)
+        where TKey : notnull where TIndexKey : notnull =>
+        new(StoreOf(table), Declare(table, name, RaftIndexKind.Unique, key, revision, source), table.Tracks);
 
     /// <summary>Declares a unique index by an optional value. A row without the value is left out.</summary>
     public static UniqueIndex<TIndexKey, TValue> UniqueIndex<TKey, TValue, TIndexKey>(this Table<TKey, TValue> table,
-        string name, Func<TValue, TIndexKey?> key, int revision = 1) where TKey : notnull where TIndexKey : struct =>
-        new(StoreOf(table), Declare(table, name, RaftIndexKind.Unique, key, revision), table.Tracks);
+        string name, Func<TValue, TIndexKey?> key, int revision = 1,
+        [CallerArgumentExpression(nameof(key))] string? source = null)
+        where TKey : notnull where TIndexKey : struct =>
+        new(StoreOf(table), Declare(table, name, RaftIndexKind.Unique, key, revision, source), table.Tracks);
 
     /// <summary>
     /// Declares an index with any number of keys for each row: <c>articles.MultiIndex("tag", a => a.Tags)</c>. A scan
     /// gives a row once for each of its distinct keys in the range.
     /// </summary>
-    /// <inheritdoc cref="Index{TKey, TValue, TIndexKey}(Table{TKey, TValue}, string, Func{TValue, TIndexKey}, int)" />
+    /// <inheritdoc
+    /// cref="Index{TKey, TValue, TIndexKey}(Table{TKey, TValue}, string, Func{TValue, TIndexKey}, int, string)" />
     public static TableIndex<TIndexKey, TValue> MultiIndex<TKey, TValue, TIndexKey>(this Table<TKey, TValue> table,
-        string name, Func<TValue, IEnumerable<TIndexKey?>?> key, int revision = 1)
+        string name, Func<TValue, IEnumerable<TIndexKey?>?> key, int revision = 1,
+        [CallerArgumentExpression(nameof(key))] string? source = null)
         where TKey : notnull where TIndexKey : notnull =>
-        new(StoreOf(table), Declare(table, name, RaftIndexKind.Plain, key, revision, typeof(TIndexKey)), table.Tracks);
+        new(StoreOf(table), Declare(table, name, RaftIndexKind.Plain, key, revision, source, typeof(TIndexKey)),
+            table.Tracks);
 
     /// <summary>
     /// Removes each row soon after a time that it contains: <c>carts.ExpireAt(cart => cart.Until)</c>. The row is
@@ -67,24 +82,65 @@ public static class TableIndexExtensions
     /// <param name="time">Computes the time from the row alone. Null never expires, and neither does
     /// <c>default</c> or any other time before the year 2000.</param>
     /// <param name="revision">Raise it when you change the selector.</param>
+    /// <param name="source">Leave it to the compiler. It lets a deployment notice a changed selector.</param>
     /// <exception cref="ArgumentException">The table has an expiry.</exception>
     /// <exception cref="InvalidOperationException">The machine has started, or is not transactional.</exception>
     public static void ExpireAt<TKey, TValue>(this Table<TKey, TValue> table, Func<TValue, DateTimeOffset?> time,
-        int revision = 1) where TKey : notnull
+        int revision = 1, [CallerArgumentExpression(nameof(time))] string? source = null) where TKey : notnull
     {
         ArgumentNullException.ThrowIfNull(time);
         Declare(table, "(expiry)", RaftIndexKind.Expiry,
-            value => time(value) is { Year: >= FirstYearOfExpiry } at ? at : (DateTimeOffset?)null, revision);
+            value => time(value) is { Year: >= FirstYearOfExpiry } at ? at : (DateTimeOffset?)null, revision, source);
     }
 
-    /// <inheritdoc cref="ExpireAt{TKey, TValue}(Table{TKey, TValue}, Func{TValue, DateTimeOffset?}, int)" />
+    /// <inheritdoc cref="ExpireAt{TKey, TValue}(Table{TKey, TValue}, Func{TValue, DateTimeOffset?}, int, string)" />
     /// <remarks>A row cannot be written unless its time is UTC, because the nodes' time zones may differ.</remarks>
     public static void ExpireAt<TKey, TValue>(this Table<TKey, TValue> table, Func<TValue, DateTime?> time,
-        int revision = 1) where TKey : notnull
+        int revision = 1, [CallerArgumentExpression(nameof(time))] string? source = null) where TKey : notnull
     {
         ArgumentNullException.ThrowIfNull(time);
-        table.ExpireAt(value => InstantOf(time(value)), revision);
+        table.ExpireAt(value => InstantOf(time(value)), revision, source);
     }
+
+    /// <summary>For programs that were compiled with release 0.5.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static TableIndex<TIndexKey, TValue> Index<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
+        string name, Func<TValue, TIndexKey?> key, int revision)
+        where TKey : notnull where TIndexKey : notnull => table.Index(name, key, revision, source: null);
+
+    /// <summary>For programs that were compiled with release 0.5.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static TableIndex<TIndexKey, TValue> Index<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
+        string name, Func<TValue, TIndexKey?> key, int revision)
+        where TKey : notnull where TIndexKey : struct => table.Index(name, key, revision, source: null);
+
+    /// <summary>For programs that were compiled with release 0.5.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static UniqueIndex<TIndexKey, TValue> UniqueIndex<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
+        string name, Func<TValue, TIndexKey?> key, int revision)
+        where TKey : notnull where TIndexKey : notnull => table.UniqueIndex(name, key, revision, source: null);
+
+    /// <summary>For programs that were compiled with release 0.5.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static UniqueIndex<TIndexKey, TValue> UniqueIndex<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
+        string name, Func<TValue, TIndexKey?> key, int revision)
+        where TKey : notnull where TIndexKey : struct => table.UniqueIndex(name, key, revision, source: null);
+
+    /// <summary>For programs that were compiled with release 0.5.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static TableIndex<TIndexKey, TValue> MultiIndex<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
+        string name, Func<TValue, IEnumerable<TIndexKey?>?> key, int revision)
+        where TKey : notnull where TIndexKey : notnull => table.MultiIndex(name, key, revision, source: null);
+
+    /// <summary>For programs that were compiled with release 0.5.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static void ExpireAt<TKey, TValue>(Table<TKey, TValue> table, Func<TValue, DateTimeOffset?> time,
+        int revision) where TKey : notnull => table.ExpireAt(time, revision, source: null);
+
+    /// <summary>For programs that were compiled with release 0.5.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static void ExpireAt<TKey, TValue>(Table<TKey, TValue> table, Func<TValue, DateTime?> time,
+        int revision) where TKey : notnull => table.ExpireAt(time, revision, source: null);
 
     static DateTimeOffset? InstantOf(DateTime? time) =>
         time is not { Year: >= FirstYearOfExpiry } at || at == DateTime.MaxValue ? null
@@ -95,7 +151,7 @@ public static class TableIndexExtensions
         (table ?? throw new ArgumentNullException(nameof(table))).Store;
 
     static IndexDefinition Declare<TKey, TValue, TSelected>(Table<TKey, TValue> table, string name, RaftIndexKind kind,
-        Func<TValue, TSelected> key, int revision, Type? element = null) where TKey : notnull
+        Func<TValue, TSelected> key, int revision, string? source, Type? element = null) where TKey : notnull
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, 200, nameof(name));
@@ -103,6 +159,10 @@ public static class TableIndexExtensions
         var type = element ?? typeof(TSelected);
         return StoreOf(table).Indexes.Declare(table.Stored, owner =>
             new IndexDefinition(owner, name, kind, Nullable.GetUnderlyingType(type) ?? type, row => key((TValue)row))
-                { HasManyKeys = element is not null, Revision = revision });
+            {
+                HasManyKeys = element is not null,
+                Revision = revision,
+                Source = string.Join(' ', (source ?? "").Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)),
+            });
     }
 }

@@ -2,7 +2,7 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>Evaluates all pending steps on a leader, as one transaction: a part of them would end rollback.</summary>
 internal sealed class MigrationEvaluator(
-    StepRunner steps, PendingRenames renames, ReplicatedState state, StartMachine start)
+    StepRunner steps, PendingRenames renames, BuildTrial trial, ReplicatedState state, StartMachine start)
 {
     public MigrationEvaluated Evaluate(EvaluateMigration request)
     {
@@ -16,12 +16,14 @@ internal sealed class MigrationEvaluator(
         var writes = new MigrationWrites(request.EntryBytes);
         var runsOnEachNode = basis.Moment.Format < Formats.Migrations;
         var failure = steps.Try(entry, writes, onEmptyTables: false, start.Observer,
-                mayRename && !runsOnEachNode ? renames : null)
+                mayRename && !runsOnEachNode ? renames : null, trial.ReviewOfSteps())
             ?? (runsOnEachNode ? Repeat(entry, writes, new MigrationWrites(request.EntryBytes)) : null);
 
+        if (failure is not null) trial.OnFailed(failure);
         start.Activity.Begin(MachineWork.Batch, 0);
         start.Observer?.EvaluationEnded();
-        return new MigrationEvaluated(request, failure is not null || runsOnEachNode ? [] : writes.Pieces, failure);
+        return new MigrationEvaluated(request, failure is not null || runsOnEachNode ? [] : writes.Pieces, failure)
+            { Moves = writes.Moves };
     }
 
     // A node of release 0.4 knows no pieces, and runs the steps itself. Two trial runs find most of the steps that

@@ -14,11 +14,18 @@ internal sealed record EvaluateMigration(BatchBasis Basis, Capabilities Gained, 
 
 /// <summary>Machine to leader: the transactions to append before the agreement, or why the steps failed.</summary>
 internal sealed record MigrationEvaluated(EvaluateMigration Request, Queue<Payload> Pieces, FailedStep? Failure)
-    : INoSerializationVerificationNeeded;
+    : INoSerializationVerificationNeeded
+{
+    /// <inheritdoc cref="MigrationWrites.Moves" />
+    public IReadOnlyList<TableMove> Moves { get; init; } = [];
+}
 
 /// <summary>A step that has failed. Its cause is safe to print (<see cref="UserErrors.Capture"/>).</summary>
 internal sealed record FailedStep(int Version, Exception Cause)
 {
-    public override string ToString() => $"the step of version {Version} has failed with "
+    /// <summary>Whether the steps have returned, and the state that they leave does not fit the build.</summary>
+    public bool IsFinding { get; init; }
+
+    public override string ToString() => IsFinding ? Cause.Message : $"the step of version {Version} has failed with "
         + $"{UserErrors.TypeOf(Cause).Name}: {QuotedError.Short(Cause.Message).TrimEnd('.')}";
 }

@@ -5,8 +5,11 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
+/// <summary>In the step of a version, a table's rows go to another table, or are dropped if that is null.</summary>
+internal sealed record TableMove(int Version, string From, string? To);
+
 /// <summary>Collects what one run of the pending steps writes, as <see cref="MigrationPieces"/>.</summary>
-internal sealed class MigrationWrites(int entryBytes)
+internal sealed class MigrationWrites(int entryBytes, bool keepsPieces = true)
 {
     readonly int _pieceBytes = entryBytes - MigrationPieces.Overhead;
     readonly TransactionWriter _writer = new();
@@ -18,8 +21,11 @@ internal sealed class MigrationWrites(int entryBytes)
     /// <summary>The transactions that store the pieces, in order.</summary>
     public Queue<Payload> Pieces { get; } = [];
 
-    /// <summary>All calls of <c>RenameTable</c>, also those that found no rows to move.</summary>
-    public List<TableRename> Renames { get; } = [];
+    /// <summary>All calls of <c>DropTable</c> and <c>RenameTable</c> in order, also those that found no rows.</summary>
+    public List<TableMove> Moves { get; } = [];
+
+    /// <summary>For a trial. It serializes the writes, because that takes time and may fail.</summary>
+    public static MigrationWrites ToDiscard() => new(entryBytes: 64 * 1024, keepsPieces: false);
 
     /// <summary>Call it before the table is dropped.</summary>
     public void AddDrop(string name) => Add(Proto.WriteKind.Drop, name, []);
@@ -57,7 +63,7 @@ internal sealed class MigrationWrites(int entryBytes)
     {
         if (_chunk.Count == 0) return;
         var bytes = _writer.Write(new Transaction(_chunk), MigrationPieces.Name).Bytes.Span;
-        for (var offset = 0; offset < bytes.Length; offset += _pieceBytes)
+        for (var offset = 0; keepsPieces && offset < bytes.Length; offset += _pieceBytes)
         {
             var length = Math.Min(_pieceBytes, bytes.Length - offset);
             Pieces.Enqueue(MigrationPieces.Storing(_chunks, offset, bytes.Slice(offset, length)));

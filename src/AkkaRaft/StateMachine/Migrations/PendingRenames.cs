@@ -13,6 +13,9 @@ internal sealed class PendingRenames(MachineDefinition machine, ReplicatedState 
     /// <inheritdoc cref="RenameTrial.RunIfDue" />
     public bool Prepare() => trial.RunIfDue();
 
+    /// <inheritdoc cref="RenameTrial.MayEnd" />
+    public bool MayEnd(string table) => trial.MayEnd(table);
+
     /// <summary>
     /// Gives each such table its old name and rows, until the result is disposed of. That must happen before the next
     /// entry, snapshot or state check, which must not depend on this build.
@@ -51,7 +54,7 @@ internal sealed class PendingRenames(MachineDefinition machine, ReplicatedState 
         foreach (var (_, from, to) in trial.Renames.Where(rename => rename.Version > version))
         {
             var source = sources.Remove(from, out var earlier) ? earlier : from;
-            if (!sources.ContainsValue(source)) sources[to] = source;
+            if (!sources.ContainsValue(source)) sources[to!] = source;
         }
 
         return sources;

@@ -19,19 +19,25 @@ internal sealed class StepRunner(
         return failure;
     }
 
+    /// <summary>The entry that steps see in a run whose writes are discarded.</summary>
+    public AgreementEntry NextEntry(Capabilities gained) =>
+        new(new EntryId(state.Applied.Next, new Term(1)), state.WallClock, gained)
+            { Moment = new LogMoment(state.Format, state.Clock - DateTimeOffset.UnixEpoch) };
+
     /// <summary>Runs the steps on a fork of the tables, and keeps nothing but a record of their writes.</summary>
     /// <param name="entry">What the steps see as their entry.</param>
     /// <param name="writes">The record. It is incomplete after a failure.</param>
     /// <param name="onEmptyTables">Whether the fork begins without rows.</param>
     /// <param name="observer">Sees the fork if the steps have succeeded.</param>
     /// <param name="renames">Lets a step use the tables that later steps rename.</param>
+    /// <param name="review">Runs on the fork after the steps, and returns a finding or null. It may write.</param>
     public FailedStep? Try(AgreementEntry entry, MigrationWrites writes, bool onEmptyTables = false,
-        INodeObserver? observer = null, PendingRenames? renames = null)
+        INodeObserver? observer = null, PendingRenames? renames = null, Func<string?>? review = null)
     {
         var (agreed, from, discardFork) = (state.Agreed, state.Version, machine.Tables!.Schema.Fork(onEmptyTables));
         state.Agree(entry.Gained);
         (scope.Transaction, scope.Migration) = (writes.Transaction, writes);
-        var failure = Run(entry, from, renames);
+        var failure = Run(entry, from, renames, review);
         if (failure is null) observer?.StepsEvaluated(entry);
         actions.Discard();
         discardFork();
@@ -41,7 +47,7 @@ internal sealed class StepRunner(
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "What a step throws is the outcome of its migration.")]
-    FailedStep? Run(AgreementEntry entry, int from, PendingRenames? renames = null)
+    FailedStep? Run(AgreementEntry entry, int from, PendingRenames? renames = null, Func<string?>? review = null)
     {
         if (scope.Transaction is not null) machine.Tables!.FindMutableValues();
         scope.Begin(entry, state);
@@ -62,6 +68,8 @@ internal sealed class StepRunner(
                 scope.Migration?.Flush();
             }
 
+            if (review?.Invoke() is { } finding)
+                return new FailedStep(scope.Step, new IncompatibleStateException(finding)) { IsFinding = true };
             scope.Migration?.Flush(actions.Staged);
             return null;
         }

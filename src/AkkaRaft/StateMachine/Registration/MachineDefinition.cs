@@ -85,6 +85,7 @@ internal sealed class MachineDefinition(Type type)
             Since = Commands.Since,
             Retired = Commands.Retired,
             Version = Versions.Newest,
+            LastMigration = Versions.LastMigration,
         };
         List<string?> errors = [.. _states.Values.Select(state => state.Open(codec, started.Types)), WhyInvalidForm()];
         return started with

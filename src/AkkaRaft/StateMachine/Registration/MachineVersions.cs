@@ -9,6 +9,17 @@ internal sealed class MachineVersions
     /// <summary>The highest declared version; 1 if there is none.</summary>
     public int Newest => _upgrades.Count == 0 ? 1 : _upgrades.Keys.Last();
 
+    /// <summary>The highest version whose step must run before the handlers; 0 if there is none.</summary>
+    public int LastMigration { get; private set; }
+
+    public IEnumerable<int> Numbers => _upgrades.Keys;
+
+    public void AddMigration(int number, Action step)
+    {
+        Add(number, step);
+        LastMigration = Math.Max(LastMigration, number);
+    }
+
     public void Add(int number, Action? upgrade)
     {
         if (number < 2)

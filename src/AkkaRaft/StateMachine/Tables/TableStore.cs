@@ -39,6 +39,11 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public TableSchema Schema => field ??= new TableSchema(_tables, Keys, state);
 
+    public SchemaRecord Record => field ??= new SchemaRecord(this);
+
+    /// <summary>Set while this build does not fit the state. Only steps can use the tables then.</summary>
+    public string? WhyInStandby { get; set; }
+
     public StoredValues Values => _values ??= new StoredValues(Codec, scope, state);
 
     public RowEncoder Encoder => field ??= new RowEncoder(this, Codec, scope, state);
@@ -88,7 +93,10 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     }
 
     public string? WhyUnusable(StoredTable table) =>
-        _codec is null ? null : table.WhyUnusable ?? Keys.ConflictOf(table);
+        _codec is null ? null
+        : WhyInStandby is { } why && scope is not ({ Migration: not null } or { IsRunning: true, IsUpgrade: true })
+            ? why
+        : table.WhyUnusable ?? Keys.ConflictOf(table);
 
     /// <summary>Finds the tables whose values need one object per key. The codec must know their types.</summary>
     public void FindMutableValues()
@@ -265,7 +273,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public void Drop(string name)
     {
         RequireStep(name);
+        scope.Migration?.Moves.Add(new TableMove(scope.Step, name, To: null));
         Indexes.Writer.BeforeDrop(name);
+        if (scope.Migration is not null) Record.Move(name, to: null);
         scope.Transaction?.LostChanges.BeforeRemoval(this, name, scope.Transaction.Writes);
         scope.Migration?.AddDrop(name);
         Schema.Drop(name);
@@ -274,7 +284,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public void Rename(string from, string to)
     {
         RequireStep(from);
-        scope.Migration?.Renames.Add(new TableRename(scope.Step, from, to));
+        scope.Migration?.Moves.Add(new TableMove(scope.Step, from, to));
         if (Schema.TargetOfRename(from, to) is not { } target)
         {
             Drop(from);
@@ -284,6 +294,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         // The objects of the old table are not tracked under the new name.
         StoreChanges();
         Indexes.Writer.BeforeRename(from, to);
+        if (scope.Migration is not null) Record.Move(from, to);
         scope.Transaction?.LostChanges.BeforeRemoval(this, from, scope.Transaction.Writes);
         scope.Migration?.AddRename(from, target);
         Schema.Rename(from, target);
@@ -463,7 +474,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     void RequireStep(string name)
     {
         if (scope is not { IsRunning: true, IsUpgrade: true })
-            throw Misuse.Error($"\"{name}\" can be dropped or renamed only in a Version step, which "
-                + "runs when all nodes have the build that expects it. Nothing was changed.");
+            throw Misuse.Error($"\"{name}\" can be dropped or renamed only in a Version step or a Migration, "
+                + "which runs when the nodes have the build that expects it. Nothing was changed.");
     }
 }

@@ -32,12 +32,12 @@ internal sealed class BatchEvaluator
     readonly TransactionWriter _writer = new();
 
     public BatchEvaluator(MachineDefinition machine, ApplyScope scope, ReplicatedState state, StartMachine start,
-        CommandEvaluator commands)
+        CommandEvaluator commands, BuildTrial trial)
     {
         (_tables, _state, _start, _commands) = (machine.Tables!, state, start, commands);
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
         _candidates = new CandidateEvaluator(commands, new IdempotentEvaluator(_tables, state, start.Codec, commands),
-            new SliceEvaluator(_tables, scope, state, start, commands.Warnings), _overlay);
+            new SliceEvaluator(_tables, scope, state, start, commands.Warnings), trial, _overlay);
         _tables.FindMutableValues();
     }
 
@@ -74,6 +74,13 @@ internal sealed class BatchEvaluator
     BatchEvaluated Run(EvaluateBatch batch, long bytes)
     {
         var (output, began) = (new BatchEvaluated(batch.Basis), _start.Time.GetElapsedTime(0));
+        // The next build judges by the record, so no handler may write a row before it.
+        if (_start.Activity.Fitness.Kind == FitnessKind.Unrecorded)
+        {
+            Append(new Candidate(new Proposal { Note = new SchemaRecording() }), batch.Rules, output);
+            return output;
+        }
+
         var now = began;
         foreach (var candidate in batch.Candidates)
         {
@@ -88,9 +95,8 @@ internal sealed class BatchEvaluator
                 // No other entry changes what a handler or the overlay would find, except that a session may end.
                 // A new version must come with the writes of its steps, so only LeaderMigration appends it.
                 Invariant.Holds(!(proposal.Agreement?.Version > _state.Version));
-                if (ActionOrder.ResumeHeldTimers.Equals(proposal.Note) && _tables.Indexes.Catalog.IsExpiryHeld)
-                    Append(new Candidate(new Proposal { Note = IndexSlice.Resume }), batch.Rules, output);
-                output.Entries.Add(proposal);
+                if (proposal.Note is ActionOrder order) AppendOrder(proposal, order, batch.Rules, output);
+                else output.Entries.Add(proposal);
                 output.IsBarrier = proposal is { Agreement: not null } or { Note: ActionOrder };
             }
 
@@ -100,6 +106,16 @@ internal sealed class BatchEvaluator
         }
 
         return output;
+    }
+
+    // The release of one kind of hold becomes entries that release 0.5 applies alike.
+    void AppendOrder(Proposal proposal, ActionOrder order, EvaluationRules rules, BatchEvaluated output)
+    {
+        if ((order == ActionOrder.ResumeHeldTimers || order.ReleasedKind == RaftHoldKind.Expiry)
+            && _tables.Indexes.Catalog.IsExpiryHeld)
+            Append(new Candidate(new Proposal { Note = IndexSlice.Resume }), rules, output);
+        if (order.Releasing is not null) output.Entries.Add(new Proposal { Note = order });
+        output.Entries.Add(proposal with { Note = order.Releasing ?? order });
     }
 
     /// <summary>

@@ -19,8 +19,8 @@ internal readonly record struct Evaluation(
 internal readonly record struct Decision(Transaction Transaction, string Type, FailedEvaluation? Failed = null);
 
 /// <summary>Turns one candidate into a transaction: a client's command, a timer, a delivery or index work.</summary>
-internal sealed class CandidateEvaluator(
-    CommandEvaluator commands, IdempotentEvaluator idempotent, SliceEvaluator slices, BatchOverlay overlay)
+internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEvaluator idempotent,
+    SliceEvaluator slices, BuildTrial trial, BatchOverlay overlay)
 {
     /// <returns>Null if the candidate is deferred: it is left to a successor, or must wait.</returns>
     public Decision? Decide(in Evaluation work)
@@ -29,6 +29,7 @@ internal sealed class CandidateEvaluator(
         return work.Candidate.Proposal.Note switch
         {
             IndexSlice slice => DecideSlice(work, slice),
+            SchemaRecording => DecideRecording(work),
             TimerFired fired => DecideTimer(work, fired),
             DeliveryEnded ended => DecideDelivery(work, ended),
             _ => DecideCommand(work),
@@ -39,8 +40,18 @@ internal sealed class CandidateEvaluator(
     {
         // Staging its many writes for each later batch would cost more than waiting for them.
         work.Batch.IsBarrier = true;
-        return slices.Run(slice, work.Rules) is { } lacking ? Defer(work, lacking)
-            : new Decision(new Transaction(slices.Writes), slice.Name);
+        if (slices.Run(slice, work.Rules) is { } lacking) return Defer(work, lacking);
+        if (slice.ExpiresUpTo is not null)
+            work.Batch.ExpiredRows = slices.Writes.Count(
+                write => write.Kind == Proto.WriteKind.Remove && !StoredTable.IsHidden(write.Table!.Name));
+        return new Decision(new Transaction(slices.Writes), slice.Name);
+    }
+
+    Decision DecideRecording(in Evaluation work)
+    {
+        work.Batch.IsBarrier = true;
+        var writes = slices.WritesOf(store => store.Record.Store(trial.Schema));
+        return new Decision(new Transaction(writes), SchemaRecord.Name);
     }
 
     Decision? DecideCommand(in Evaluation work)

@@ -68,6 +68,10 @@ internal sealed class CommandEvaluator(
                 Error = new InvalidOperationException(rules.Withheld.Explain(reason, type)),
             };
 
+        // Commands may wait behind the agreement that switches a group to transactions, and so begins the standby.
+        if (_tables.WhyInStandby is { } standby)
+            return outcome with { Gap = new BuildGap($"The command did not run, because {standby}.") };
+
         start.Activity.Prepare(type, state.Applied);
         var running = _transaction.Run = new HandlerRun { Claim = candidate.Claim };
         scope.Transaction = _transaction;
@@ -141,6 +145,7 @@ internal sealed class CommandEvaluator(
         if (handler is null || outcome.Gap is not null) return;
 
         start.Activity.Begin(MachineWork.Transaction, run, command.GetType(), timer);
+        start.Observer?.HandlerFound(isCommand: true);
         scope.Begin(entry, state);
         var result = handler(command);
         start.Observer?.HandlerEvaluated(entry);

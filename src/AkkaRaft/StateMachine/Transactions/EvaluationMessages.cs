@@ -68,6 +68,8 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
     public ImmutableList<string> Warnings { get; set; } = [];
 
     public IdempotencyUsage Idempotency { get; set; }
+
+    public int ExpiredRows { get; set; }
 }
 
 /// <summary>A transaction that records a failure.</summary>

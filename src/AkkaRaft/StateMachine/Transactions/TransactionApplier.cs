@@ -34,7 +34,8 @@ internal sealed class TransactionApplier(MachineDefinition machine, ReplicatedSt
             return SessionEntryResults.Of(entry.Id, verdict == EntryVerdict.New ? EntryVerdict.BeyondLimit : verdict,
                 known);
 
-        output.LastRun = entry.Index;
+        if (payload.Manifest == SchemaRecord.Name) output.ChangesSchema = true;
+        else output.LastRun = entry.Index;
         var (first, error, failure) = (transaction.Repeats?.Index, transaction.Repeats?.Error, transaction.Failure);
         if (entry.Stamp is { } stamp && verdict == EntryVerdict.New)
             state.RecordResult(stamp,

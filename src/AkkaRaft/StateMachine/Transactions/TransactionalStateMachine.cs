@@ -44,6 +44,27 @@ public abstract class TransactionalStateMachine : TableStateMachine
     protected TimeProvider Clock => Scope.OutsideSelector(NodeTime, nameof(Clock));
 
     /// <summary>
+    /// Declares a step that changes the stored data before any handler of this build runs, like a migration of EF Core.
+    /// A node with a pending step stays in standby, and rehearses the step. The group runs it as one transaction when a
+    /// majority of its voters has this build. After that, older builds refuse to start (docs/upgrades.md).
+    /// </summary>
+    /// <param name="number">2 for the first step, then 3, and so on. <c>Version</c> uses the same numbers. Keep a
+    /// declaration as long as a group or a backup may have an older version.</param>
+    /// <param name="step">Changes the tables. It runs several times, and only one run takes effect. If it throws,
+    /// nothing is changed, and the previous build keeps serving.</param>
+    /// <exception cref="ArgumentException">The number is declared already, or is not above the version from which the
+    /// machine is transactional.</exception>
+    /// <exception cref="InvalidOperationException">The state machine has started.</exception>
+    protected void Migration(int number, Action step)
+    {
+        ArgumentNullException.ThrowIfNull(step);
+        if (number > 1 && number <= Definition.TransactionsSince)
+            throw new ArgumentOutOfRangeException(nameof(number), number, "Up to version "
+                + $"{Definition.TransactionsSince}, steps run on every node. Declare this step with Version.");
+        Definition.ToRegister($"Migration {number}").Versions.AddMigration(number, step);
+    }
+
+    /// <summary>
     /// Registers the handler of a query that reads many rows, such as a report. It runs on another thread and sees all
     /// tables as they were when it began, so commands do not wait for it (docs/long-queries.md).
     /// </summary>

@@ -23,7 +23,8 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Propo
         }
         else if (request.Order is { } order && node.State.LastMoment.Format >= Formats.Actions)
         {
-            proposals.Propose([order], appended =>
+            // A deterministic group has no holds that the plain order would end too.
+            proposals.Propose([proposals.Evaluates ? order : order.Releasing ?? order], appended =>
             {
                 if (appended is { } entry) _orders.Add(entry, (client, request.RequestId));
                 else client.Tell(request.Refuse(context.Id, hints.Nobody, ""), context.Self);

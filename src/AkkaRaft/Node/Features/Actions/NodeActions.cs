@@ -114,7 +114,7 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
             resume();
         }
 
-        if (!_mustRun || _isStopping || !proposals.MayPropose) return;
+        if (!_mustRun || _isStopping || !proposals.MayPropose || context.Machine.Fitness.IsStandby) return;
         _mustRun = false;
         // Otherwise the readers at followers would wait for the next heartbeat.
         if (_hasPublished && !_isBusy && Now < _announcesUntil && node.State.Applied == node.State.Log.Last.Index)

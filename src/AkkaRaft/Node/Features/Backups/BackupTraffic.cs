@@ -58,7 +58,8 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
         RaftMachineCondition.InDoubt => request.IsForAnyNode != false,
         // The tool of release 0.3 begins a resync with a backup of the diverged replica.
         RaftMachineCondition.Diverged => request.IsForAnyNode == true,
-        RaftMachineCondition.Stalled => request.IsForAnyNode == true && node.State.Role != RaftRole.Leader,
+        RaftMachineCondition.Stalled => request.IsForAnyNode == true && node.State.Role != RaftRole.Leader
+            && !context.Machine.OnlyStandsBy,
         _ => false,
     };
 

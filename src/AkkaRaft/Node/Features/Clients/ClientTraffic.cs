@@ -45,8 +45,13 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
         if (node.State.Role != RaftRole.Leader && !transfers.HoldsRequests
             && batch is not QueryBatch { Options.AnyNode: true })
             sender.Tell(batch.Refuse(context.Id, hints.Current, $"Node {context.Id} does not lead."));
+        else if (node.State.Role != RaftRole.Leader && context.Machine.Fitness is { IsStandby: true, Why: var why }
+            && batch is not QueryBatch { Options.Inspects: true })
+            sender.Tell(batch.Refuse(context.Id, hints.Current, QuotedError.Short(
+                $"Node {context.Id} is in standby, because {why}.")));
         // The client can ask another node, and its retries must not pile up behind the stalled handler.
-        else if (node.State is { Role: not RaftRole.Leader, Machine: RaftMachineCondition.Stalled })
+        else if (node.State is { Role: not RaftRole.Leader, Machine: RaftMachineCondition.Stalled }
+            && !context.Machine.OnlyStandsBy)
             sender.Tell(batch.Refuse(context.Id, hints.Current, $"The state machine of node {context.Id} is stalled."));
         // A repair of the state would change what this leader had acknowledged.
         else if (node.State.IsStateSuspect && batch is ProposeBatch)

@@ -51,6 +51,6 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
     // Another build than the leader's could misread its rows, for example if only one of them normalizes keys.
     bool CanAnswer(TimeSpan now) =>
         node.State is { Machine: RaftMachineCondition.Healthy, IsInstalling: false, Leader: { } leader }
-        && agreement.RunsThisBuild(leader) && context.Options.Claim.IsCurrent
+        && agreement.RunsThisBuild(leader) && context.Options.Claim.IsCurrent && !context.Machine.Fitness.IsStandby
         && now - LocalReads.FreshAt(node.State) <= context.Settings.ElectionTimeoutMin;
 }

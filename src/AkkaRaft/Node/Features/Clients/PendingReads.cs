@@ -144,6 +144,9 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (node.State.IsStateSuspect && !query.Options!.AcceptsAnyState)
             replies.Fail(query, ClientOutcome.NotLeader, $"The state of node {context.Id} may lack acknowledged "
                 + "writes. The query was not answered. Ask another node; akkaraft explain says what is wrong.");
+        else if (answered.IsInStandby)
+            replies.Fail(query, node.State.Role == RaftRole.Leader && !query.Options!.AnyNode ? ClientOutcome.NotAgreed
+                : ClientOutcome.NotLeader, answered.Error!);
         else if (answered.Gap is { } gap) OnGap(query, gap, answered.Error!);
         else if (answered.IsInterrupted && query.Options!.IsDirect) replies.Refuse(query, RequestRefusal.NotLeader);
         else if (answered.Shared is { } shared)

@@ -58,10 +58,10 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
     {
         if (message is not IndexReport report) return message is Wake;
         if (!sender.Equals(context.Children.Machine)) return true;
-        if (report.Leadership != 0 && report.IsBuilding != _report.IsBuilding)
+        if (report.Leadership != 0 && report.IsBuilding != _report.IsBuilding && !context.Machine.Fitness.IsStandby)
             context.Log.Info("node {0}: {1}", context.Id, report.IsBuilding
                 ? "builds indexes. The requests that need them are retried meanwhile." : "no longer builds an index.");
-        (_report, _asked.Machine) = (report, null);
+        (_report, _asked.Machine, context.Machine.Indexes) = (report, null, report.Indexes);
         if (!report.IsBuilding) Release();
         return true;
     }
@@ -89,7 +89,7 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
         }
 
         if (_isOutdated || _asked.Machine is not null || _report.Leadership != Leadership) AskForReport();
-        else if (proposals.MayPropose && proposals.Evaluates) ProposeIfDue();
+        else if (proposals.MayPropose && proposals.Evaluates && !context.Machine.Fitness.IsStandby) ProposeIfDue();
     }
 
     public void OnLeadershipLost(string why)

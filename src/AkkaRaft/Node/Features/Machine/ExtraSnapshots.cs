@@ -45,7 +45,8 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRe
         var wanted = LogIndex.Max(Wanted, deterministic.LastUnrecorded);
         if (_bytes + _actions?.Bytes <= SmallTables && node.State.LastMoment.Format >= Formats.Tables)
             wanted = LogIndex.Max(wanted, _lastRun);
-        if (_isStopping || !IsUncovered(wanted) || node.State.Machine != RaftMachineCondition.Healthy) return null;
+        if (_isStopping || !IsUncovered(wanted)
+            || (node.State.Machine != RaftMachineCondition.Healthy && !context.Machine.OnlyStandsBy)) return null;
         _isStopping = true;
         requests.Snapshot(wanted, _ => resume());
         return context.Settings.StopTimeout;

@@ -16,8 +16,8 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
     StateChecks checks, SnapshotTraffic snapshots, PendingReads reads, TransferRequests transfers,
-    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration, IndexUpkeep indexes,
-    HandlerStops stops, StallBackoff backoff) : INodeFeature
+    UnreadableRows unreadable, FatalHandlers fatal, PeerLinks peers, LeaderMigration migration, Standby standby,
+    IndexUpkeep indexes, HandlerStops stops, StallBackoff backoff) : INodeFeature
 {
     int _steps;
     TimeSpan _checkedAt = context.Now.Monotonic;
@@ -54,7 +54,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
         }
 
         (_checkedAt, _steps) = (now, steps);
-        _wasMigrating = isMigrating && node.State.Role == RaftRole.Leader;
+        _wasMigrating = isMigrating && (node.State.Role == RaftRole.Leader || context.Machine.Fitness.IsStandby);
         var pauses = stops.Pauses;
         _isStoppable = stops.Watch(run, _stalledFor, node.State);
         if (stops.Pauses != pauses) reads.FailPaused();
@@ -66,7 +66,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
 
     public void OnApplied(EntriesApplied applied)
     {
-        if (applied.Output is { } output && fatal.OnResumed(output.ResumedAt))
+        if (applied.Output is { } output && fatal.OnResumed(output.ResumedAt, output.StepsResumedAt))
             peers.SendHandshakes(context.Now.Monotonic, context.Self);
     }
 
@@ -83,7 +83,7 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
         var condition = Condition;
         // A migration begins only while all members announce that they are healthy.
         var announced = condition == RaftMachineCondition.Healthy
-            && (deterministic.RepeatsReplay || migration.BlocksOtherLeaders)
+            && (deterministic.RepeatsReplay || migration.BlocksOtherLeaders || standby.AvoidsLeading)
             ? RaftMachineCondition.Stalled
             : condition;
         if (announced != node.State.Machine)
@@ -155,12 +155,15 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
                 + "meanwhile. If that code never returns, fix it and restart the process.",
             // The replay has yet to show whether the cause is gone.
             _ when deterministic.IsReplaying => before.Trouble,
-            _ => deterministic.Problem ?? snapshots.Problem ?? migration.Problem
+            _ => standby.Problem ?? deterministic.Problem ?? snapshots.Problem ?? migration.Problem
                 ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? checks.Problem ?? indexes.Problem
                 ?? stops.Problem,
         };
-        if ((condition, problem) == (before.Condition, before.Trouble)) return;
-        context.Machine.Status = new RaftMachineStatus(condition, problem);
+        var (fitness, build) = (context.Machine.Fitness, standby.Finding ?? migration.Finding);
+        if ((condition, problem, fitness.Why, build, fatal.HeldTypes)
+            == (before.Condition, before.Trouble, before.Standby, before.HeldBuild, before.HeldHandlers)) return;
+        context.Machine.Status = new RaftMachineStatus(condition, problem)
+            { Standby = fitness.Why, HeldBuild = build, HeldHandlers = fatal.HeldTypes };
         if (problem == before.Trouble) return;
         context.Log.Log(problem is null ? LogLevel.InfoLevel : LogLevel.WarningLevel, null, "node {0}: {1}", context.Id,
             problem ?? "its state machine is running again");

@@ -42,6 +42,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
     public Func<IReadOnlyList<HandlerDeath>> Deaths { get; init; } = () => [];
 
+    public BuildState State { get; private set; } = BuildState.Serves;
+
     public int HighestFormat { get; init; } = Formats.Newest;
 
     public AddressHints Hints { get; init; } = new();
@@ -127,6 +129,13 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     public void SendHandshakes(TimeSpan now, IActorRef self)
     {
         foreach (var (id, peer) in _peers) SendHandshake(id, peer, now, self);
+    }
+
+    public void Announce(BuildState state, TimeSpan now, IActorRef self)
+    {
+        if (state == State) return;
+        State = state;
+        SendHandshakes(now, self);
     }
 
     public void OnHint(NodeId id, TimeSpan now, IActorRef self)
@@ -339,7 +348,14 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     }
 
     Handshake HandshakeOf(PeerHeader header, bool isReply) => new(header, isReply)
-        { Capabilities = Capabilities, Release = RaftReleaseStatus.Current, Build = Build, Deaths = Deaths() };
+    {
+        Capabilities = Capabilities,
+        Release = RaftReleaseStatus.Current,
+        Build = Build,
+        Deaths = Deaths(),
+        // In a simulation, only the format tells two releases apart.
+        State = HighestFormat < Formats.Migrations ? BuildState.Unreported : State,
+    };
 
     void SendHandshake(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {

@@ -68,7 +68,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
         if (WhatIsMissing(handshake) is { } missing) return missing;
         fatal.OnReport(handshake.Header.From, handshake.Deaths);
         node.Step(new PeerActive(handshake.Header.From));
-        agreement.OnHandshake(handshake.Header, handshake.Capabilities, handshake.Build);
+        agreement.OnHandshake(handshake.Header, handshake.Capabilities, handshake.Build, handshake.State);
         peers.OnHandshake(handshake, memory.BeforeStartOf(handshake.Header), context.Self);
         return null;
     }

@@ -121,6 +121,8 @@ internal sealed class BuildHandover(NodeContext context, ActiveNode node, Agreem
             && peer is { Machine: RaftMachineCondition.Healthy, State: not ProgressState.Snapshot };
         var (readyAt, attempts) = _members.GetValueOrDefault(peer.Node, (now, 0));
         _members[peer.Node] = (isReady ? now : readyAt, isUp ? attempts : 0);
+        // A standby may last for days, so the work must fail at once.
+        if (agreement.StateOf(peer.Node) > BuildState.Serves) return null;
         if (ReferenceEquals(build, agreement.Mine) || (attempts >= MaxTransfers && _target is null)
             || (!isReady && now - readyAt > RestartTimeouts * context.Settings.ElectionTimeoutMax)
             || (build is not null && _transfersDown.GetValueOrDefault(build) >= MaxTransfers)) return null;

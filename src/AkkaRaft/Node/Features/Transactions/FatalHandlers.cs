@@ -35,7 +35,7 @@ internal sealed class FatalHandlers
     (MachineActivity? Activity, int Steps) _counted;
     (string? Text, long At) _problem;
     string? _typeProblem;
-    LogIndex _resumedAt;
+    (LogIndex Handlers, LogIndex Steps) _resumedAt;
     ImmutableHashSet<long> _paused = [];
 
     public FatalHandlers(NodeId self, HandlerMarker? marker, TimeProvider time)
@@ -57,6 +57,9 @@ internal sealed class FatalHandlers
     /// corrected build is deployed, and a node that still has this build must not try again then.
     /// </summary>
     public bool IsMigrationFatal { get; private set; }
+
+    /// <inheritdoc cref="RaftMachineStatus.HeldHandlers" />
+    public string? HeldTypes { get; private set; }
 
     /// <summary>The peers whose last report has a run that may still return.</summary>
     public IReadOnlyList<NodeId> HangingPeers { get; private set; } = [];
@@ -102,12 +105,14 @@ internal sealed class FatalHandlers
     /// Forgets the deaths from before an operator's resume. The index makes that safe to repeat: the replay of an old
     /// resume forgets no later death, and a node that has missed the resume cannot bring an earlier death back.
     /// </summary>
+    /// <param name="handlers">The last resume of handlers, or zero.</param>
+    /// <param name="steps">The last resume of steps and trials, or zero.</param>
     /// <inheritdoc cref="CountCurrentRun" path="/returns" />
-    public bool OnResumed(LogIndex index)
+    public bool OnResumed(LogIndex handlers, LogIndex steps)
     {
-        if (index <= _resumedAt) return false;
-        _resumedAt = index;
-        IsMigrationFatal = false;
+        if (handlers <= _resumedAt.Handlers && steps <= _resumedAt.Steps) return false;
+        if (steps > _resumedAt.Steps) IsMigrationFatal = false;
+        _resumedAt = (LogIndex.Max(handlers, _resumedAt.Handlers), LogIndex.Max(steps, _resumedAt.Steps));
         var before = Own.Count;
         Store([.. Own.Where(Counts)]);
         return Own.Count < before;
@@ -128,7 +133,9 @@ internal sealed class FatalHandlers
         Judge();
     }
 
-    bool Counts(HandlerDeath death) => death.MayReturn || death.Applied == 0 || death.Applied >= _resumedAt.Value;
+    bool Counts(HandlerDeath death) => death.MayReturn || death.Applied == 0 || death.Applied
+        >= (death.Run is HandlerRunId.Migration or HandlerRunId.RenameTrial ? _resumedAt.Steps : _resumedAt.Handlers)
+        .Value;
 
     void Store(IReadOnlyList<HandlerDeath> own)
     {
@@ -161,9 +168,10 @@ internal sealed class FatalHandlers
                 .DistinctBy(run => run.First().Death.Handler).Take(MaxNamed)
                 .Select(run => $"one run of {QuotedError.Short(run.First().Death.Handler)} (node "
                     + $"{string.Join(", node ", run.Select(each => each.Node))})")), _time.GetTimestamp());
-        _typeProblem = held.Count > 0 ? $"the group holds all commands of the same type as in {HandlersOf(held)}, "
+        HeldTypes = held.Count > 0 ? HandlersOf(held) : null;
+        _typeProblem = held.Count > 0 ? $"the group holds all commands of the same type as in {HeldTypes}, "
                 + "because leaders have died or hung in several of them. Such commands fail, and their timers are "
-                + "held. Fix the cause, and then run akkaraft timers resume --held, which also lifts this hold."
+                + "held. Fix the cause, and then run akkaraft holds release handlers, and the same for timers."
             : hanging.Count > 0 ? $"two nodes hang in {HandlersOf(hanging)}. Until one of them returns or is "
                 + "restarted, such commands fail, and their timers wait."
             : null;

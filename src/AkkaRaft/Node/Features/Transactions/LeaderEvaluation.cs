@@ -37,7 +37,8 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
 
     public void AfterMessage()
     {
-        if (waiting.Count == 0 || _isEvaluating || migration.BlocksBatches || !MayEvaluate()) return;
+        if ((waiting.Count == 0 && context.Machine.Fitness.Kind != FitnessKind.Unrecorded) || _isEvaluating
+            || migration.BlocksBatches || !MayEvaluate()) return;
         node.Step(PrepareBatch.Instance);
         var state = node.State;
         // The step may have ended the leadership, or appended an entry.
@@ -92,6 +93,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         }
 
         foreach (var failed in evaluated.Failures) Report(failed);
+        if (evaluated.ExpiredRows > 0) context.Metrics.Expired(evaluated.ExpiredRows);
         _idempotencySpace.Check(evaluated.Idempotency);
         return true;
     }

@@ -10,7 +10,8 @@ namespace AkkaRaft.Node;
 internal sealed class Agreement(NodeId me, MachineTypes mine)
 {
     // From each peer's handshake. Null for a release that announces none.
-    readonly Dictionary<NodeId, (ulong Incarnation, Capabilities? Capabilities, ulong Build)> _announced = [];
+    readonly Dictionary<NodeId, (ulong Incarnation, Capabilities? Capabilities, ulong Build, BuildState State)>
+        _announced = [];
 
     // A cache for Accepts.
     readonly HashSet<Type> _accepted = [];
@@ -33,6 +34,8 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     /// <inheritdoc cref="StateMachine.MachineDefinition.TransactionsSince" />
     public int? TransactionsSince => mine.Machine.TransactionsSince;
+
+    public bool HasMigration => mine.Machine.LastMigration > 0;
 
     /// <summary>The agreement as of the last applied entry.</summary>
     public Capabilities? Agreed
@@ -71,9 +74,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         ClearCaches();
     }
 
-    public void OnHandshake(PeerHeader from, Capabilities? capabilities, ulong build = 0)
+    public void OnHandshake(PeerHeader from, Capabilities? capabilities, ulong build = 0, BuildState state = default)
     {
-        _announced[from.From] = (from.Incarnation, InOwnNames(capabilities), build);
+        _announced[from.From] = (from.Incarnation, InOwnNames(capabilities), build, state);
         ClearCaches();
     }
 
@@ -87,6 +90,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     public Capabilities? AnnouncedBy(NodeId node) =>
         node == me ? Mine : _announced.GetValueOrDefault(node).Capabilities;
+
+    /// <summary>What a peer has last reported, even if it has died since; null without its handshake.</summary>
+    public BuildState? StateOf(NodeId peer) => _announced.TryGetValue(peer, out var known) ? known.State : null;
 
     /// <summary>Whether a member has announced the same code, types and indexes as this node has.</summary>
     public bool RunsThisBuild(NodeId node) => node == me || (_announced.TryGetValue(node, out var known)

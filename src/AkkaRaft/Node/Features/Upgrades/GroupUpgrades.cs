@@ -9,8 +9,8 @@ namespace AkkaRaft.Node;
 /// version that all members support, and proposes only commands that all can apply.
 /// </summary>
 internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
-    ProposalQueue proposals, TransferRequests transfers, BuildHandover handover, LeaderMigration migration)
-    : INodeFeature
+    ProposalQueue proposals, TransferRequests transfers, BuildHandover handover, LeaderMigration migration,
+    Standby standby) : INodeFeature
 {
     readonly KeyRecorder _keys = new(context);
 
@@ -65,7 +65,8 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         foreach (var member in agreement.Unannounced(state.Configuration))
             peers.RequestHandshake(member, context.Now.Monotonic, context.Self);
         if (!Agrees || transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
-        if (migration.IsUnderWay) return;
+        // A build in standby must leave no trace, such as the keys of its new tables.
+        if (migration.IsUnderWay || context.Machine.Fitness.IsStandby) return;
         var gained = agreement.ToPropose(state.Configuration, state.Term,
             proposals.Evaluates ? agreement.Version : MaxVersion);
         // The first agreement must list the commands, because from then on the group accepts no others.
@@ -75,12 +76,15 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         proposals.Submit();
     }
 
-    public bool AwaitsAgreement => (Agrees && !KnowsTheLog) || migration.IsUnderWay;
+    public bool AwaitsAgreement => (Agrees && !KnowsTheLog) || migration.IsUnderWay || standby.HoldsRequests;
 
     /// <summary>Rewrites the command so that members with other versions of the application read the same.</summary>
     public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
     {
         var (members, type) = (node.State.Configuration, decoded.Value.GetType());
+        if (context.Machine.Fitness.IsStandby)
+            return (null, "This command was definitely not applied. No node can serve, and the leader, node "
+                + $"{context.Id}, is in standby, because {standby.WhyRefused}.");
         // If a node of release 0.4 was recovered with an empty log, no first entry has made its group transactional.
         if (Handover.IsInUse && !proposals.Evaluates)
             return (null, "The group is not transactional yet: it switches when all members are up. This command was "

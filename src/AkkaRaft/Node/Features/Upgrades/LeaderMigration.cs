@@ -31,12 +31,15 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
 
     /// <summary>
     /// Whether no batch may be evaluated. An agreement that is proposed already goes first, because its record of keys
-    /// describes the tables as they are before the steps.
+    /// describes the tables as they are before the steps. So does the record of the schema: a build that is not on
+    /// record could have a finding after the steps, when no rollback is possible.
     /// </summary>
-    public bool BlocksBatches => _attempt is not null || (_isAboutToBegin && !waiting.HasAgreement);
+    public bool BlocksBatches => _attempt is not null || (_isAboutToBegin && !HasRecordToAppend);
+
+    bool HasRecordToAppend => waiting.HasAgreement || context.Machine.Fitness.Kind == FitnessKind.Unrecorded;
 
     /// <summary>Whether this node's machine is running the steps, perhaps for a leadership that has ended.</summary>
-    bool IsEvaluating => _evaluator?.Equals(context.Children.Machine) == true;
+    public bool IsEvaluating => _evaluator?.Equals(context.Children.Machine) == true;
 
     /// <summary>
     /// Whether no other leader may begin an attempt because of this node: its machine may never return from the steps,
@@ -47,6 +50,9 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
 
     /// <inheritdoc cref="MigrationGate.Problem" />
     public string? Problem => _attempt is null ? gate.Problem : null;
+
+    /// <inheritdoc cref="MigrationGate.Finding" />
+    public string? Finding => _attempt is null ? gate.Finding : null;
 
     /// <summary>For the leader's status: what a version that all members have is waiting for.</summary>
     public string? HeldUp => _attempt is { } running
@@ -68,6 +74,8 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
         attempt.Pieces = evaluated.Pieces;
         if (evaluated.Failure is not { } failure) return true;
         _attempt = null;
+        // After a Migration, Standby reports the finding.
+        if (context.Machine.Fitness.NeedsMigration) return true;
         gate.OnFailed(attempt.Request, failure);
         context.Log.Error(failure.Cause, "node {0}: the migration to version {1} has changed nothing, because {2}.",
             context.Id, attempt.Version, failure);
@@ -89,13 +97,12 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     {
         var verdict = gate.Judge();
         _isAboutToBegin = verdict != MigrationVerdict.NotNow;
-        if (verdict != MigrationVerdict.Due || IsEvaluating || waiting.HasAgreement || transfers.HoldsRequests
+        if (verdict != MigrationVerdict.Due || IsEvaluating || HasRecordToAppend || transfers.HoldsRequests
             || node.State.Leadership is not { Evaluating: null } || node.State.Applied < node.State.Log.Last.Index)
             return;
 
         if (Append(_ => []) is not { } basis || basis.First.Index != node.State.Applied.Next) return;
-        var request = new EvaluateMigration(basis, agreement.SharedBy(node.State.Configuration)!,
-            context.Settings.FragmentBytes);
+        var request = new EvaluateMigration(basis, gate.Gained, context.Settings.FragmentBytes);
         (_attempt, _evaluator) = (new Attempt(request, context.Now.Monotonic), context.Children.Machine);
         context.Log.Info("node {0}: migrating from version {1} to {2}. Requests wait meanwhile.", context.Id,
             agreement.Version, _attempt.Version);
@@ -122,9 +129,9 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     List<Proposal> NextEntries(Attempt attempt, Queue<Payload> pieces, BatchBasis basis, long room)
     {
         List<Proposal> entries = [];
-        // A member that was rolled back meanwhile would stop at the agreement. After a format switch, the agreement
-        // would apply pieces that a trial of format 6 has not made. And a suspect state may lack writes.
-        var isValid = agreement.VersionSharedBy(node.State.Configuration) >= attempt.Version
+        // After a format switch, the agreement would apply pieces that a trial of format 6 has not made. And a suspect
+        // state may lack writes.
+        var isValid = gate.Allows(attempt.Version)
             && basis.Moment.Format == attempt.Request.Basis.Moment.Format && !node.State.IsStateSuspect;
         while (isValid && room > 0 && pieces.TryDequeue(out var piece))
         {

@@ -1,0 +1,69 @@
+using System.CommandLine;
+
+namespace AkkaRaft.Tool;
+
+/// <summary><c>holds</c>: lists everything that waits for a person, and releases one kind of it.</summary>
+internal static class HoldsCommand
+{
+    static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    static readonly Version FirstRelease = new(0, 6);
+
+    static readonly Dictionary<string, RaftHoldKind> Kinds =
+        Enum.GetValues<RaftHoldKind>().ToDictionary(RaftHold.NameOf);
+
+    public static Command Create(OperatorProgram app)
+    {
+        var options = new ClientOptionSet(app, StatusCommands.DefaultTimeout);
+        var json = new Option<bool>("--json") { Description = "Print one JSON object on each line." };
+        var holds = new Command("holds", "Lists everything that waits for a person. Exit code 1 if there is any.")
+            { json, Release(app) };
+        options.AddTo(holds);
+        holds.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), async (client, timeout) =>
+        {
+            var diagnosis = await client.Diagnose(timeout);
+            foreach (var hold in diagnosis.Holds)
+                Console.WriteLine(
+                    result.GetValue(json) ? StatusJson.Of(hold).ToJsonString(ReplicaCommands.Readable) : $"{hold}");
+            foreach (var silent in diagnosis.Silent)
+                StderrLogger.Say($"Node {silent.Node} did not answer, so its build may be held too.");
+            if (diagnosis.Holds.Count > 0) return ExitCodes.DataSaysNo;
+            StderrLogger.Say("There are none.");
+            return ExitCodes.Done;
+        }));
+        return holds;
+    }
+
+    static Command Release(OperatorProgram app)
+    {
+        var options = new ClientOptionSet(app, Patience);
+        var name = new Argument<string>("kind") { Description = "What to release. For build, the trial is repeated." };
+        name.AcceptOnlyFromAmong([.. Kinds.Keys]);
+        var release = new Command("release", "Ends the holds of one kind, and leaves the others.") { name };
+        options.AddTo(release);
+        release.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), async (client, timeout) =>
+        {
+            var kind = Kinds[result.GetRequiredValue(name)];
+            var leader = await client.GetStatus((await client.FindLeader(timeout)).Node, timeout);
+            if (!Version.TryParse(leader.Release?.Number, out var number) || number < FirstRelease)
+                return ExitCodes.Report(ExitCodes.NotApplied, $"The leader, node {leader.Node}, runs a release that "
+                    + $"cannot end one kind of hold alone. Nothing was changed. Run akkaraft {OldCommand(kind)}.");
+            var count = await client.Release(kind, timeout);
+            Console.WriteLine(kind switch
+            {
+                RaftHoldKind.Timers => $"released: {count} timer{(count == 1 ? "" : "s")}",
+                RaftHoldKind.Outbox => $"released: {count} message{(count == 1 ? "" : "s")}",
+                RaftHoldKind.Build => "Each held build now repeats its trial. akkaraft holds shows the outcome.",
+                _ => $"released: {RaftHold.NameOf(kind)}",
+            });
+            return ExitCodes.Done;
+        }));
+        return release;
+    }
+
+    static string OldCommand(RaftHoldKind kind) => kind switch
+    {
+        RaftHoldKind.Outbox => "outbox retry --held",
+        RaftHoldKind.Build => "migration retry",
+        _ => "timers resume --held, which releases timers, handlers and the expiry of rows at once",
+    };
+}

@@ -1,0 +1,20 @@
+namespace AkkaRaft;
+
+/// <summary>What a <see cref="RaftHold"/> keeps from running. <c>akkaraft holds release</c> ends one kind.</summary>
+public enum RaftHoldKind
+{
+    /// <summary>Timers, after a restore or because their handler could not run.</summary>
+    Timers,
+
+    /// <summary>Outbox messages, after a restore or because they have used up their attempts.</summary>
+    Outbox,
+
+    /// <summary>The removal of expired rows, after a restore.</summary>
+    Expiry,
+
+    /// <summary>The command types in whose handlers several leaders have died.</summary>
+    Handlers,
+
+    /// <summary>A build that does not fit the data, or whose migration has failed.</summary>
+    Build,
+}

@@ -1,0 +1,75 @@
+namespace AkkaRaft.Node;
+
+/// <summary>Tells any node with a pending <c>Migration</c> whether the group's members allow it to run.</summary>
+/// <remarks>
+/// A majority of the voters must answer with exactly this version. It is the one that serves afterwards. The gate does
+/// not wait for the last old node to stop: that node is the fallback if a step throws, and a network fault must not
+/// trigger something irreversible. A node with a finding counts, or a corrected build could not replace a broken one.
+/// </remarks>
+internal sealed class MigrationMajority(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers)
+{
+    TimeSpan? _askingSince;
+
+    public bool IsReached => node.State.Quorum.Holds(voter => voter == context.Id || (Answers(voter) && IsNew(voter)));
+
+    /// <summary>Whether the migration is next, so that a deployment must not replace another node before it.</summary>
+    public bool IsDue => IsReached && !Others.Any(peer => Answers(peer) && WouldStop(peer))
+        && node.State.LastMoment.Format >= Formats.Migrations;
+
+    /// <summary>Whether every member has had the time to answer since the migration became pending here.</summary>
+    public bool HasAskedAll => Now - _askingSince >= context.Settings.LongestSilence;
+
+    /// <summary>What the migration waits for, other than for this node; null if a leader may begin it now.</summary>
+    public string? WaitsFor => !IsReached ? $"a majority of the voters to have version {agreement.Mine.Version}"
+        : WaitsForRelease ?? (InSteps is [var busy, ..] ? $"node {busy} to finish the steps"
+            : context.Options.Rehearsals.Unfinished(except: context.Settings.GroupId) is { } group
+                ? $"the rehearsal of group {group} in this process"
+                : null);
+
+    /// <summary>What keeps the members from applying a migration's agreement; null if nothing does.</summary>
+    public string? WaitsForRelease =>
+        Others.Where(peer => (Answers(peer) || !HasAskedAll) && (agreement.StateOf(peer) is null || WouldStop(peer)))
+            .ToList() is [var old, ..]
+            ? agreement.StateOf(old) is null ? $"the handshake of node {old}"
+            : $"node {old} to stop, whose release of AkkaRaft cannot stand by"
+        : node.State.LastMoment.Format < Formats.Migrations ? $"format {Formats.Migrations}"
+        : null;
+
+    /// <summary>The members that report running steps. One that has died in them stays here until it is back.</summary>
+    public List<NodeId> InSteps => [.. Others.Where(peer => agreement.StateOf(peer) == BuildState.InSteps)];
+
+    /// <summary>The agreement that ends the migration. The old members will never run a handler again.</summary>
+    public Capabilities Shared =>
+        Others.Where(IsNew).Aggregate(agreement.Mine, (all, peer) => all.Intersect(agreement.AnnouncedBy(peer)!));
+
+    IEnumerable<NodeId> Others =>
+        node.State.Configuration.Members.Select(member => member.Id).Where(id => id != context.Id);
+
+    TimeSpan Now => context.Now.Monotonic;
+
+    /// <summary>
+    /// Followers do not talk to each other, and the handshake that ends a report may be lost. So a node in standby asks
+    /// all members, and any node asks those that have reported a standby.
+    /// </summary>
+    public void OnTick()
+    {
+        var asksAll = context.Machine.Fitness.IsStandby;
+        _askingSince = asksAll ? _askingSince ?? Now : null;
+        foreach (var member in node.State.Configuration.Members)
+        {
+            if (asksAll || agreement.StateOf(member.Id) > BuildState.Serves)
+                peers.RequestHandshake(member.Id, Now, context.Self);
+        }
+    }
+
+    /// <summary>Whether a member has the same <c>Migration</c> pending, and not just a step of that number.</summary>
+    public bool WillMigrate(NodeId member) =>
+        member == context.Id || (IsNew(member) && agreement.StateOf(member) > BuildState.Serves);
+
+    public bool Answers(NodeId peer) => Now - peers.HeardAt(peer) <= context.Settings.LongestSilence;
+
+    bool IsNew(NodeId peer) => agreement.AnnouncedBy(peer)?.Version == agreement.Mine.Version;
+
+    bool WouldStop(NodeId peer) => agreement.StateOf(peer) == BuildState.Unreported
+        && !(agreement.AnnouncedBy(peer)?.Version >= agreement.Mine.Version);
+}

@@ -1,0 +1,34 @@
+namespace AkkaRaft.Node;
+
+/// <summary>The groups of one process whose nodes are in standby, or cannot tell yet.</summary>
+/// <remarks>
+/// Once one group has migrated, the old build of the whole process cannot start. So no group may migrate while another
+/// could still turn out to need that build.
+/// </remarks>
+internal sealed class ProcessRehearsals
+{
+    readonly Lock _lock = new();
+    readonly HashSet<string> _all = [];
+    readonly SortedSet<string> _unfinished = new(StringComparer.Ordinal);
+
+    /// <param name="group">The group.</param>
+    /// <param name="hasPassed">Null if its node is known not to be in standby, or has stopped.</param>
+    public void Report(GroupId group, bool? hasPassed)
+    {
+        lock (_lock)
+        {
+            _ = hasPassed is null ? _all.Remove(group.Value) : _all.Add(group.Value);
+            _ = hasPassed is false ? _unfinished.Add(group.Value) : _unfinished.Remove(group.Value);
+        }
+    }
+
+    public bool HasOthers(GroupId except)
+    {
+        lock (_lock) return _all.Count > (_all.Contains(except.Value) ? 1 : 0);
+    }
+
+    public string? Unfinished(GroupId except)
+    {
+        lock (_lock) return _unfinished.FirstOrDefault(group => group != except.Value);
+    }
+}

@@ -1,0 +1,189 @@
+using AkkaRaft.Settings;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Decides the <see cref="Fitness"/> of this build, on its machine's thread.</summary>
+/// <remarks>
+/// A verdict is kept until the recorded schema, the group's version or its format changes, so a failover repeats no
+/// scan. Rows that are written meanwhile have the latest section, and a build that cannot read that section is unfit
+/// without a scan. There are two exceptions. Some rules spare an empty or small table, so an unrecorded build is judged
+/// again when a table outgrows that. And a pending <c>Migration</c> may remove unreadable rows, so the leader's attempt
+/// repeats the trial on the rows that it leaves.
+/// </remarks>
+internal sealed class BuildTrial(
+    MachineDefinition machine, ReplicatedState state, StepRunner steps, PendingRenames renames, StartMachine start)
+{
+    /// <summary>The value of <c>accept-schema</c> in the Development environment.</summary>
+    public const string AnySchema = "(any)";
+
+    // Since the last change of the record: the size classes of the tables, and of those whose scans have passed.
+    readonly Dictionary<string, int> _largestSizes = [];
+    readonly Dictionary<string, int> _passed = [];
+    (bool IsTransactional, int Version, int Format) _assessed;
+    bool _hasWarned;
+
+    public MachineSchema Schema => field ??= new MachineSchema(machine, start.Codec);
+
+    Fitness Fitness
+    {
+        get => start.Activity.Fitness;
+        set => (start.Activity.Fitness, machine.Tables!.WhyInStandby) = (value, value.IsStandby ? value.Why : null);
+    }
+
+    bool NeedsMigration => machine.Versions.LastMigration > state.Version;
+
+    // Before that format, steps run on each node, and the record would not follow their drops and renames.
+    bool Records => start.IsOfNode && state.Format >= Formats.Migrations;
+
+    SchemaRecord Record => machine.Tables!.Record;
+
+    /// <summary>The <see cref="MachineSchema.Warnings"/>, once for each machine of a node.</summary>
+    public IReadOnlyCollection<string> TakeWarnings()
+    {
+        if (_hasWarned || !state.IsTransactional) return [];
+        _hasWarned = true;
+        return Schema.Warnings;
+    }
+
+    public void OnApplied(ApplyOutput output)
+    {
+        if (output.ChangesSchema) Forget();
+        if (output.ChangesSchema || output.RetriesMigration || (Fitness.Kind == FitnessKind.Unrecorded && NoteSizes())
+            || _assessed != (state.IsTransactional, state.Version, state.Format)) Assess();
+    }
+
+    public void OnRestored()
+    {
+        Forget();
+        Assess();
+    }
+
+    /// <summary>Finds the verdict anew, as far as that needs neither rows nor steps.</summary>
+    public void Assess()
+    {
+        _assessed = (state.IsTransactional, state.Version, state.Format);
+        if (!state.IsTransactional) return;
+        NoteSizes();
+        if (state.Version > machine.Versions.Newest)
+        {
+            Fitness = new(FitnessKind.Outdated, $"the group has migrated to version {state.Version}, and this build "
+                + $"has {machine.Versions.Newest}. Deploy the new build");
+        }
+        else if (NeedsMigration)
+        {
+            Fitness = start.MaxFormat < Formats.Migrations
+                ? Unfit($"a Migration needs format {Formats.Migrations}. Remove {SettingKeys.MaxFormat} on all nodes")
+                : new(FitnessKind.Untried, $"the migration to version {machine.Versions.Newest} has not run")
+                    { NeedsMigration = true };
+        }
+        else
+        {
+            using var aliases = renames.Use();
+            var suspicions = Records ? Review(state.Version, isAfterSteps: false) : [];
+            Fitness = suspicions.Count > 0 && suspicions.TrueForAll(one => one.Scan is not null)
+                ? new(FitnessKind.Untried, "its build has changed what it stores, and has not checked the rows yet")
+                : VerdictOf(FindingAmong(suspicions));
+        }
+    }
+
+    /// <summary>Rehearses the pending <c>Migration</c>, or else scans the suspect tables.</summary>
+    public void Run(RunTrial request)
+    {
+        if (Fitness.Kind != FitnessKind.Untried) return;
+        var (mayRename, began) = (renames.Prepare(), start.Time.GetTimestamp());
+        start.Observer?.EvaluationBegins();
+        if (NeedsMigration)
+        {
+            start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
+            var failure = steps.Try(steps.NextEntry(request.Build), MigrationWrites.ToDiscard(),
+                renames: mayRename ? renames : null, review: ReviewOfSteps());
+            if (failure is not null) OnFailed(failure);
+            else
+                Fitness = Fitness with
+                {
+                    Kind = FitnessKind.Rehearsed,
+                    Why = $"the migration to version {machine.Versions.Newest} has not run. Its rehearsal took "
+                        + $"{Phrase.Time(start.Time.GetElapsedTime(began))}, and requests will wait at least as long",
+                };
+        }
+        else
+        {
+            using var aliases = renames.Use();
+            start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
+            var suspicions = Review(state.Version, isAfterSteps: false);
+            Fitness = VerdictOf(FindingAmong(suspicions));
+            foreach (var one in Fitness.IsStandby ? [] : suspicions) _passed[one.Why] = one.Size;
+        }
+
+        start.Activity.Begin(MachineWork.Batch, 0);
+        start.Observer?.EvaluationEnded();
+    }
+
+    /// <summary>
+    /// What must run after the steps of a <c>Migration</c>, on their fork; null if none is pending. It records the
+    /// schema with their writes. Otherwise a finding could arise after the migration, when no rollback is possible.
+    /// </summary>
+    public Func<string?>? ReviewOfSteps()
+    {
+        var before = state.Version;
+        return !NeedsMigration || !Records ? null : () =>
+        {
+            var finding = FindingAmong(Review(before, isAfterSteps: true));
+            if (finding is not null && !IsAccepted) return WithOverride(finding);
+            Fitness = Fitness with { Accepted = finding };
+            Record.Store(Schema);
+            return null;
+        };
+    }
+
+    /// <summary>A rehearsal or a leader's attempt has failed. After <c>Version</c> steps, the build goes on.</summary>
+    public void OnFailed(FailedStep failure)
+    {
+        if (!NeedsMigration) return;
+        Fitness = failure.IsFinding ? Unfit($"{failure}")
+            : Unfit($"{failure}. Correct the step or the data") with { Cause = failure.Cause };
+    }
+
+    void Forget()
+    {
+        _largestSizes.Clear();
+        _passed.Clear();
+    }
+
+    bool IsAccepted => start.AcceptedSchema == AnySchema || start.AcceptedSchema == Schema.Hash;
+
+    /// <returns>Whether a table is larger than ever since the last change of the record.</returns>
+    bool NoteSizes()
+    {
+        var hasGrown = false;
+        foreach (var table in machine.Tables!.All.Where(table => !StoredTable.IsHidden(table.Name)))
+        {
+            var size = SchemaReview.SizeClassOf(table);
+            if (size <= _largestSizes.GetValueOrDefault(table.Name)) continue;
+            (_largestSizes[table.Name], hasGrown) = (size, true);
+        }
+
+        return hasGrown;
+    }
+
+    List<Suspicion> Review(int version, bool isAfterSteps) =>
+    [
+        .. new SchemaReview(machine, Schema, Record.Read(), start.Time)
+            { Version = version, IsAfterSteps = isAfterSteps, MayEnd = table => !isAfterSteps && renames.MayEnd(table) }
+            .Run().Where(one => isAfterSteps || !(one.Size <= _passed.GetValueOrDefault(one.Why, -1))),
+    ];
+
+    // What is certain comes first, and the first finding ends the scans.
+    static string? FindingAmong(List<Suspicion> suspicions) => suspicions.OrderBy(one => one.Scan is not null)
+        .Select(one => one.Scan is null ? one.Why : one.Scan() is { } proof ? $"{one.Why} ({proof})" : null)
+        .FirstOrDefault(finding => finding is not null);
+
+    Fitness VerdictOf(string? finding) => finding is not null && !IsAccepted ? Unfit(WithOverride(finding))
+        : Records && Record.ChangesFor(Schema).Any() ? new(FitnessKind.Unrecorded) { Accepted = finding }
+        : Fitness.Serving;
+
+    Fitness Unfit(string why) => new(FitnessKind.Unfit, why) { NeedsMigration = NeedsMigration };
+
+    string WithOverride(string finding) => $"{finding}. If that is intended, set "
+        + $"{RaftSettings.Section}.{SettingKeys.AcceptSchema} = {Schema.Hash}";
+}

@@ -1,0 +1,103 @@
+using System.Reflection;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>Writes the <see cref="SchemaSection"/> of a table. The order of declarations does not change it.</summary>
+internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec, TypeContracts contracts)
+{
+    readonly SortedDictionary<string, List<string>> _types = new(StringComparer.Ordinal);
+
+    /// <summary>The members that hold a copy of another table's row.</summary>
+    public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
+
+    public static string TitleOf(IndexDefinition index) => index.Kind switch
+    {
+        RaftIndexKind.Expiry => $"expiry, revision {index.Revision}",
+        RaftIndexKind.Unique => $"unique index \"{index.Name}\", revision {index.Revision}",
+        _ => $"index \"{index.Name}\", revision {index.Revision}",
+    };
+
+    public SchemaSection Write(StoredTable table)
+    {
+        var type = table.ValueType!;
+        List<string> lines =
+        [
+            .. table.Keys!.Description.Select(text => SchemaSection.Key + text),
+            SchemaSection.Row + TypeText.Of(type),
+            .. (table.Indexes?.All ?? []).Select(index => $"{TitleOf(index)}: {index.Source}".TrimEnd())
+                .Order(StringComparer.Ordinal),
+        ];
+        _types.Clear();
+        if (codec.IsBound(type)) lines.Add(SchemaSection.OwnSerializer);
+        else Add(type, table);
+        return new SchemaSection(string.Join('\n', lines.Concat(_types.Values.SelectMany(block => block))));
+    }
+
+    void Add(Type type, StoredTable table)
+    {
+        var converter = contracts.Converters.Find(type);
+        if (converter is null && PlainTypes.IsPlain(type))
+        {
+            foreach (var part in PayloadTypeClosure.PartsOf(type)) Add(part, table);
+            return;
+        }
+
+        List<string> block = [(type.IsEnum ? StoredType.Enum : StoredType.Class) + StoredType.TextOf(NamesOf(type))];
+        if (!_types.TryAdd(TypeText.Of(type), block)) return;
+        var lines = type.IsEnum ? EnumMembers(type)
+            : converter is null ? Subtypes(type, table).Concat(Members(type, table))
+            : [StoredType.Converted + TypeText.Of(converter.Stored)];
+        block.AddRange(lines.Order(StringComparer.Ordinal).Select(line => SchemaSection.Indent + line));
+        if (converter is not null) Add(converter.Stored, table);
+    }
+
+    IEnumerable<string> NamesOf(Type type) => TypeText.NamesOf(type, contracts.Changes);
+
+    IEnumerable<string> EnumMembers(Type type) =>
+        from field in type.GetFields(BindingFlags.Public | BindingFlags.Static)
+        let former = contracts.Changes.FormerNames(field, field.Name).Select(one => one.Name)
+        select StoredType.TextOf(former.Prepend(field.Name).Distinct());
+
+    IEnumerable<string> Subtypes(Type type, StoredTable table)
+    {
+        foreach (var subtype in codec.TypesAssignableTo(type).Where(other => other != type && !other.IsAbstract))
+        {
+            Add(subtype, table);
+            yield return StoredType.Case + TypeText.Of(subtype);
+        }
+    }
+
+    IEnumerable<string> Members(Type type, StoredTable table)
+    {
+        if (type.IsAbstract)
+        {
+            yield return StoredType.Abstract;
+            yield break;
+        }
+
+        var contract = contracts.Of(type);
+        foreach (var removed in contract.Removed) yield return StoredType.Removed + removed;
+        foreach (var (index, member) in contract.Members.Index())
+        {
+            Add(member.Type, table);
+            yield return StoredType.TextOf(member.FormerNames.Prepend(member.Name), member.Type)
+                + (contract.CanLack(index) ? "" : StoredType.Required) + RemarkOn(type, member, table);
+        }
+    }
+
+    string RemarkOn(Type type, ContractMember member, StoredTable table)
+    {
+        if (TypeWarnings.IsLazy(member)) return $"{SchemaSection.Comment}only its getter assigns it, so it goes stale";
+        if (TableOf(member.Type, except: table) is not { } other) return "";
+        Warnings.Add($"{type}.{member.Name} in \"{table.Name}\" stores a copy of a row of \"{other.Name}\". A change "
+            + $"through that member does not reach \"{other.Name}\", and the copy goes stale. Store the row's key "
+            + "instead, and mark a navigation property [field: NonSerialized].");
+        return $"{SchemaSection.Comment}a copy of a row of \"{other.Name}\", which goes stale";
+    }
+
+    StoredTable? TableOf(Type type, StoredTable except) => PlainTypes.IsPlain(type)
+        ? PayloadTypeClosure.PartsOf(type).Select(part => TableOf(part, except)).FirstOrDefault(one => one is not null)
+        : type == except.ValueType || codec.IsImmutable(type) ? null
+        : tables.All.FirstOrDefault(other => other.IsTracked && other.ValueType == type);
+}
