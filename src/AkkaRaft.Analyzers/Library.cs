@@ -7,6 +7,7 @@ internal static class Library
     public const string TableMachine = "AkkaRaft.TableStateMachine";
     public const string TransactionalMachine = "AkkaRaft.TransactionalStateMachine";
     public const string TrackedTable = "AkkaRaft.TrackedTable";
+    public const string Indexes = "AkkaRaft.TableIndexExtensions";
     public const string Range = "AkkaRaft.TableRange";
     public const string Entry = "AkkaRaft.EntryContext";
     public const string ResultNow = "AkkaRaft.HandlerTasks.ResultNow";

@@ -11,6 +11,10 @@ internal static class Rules
         "'{0}' in {1} depends on the local clock or time zone, so replicas diverge. Use Entry.Time or "
         + "Entry.GroupClock, in UTC. {2}");
 
+    public static readonly DiagnosticDescriptor ClockInSelector = Variant(Clock,
+        "'{0}' in {1} depends on the local clock or time zone, but a row's key is computed only when the row is "
+        + "written. Select the time itself, and compare it with the clock in the handler.");
+
     public static readonly DiagnosticDescriptor Randomness = Error(
         "AKR002", "A command handler uses local randomness",
         "'{0}' in {1} gives each replica different values. Use Entry.Random or Entry.NewGuid(); generate a secret in "
@@ -96,10 +100,24 @@ internal static class Rules
         "'{0}' in {1} caches data from a table or cell on one node. It becomes stale after a rollback, or when "
         + "another node leads. Read the table or cell each time.");
 
+    public static readonly DiagnosticDescriptor StepAfterHandlers = Warning(
+        "AKR015", "A Version step runs after the handlers of its build",
+        "During a rolling deployment, this build's handlers run on the old state before this step does, and the step "
+        + "may overwrite what they wrote. Declare it with Migration, which runs first.");
+
+    public static readonly DiagnosticDescriptor LazyMember = Warning(
+        "AKR016", "A stored member goes stale",
+        "'{0}' is stored, and only a getter assigns it, so it keeps its first value for good. Compute the value at "
+        + "each call, or mark the field [NonSerialized], or a property [field: NonSerialized].");
+
+    public static readonly DiagnosticDescriptor CopiedRow = Variant(LazyMember,
+        "'{0}' stores a copy of a {1}, which is the row of another table. A change through it does not reach that "
+        + "table. Store the row's key instead, and mark a navigation property [field: NonSerialized].");
+
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
     [
         Clock, Randomness, InputOutput, Concurrency, HashOrder, HashCode, Culture, StateReturned, StateOutsideTables,
-        ChangeNotStored, WriteOutsideCommand, ResultType, LostUpdate, LocalCache,
+        ChangeNotStored, WriteOutsideCommand, ResultType, LostUpdate, LocalCache, StepAfterHandlers, LazyMember,
     ];
 
     static DiagnosticDescriptor Variant(DiagnosticDescriptor rule, string message,

@@ -75,6 +75,8 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
         }
 
         foreach (var (handler, sites) in walks) caches.Check(handler, sites);
+        var deployments = new DeploymentChecks(code, logging, findings);
+        foreach (var type in code.Types) deployments.Check(type);
         return findings.All.ToLookup(diagnostic => diagnostic.Location.SourceTree);
     }
 }

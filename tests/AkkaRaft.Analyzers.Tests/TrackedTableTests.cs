@@ -45,7 +45,7 @@ public sealed class TrackedTableTests
     public async Task The_error_names_tracked_tables_and_stays_a_warning_in_a_step()
     {
         var inCommand = await Snippet.Analyze(InTransaction("_accounts[c.Text].Deposit(1);"));
-        var inStep = await Snippet.Analyze(Transactional("""Version(2, () => _accounts[""].Deposit(1));"""));
+        var inStep = await Snippet.Analyze(Transactional("""Migration(2, () => _accounts[""].Deposit(1));"""));
 
         inCommand.ShouldHaveSingleItem().GetMessage(CultureInfo.InvariantCulture).ShouldContain("tracked table");
         inStep.ShouldHaveSingleItem().Severity.ShouldBe(Microsoft.CodeAnalysis.DiagnosticSeverity.Warning);

@@ -118,7 +118,7 @@ public sealed class TransactionalTests
     public Task A_version_step_may_read_the_clock() => Snippet.ShouldReport("AKR001", Transactional("""
         Command<Do>(c => (Shared(), DateTime.UtcNow));
         Outbox<Do>(onFailure: (message, error) => Use(DateTime.UtcNow));
-        Version(2, () => Use(Shared()));
+        Version(2, () => Use((Shared(), MachineVersion)));
         """, "static DateTime Shared() => DateTime.Now;"));
 
     [Theory]

@@ -52,7 +52,7 @@ internal sealed record Handler(
     /// </summary>
     public bool UsesNewApi => HasTables || DeclaredResults.Count > 0;
 
-    bool IsStep => Registration?.TargetMethod.Name == "Version";
+    bool IsStep => Registration?.TargetMethod.Name is "Version" or "Migration";
 
     public static IEnumerable<Handler> AllIn(SourceCode code)
     {
@@ -78,7 +78,7 @@ internal sealed record Handler(
     static Handler? RegisteredBy(IInvocationOperation call, INamedTypeSymbol machine, int? since, SourceCode code)
     {
         var method = call.TargetMethod;
-        if (method.Name is not ("Command" or "Query" or "LongQuery" or "Version" or "Outbox")
+        if (method.Name is not ("Command" or "Query" or "LongQuery" or "Version" or "Migration" or "Outbox")
             || method.ContainingType.FullName()
                 is not (Library.Machine or Library.TableMachine or Library.TransactionalMachine)
             || call.Arguments.FirstOrDefault(passed => passed.Parameter?.Type
@@ -91,7 +91,7 @@ internal sealed record Handler(
         var message = isOutbox ? null
             : method.TypeArguments.FirstOrDefault() ?? targets.FirstOrDefault()?.Parameters.FirstOrDefault()?.Type;
         var name = isOutbox ? "an outbox's onFailure"
-            : method.Name == "Version" ? "an upgrade step"
+            : method.Name is "Version" or "Migration" ? "an upgrade step"
             : message is null or ITypeParameterSymbol ? "a handler"
             : $"the handler of {message.Name}";
         var kind = method.Name is "Query" or "LongQuery" ? HandlerKind.Query : HandlerKind.Command;
@@ -102,7 +102,8 @@ internal sealed record Handler(
             TransactionalSince = since,
             // The step that switches a machine still runs on every replica.
             IsTransactional = method.Name == "Version" ? Switching.Since(call, machine, code) > since
-                : kind == HandlerKind.Command && Switching.Since(call, machine, code) >= since,
+                : method.Name == "Migration"
+                || (kind == HandlerKind.Command && Switching.Since(call, machine, code) >= since),
         };
     }
 }

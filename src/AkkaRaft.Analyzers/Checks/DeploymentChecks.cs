@@ -1,0 +1,95 @@
+using AkkaRaft.Analyzers.Flow;
+
+namespace AkkaRaft.Analyzers.Checks;
+
+/// <summary>Reports declarations that give wrong data later: selectors, steps, and members of stored types.</summary>
+internal sealed class DeploymentChecks(SourceCode code, Logging logging, Findings findings)
+{
+    public void Check(INamedTypeSymbol machine)
+    {
+        if (!machine.Inherits(Library.TableMachine)) return;
+        var calls = code.OperationsOf(machine).OfType<IInvocationOperation>().ToList();
+        foreach (var call in calls.Where(call => call.TargetMethod.ContainingType.FullName() == Library.Indexes))
+            CheckSelector(call, machine);
+        CheckSteps(calls, machine);
+        var tables = calls.Where(call => call.TargetMethod is { Name: "Table" or "Cell" } method
+            && method.ContainingType.IsMachine()).Select(call => call.Type!).ToList();
+        List<ITypeSymbol> tracked =
+            [.. tables.Where(table => table.FullName() == Library.TrackedTable).Select(table => table.RowType()!)];
+        foreach (var row in tables.Select(table => table.RowType()).OfType<ITypeSymbol>()) CheckMembers(row, tracked);
+    }
+
+    static IEnumerable<ITypeSymbol> WithParts(ITypeSymbol type) => type switch
+    {
+        IArrayTypeSymbol array => WithParts(array.ElementType),
+        INamedTypeSymbol named => named.TypeArguments.SelectMany(WithParts).Prepend(type),
+        _ => [],
+    };
+
+    static bool IsMutable(IFieldSymbol field) => !field.IsReadOnly;
+
+    void CheckSelector(IInvocationOperation call, INamedTypeSymbol machine)
+    {
+        if (call.Arguments.FirstOrDefault(one => one.Parameter?.Type.TypeKind == TypeKind.Delegate) is not { } argument)
+            return;
+        var selector = new Handler(HandlerKind.Command, "a selector", machine,
+            [.. code.TargetsOf(argument.Value.Unconverted())]);
+        foreach (var site in new HandlerWalk(code, logging, selector).Sites().Where(site => site.Reach != Reach.Setup))
+        {
+            if (site.Operation.Member() is { } member && ForbiddenApis.Find(member)?.Rule.Equals(Rules.Clock) == true)
+                findings.Add(Rules.ClockInSelector, site, certain: false);
+        }
+    }
+
+    // Handlers that were written for both states ask for the version, or are registered for one.
+    void CheckSteps(List<IInvocationOperation> calls, INamedTypeSymbol machine)
+    {
+        if (Switching.VersionOf(machine, code) != 1
+            || calls.Exists(call => call.TargetMethod.FullName() == Library.TransactionalMachine + ".Migration")
+            || code.OperationsOf(machine).Any(operation => operation
+                is IPropertyReferenceOperation { Property.Name: "MachineVersion" }
+                or IArgumentOperation { Parameter.Name: "since", ArgumentKind: ArgumentKind.Explicit }
+                || operation.Member().FullName() == Library.Entry + ".Version")) return;
+        foreach (var call in calls.Where(call => call.TargetMethod.FullName() == Library.Machine + ".Version"
+            && call.Arguments.Any(one => one is { Parameter.Name: "upgrade", ArgumentKind: ArgumentKind.Explicit })))
+            findings.Add(Diagnostic.Create(Rules.StepAfterHandlers, call.Arguments[0].Syntax.GetLocation()));
+    }
+
+    void CheckMembers(ITypeSymbol row, List<ITypeSymbol> tracked)
+    {
+        var seen = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
+        var open = new Queue<ITypeSymbol>(WithParts(row));
+        while (open.Count > 0)
+        {
+            foreach (var field in StoredFields(open.Dequeue()).Where(seen.Add))
+            {
+                var member = field.AssociatedSymbol ?? field;
+                var copy = WithParts(field.Type).FirstOrDefault(part => !part.Is(row)
+                    && tracked.Exists(part.Is) && StoredFields(part).Any(IsMutable));
+                if (copy is not null) Report(Rules.CopiedRow, member, copy.Name);
+                else if (IsLazy(field)) Report(Rules.LazyMember, member);
+                else foreach (var part in WithParts(field.Type)) open.Enqueue(part);
+            }
+        }
+    }
+
+    void Report(DiagnosticDescriptor rule, ISymbol member, string? row = null)
+    {
+        if (member.Locations.FirstOrDefault(location => location.IsInSource) is { } at)
+            findings.Add(Diagnostic.Create(rule, at, member.Name, row));
+    }
+
+    IEnumerable<IFieldSymbol> StoredFields(ITypeSymbol type) => type.Supertypes().OfType<INamedTypeSymbol>()
+        .Where(code.Declares).SelectMany(owner => owner.OriginalDefinition.GetMembers().OfType<IFieldSymbol>())
+        .Where(field => !field.IsStatic && !field.GetAttributes().Any(attribute =>
+            attribute.AttributeClass.FullName() is "System.NonSerializedAttribute" or "Hyperion.IgnoreAttribute"));
+
+    // A list or an object that is created on demand is state.
+    bool IsLazy(IFieldSymbol field) => field.DeclaredAccessibility == Accessibility.Private
+        && (field.Type.IsValueType || field.Type.IsString()) && field.AssociatedSymbol is not IPropertySymbol
+            { SetMethod: not null }
+        && code.OperationsOf(field.ContainingType).OfType<IAssignmentOperation>()
+            .Where(assignment => assignment.Target is IFieldReferenceOperation target && target.Field.Is(field))
+            .Select(assignment => assignment.Owner()).ToList() is { Count: > 0 } writers
+        && writers.TrueForAll(writer => writer is IMethodSymbol { MethodKind: MethodKind.PropertyGet });
+}

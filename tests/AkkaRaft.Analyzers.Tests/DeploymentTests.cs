@@ -1,0 +1,49 @@
+using static AkkaRaft.Analyzers.Tests.Machines;
+
+namespace AkkaRaft.Analyzers.Tests;
+
+/// <summary>Selectors, steps and stored members that would give wrong data later.</summary>
+public sealed class DeploymentTests
+{
+    const string Tracked = """Table("customers", (Account account) => account.Id);""";
+
+    [Theory]
+    [InlineData("""_wallets.Index("open", one => one.Balance > [|DateTime.UtcNow|].Year);""")]
+    [InlineData("""_wallets.UniqueIndex("open", one => IsOpen(one) ? one.Owner : null);""",
+        "static bool IsOpen(Wallet one) => one.Balance > [|DateTimeOffset.Now|].Year;")]
+    [InlineData("_wallets.ExpireAt(one => [|DateTimeOffset.UtcNow|].AddDays(one.Balance));")]
+    [InlineData("_wallets.ExpireAt(one => DateTimeOffset.UnixEpoch.AddDays(one.Balance));")]
+    public async Task A_selector_that_reads_the_clock_is_a_warning(string constructor, string members = "")
+    {
+        var source = Transactional(constructor, members);
+
+        await Snippet.ShouldReport("AKR001", source);
+
+        (await Snippet.Analyze(Snippet.Unmarked(source)))
+            .ShouldAllBe(found => found.Severity == DiagnosticSeverity.Warning);
+    }
+
+    [Theory]
+    [InlineData("Version([|2|], () => _sums.Clear());")]
+    [InlineData("Version(2);")]
+    [InlineData("Migration(2, () => _total.Value = DateTime.UtcNow.Ticks);")]
+    [InlineData("Version(2, () => _sums.Clear()); Query<Ask>(q => MachineVersion);")]
+    [InlineData("Version(2, () => _sums.Clear()); Query<Ask>(q => _sums.Count, since: 2);")]
+    public Task A_Version_step_that_no_handler_knows_of(string constructor) =>
+        Snippet.ShouldReport("AKR015", Transactional(constructor));
+
+    [Theory]
+    [InlineData("public string [|Full|] => field ??= Id;")]
+    [InlineData("string? [|_full|]; public string Full => _full ??= Id;")]
+    [InlineData("[field: NonSerialized] public string Full => field ??= Id;")]
+    [InlineData("public List<string> Tags => field ??= [];")]
+    [InlineData("string? _full; public string Full => _full ??= Id; public void Reset() => _full = null;")]
+    [InlineData("public Account? [|Customer|] { get; set; }")]
+    [InlineData("public List<Account> [|Customers|] { get; } = [];")]
+    [InlineData("[field: NonSerialized] public Account? Customer { get; set; }")]
+    [InlineData("public Row? Parent { get; set; }")]
+    public Task A_stored_member_that_goes_stale(string member) => Snippet.ShouldReport("AKR016", $$"""
+        {{Transactional("""Table("rows", (Row row) => row.Id);""" + Tracked)}}
+        public sealed class Row { public string Id { get; set; } = ""; {{member}} }
+        """);
+}
