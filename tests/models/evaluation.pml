@@ -6,6 +6,7 @@
  * index that its handler would have produced there, no command has run twice, and every node's state is that of its
  * applied entries. Answers are not modeled: each is the result in a committed entry. A migration takes effect at most
  * once, all at its agreement, with the writes of one run of its steps on the state just before that agreement.
+ * No handler of the new build has run before that agreement, and none of the old build after it.
  *
  * The state is one number. Raft is assumed: a node with all committed entries can become the leader of a new term, and
  * that leader commits. So two nodes suffice. A step is one append, copy, commit or apply. A command that was sent once
@@ -14,6 +15,7 @@
  *
  * The steps of a migration need not be deterministic, so each attempt writes any number of pieces up to MAX_PIECES.
  * With MAX_PIECES=0 there is no migration. A leader may abandon an attempt at any time, as after a member's rollback.
+ * Any node may have either build at any time. A leader in standby evaluates nothing, which needs no step here.
  *
  * Bounds: MAX_TERM=3 MAX_LOG=4 MAX_PIECES=2
  * Bounds: MAX_TERM=3 MAX_LOG=5 MAX_PIECES=0
@@ -31,7 +33,7 @@
 #define BATCH_ENDS 6  /* BatchEvaluator.Run: a batch ends after such an entry. */
 #define SESSIONS 7    /* SessionTable.IsNew: a command that was applied does not run again. */
 #define OVERLAY 8     /* BatchOverlay.IsNew: nor does one that is staged, or earlier in the batch. */
-#define VIA_LOG 9     /* CandidateEvaluator.Decide: a command that writes nothing is an entry too, and is answered then. */
+#define VIA_LOG 9     /* CandidateEvaluator.Decide: a command without writes is an entry too, and is answered then. */
 #define WHOLE_LOG 10  /* LeaderMigration.BeginIfDue: a migration begins when the leader's whole log is applied. */
 #define FORK 11       /* StepRunner.Try: its steps leave the state unchanged. */
 #define NO_BATCH 12   /* LeaderMigration.BlocksBatches: no batch is evaluated during an attempt. */
@@ -39,7 +41,8 @@
 #define OWN_TERM 14   /* LeaderMigration.OnLeadershipLost: an attempt ends with its leadership. */
 #define FAILOVER 15   /* EntryApplier.DiscardPieces: each leader's first entry discards the stored pieces... */
 #define ABANDON 16    /* MigrationPieces.Discarding: ...and so does a leader that abandons its attempt. */
-#define GOAL 17       /* A retry is skipped under another leader. */
+#define STANDBY 17    /* BuildTrial.Assess: a build runs handlers only if its applied state has its version. */
+#define GOAL 18       /* A retry is skipped under another leader. */
 
 #include "rules.h"
 
@@ -60,6 +63,9 @@
 
 /* The state after this many writes of a migration's steps. */
 #define Migrated(value, writes) (value + 20 * (writes))
+
+/* What a handler has seen: its index, and whether it belongs to the new build. */
+#define Seen(at, isNew) (at + 100 * (isNew))
 
 #define IsCommand(k) (k == ADD_1 || k == ADD_2)
 
@@ -165,7 +171,7 @@ inline Commit() {
         if
         :: IsCommand(next) ->
             assert((truth.done & Bit(next)) == 0);
-            assert(me.log[i].value == truth.value + next && me.log[i].index == i)
+            assert(me.log[i].value == truth.value + next && me.log[i].index == Seen(i, truth.migrated))
         :: next == AGREEMENT ->
             assert(!truth.migrated);
             truth.migrated = true; truth.value = Migrated(truth.value, me.log[i].value)
@@ -190,7 +196,7 @@ inline EvaluateOne(candidate) {
         /* Without the rule, a refusal is answered from this state. Its command may have been sent just now. */
         assert(HAS(VIA_LOG) || sum >= truth.value);
         sum = sum + candidate;
-        Set(me.batch[i], 0, candidate, sum, me.length + i + 1);
+        Set(me.batch[i], 0, candidate, sum, Seen(me.length + i + 1, me.state.migrated || !HAS(STANDBY)));
         seen = seen | (HAS(OVERLAY) -> Bit(candidate) : 0)
     fi
 }
