@@ -51,11 +51,11 @@ internal sealed class TicketShop(string folder, string cluster, int size) : IAsy
         (await fold.Exited.WaitAsync(ClusterTest.Patience)).ShouldBe(0, string.Join('\n', fold.Errors.Lines));
     }
 
-    /// <summary>Tries the nodes in turn until one gives a definite answer, and returns its status and body.</summary>
-    public async Task<(HttpStatusCode Status, string Body)> Send(HttpMethod method, string path, string? key = null) =>
-        await Eventually.Holds($"an answer to {path}", async () =>
+    /// <summary>Tries one node, or all in turn, until there is a definite answer.</summary>
+    public async Task<(HttpStatusCode Status, string Body)> Send(HttpMethod method, string path, string? key = null,
+        int? node = null) => await Eventually.Holds($"an answer to {path}", async () =>
         {
-            using var request = new HttpRequestMessage(method, UrlOf((_requests++ % size) + 1) + path);
+            using var request = new HttpRequestMessage(method, UrlOf(node ?? ((_requests++ % size) + 1)) + path);
             if (key is not null) request.Headers.Add("Idempotency-Key", key);
             try
             {

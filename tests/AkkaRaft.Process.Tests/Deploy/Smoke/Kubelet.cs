@@ -57,7 +57,8 @@ internal sealed class Kubelet(Sandbox box, ServiceImage image)
               "metadata": { "name": "{{pod.Name}}" }, "target": { "name": "machine" } }'
             install --directory --mode 777 bucket
             """);
-        var guest = image.Container(box, pod.Node, pod.Variables, [.. await pod.Mount(box), "bucket:/mnt/bucket"]);
+        var guest = image.Container(box, pod.Node, pod.Variables,
+            [.. await pod.Mount(box), "bucket:/mnt/bucket", .. await image.Layers(pod.Image)]);
         await guest.Start(pod.Command ?? image.Entrypoint);
         _pods[pod.Name] = new(guest, Stopwatch.StartNew());
     }

@@ -46,6 +46,28 @@ public sealed class KubernetesTests(ServiceImage image, ITestOutputHelper output
     });
 
     [FactWith(Prerequisites)]
+    public Task A_build_that_cannot_read_the_rows_halts_at_its_first_pod() => WithPods(async (box, _) =>
+    {
+        await image.Layers(ServiceImage.WrongBuild);
+        await box.Succeeds(Deployment["apply"] + RolledOut);
+        var seats = new SeatService(box);
+        await seats.Reserve(0, "A1", "ann");
+
+        await box.Succeeds($"sed --in-place s/orders:1/{ServiceImage.WrongBuild}/ kubernetes.yaml");
+        await box.Until(Deployment["update"]);
+        (await box.Until($"curl --silent -m 30 {Sandbox.AddressOf(2)}:8080/ready | grep 'serves nothing'"))
+            .ShouldContain("[Formerly(\"Buyer\")]");
+        // Longer than the probe's initial delay.
+        (await box.Run($"{Kubectl} rollout status statefulset orders --timeout 45s")).ExitCode.ShouldNotBe(0);
+        (await box.Succeeds($"{Kubectl} get pods -o jsonpath='{{.items[*].spec.containers[0].image}}'"))
+            .ShouldBe($"orders:1 orders:1 {ServiceImage.WrongBuild}");
+        await seats.Reserve(1, "A2", "bob");
+
+        await box.Succeeds(Deployment["undo"] + RolledOut);
+        (await seats.BuyerOf(2, "A1"), await seats.BuyerOf(2, "A2")).ShouldBe(("ann", "bob"));
+    });
+
+    [FactWith(Prerequisites)]
     public Task A_bad_command_is_undone_in_a_cluster_with_an_additional_pod() => WithPods(async (box, _) =>
     {
         // A folder that all pods share stands in for S3.

@@ -12,6 +12,8 @@ internal sealed class PodSpec(JsonNode pod, List<JsonNode> objects)
 
     public int Node => int.Parse(Name.Split('-')[^1]);
 
+    public string Image => $"{Container["image"]}";
+
     public bool IsDeleted => pod["metadata"]!["deletionTimestamp"] is not null;
 
     public bool IsReady => Each(pod["status"]!["conditions"])

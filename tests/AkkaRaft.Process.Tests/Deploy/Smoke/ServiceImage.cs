@@ -9,8 +9,12 @@ public sealed class ServiceImage : IDisposable
     /// <summary>The tests that share the image. They run alone, because each starts several hosts.</summary>
     public const string Users = "deployment files";
 
+    /// <summary>The same image, except that a member of the row type is renamed without <c>[Formerly]</c>.</summary>
+    internal const string WrongBuild = "orders:wrong";
+
     readonly string _folder = Directory.CreateTempSubdirectory("akkaraft-image-").FullName;
     Task? _built;
+    Task? _wrongBuilt;
 
     /// <summary>The machine's .NET installation, which stands in for that of hosts and images.</summary>
     internal static string Dotnet { get; } =
@@ -41,6 +45,20 @@ public sealed class ServiceImage : IDisposable
             // Container runtimes set this home for a user who is not in /etc/passwd.
             "HOME=/", .. Settings["Env"]!.AsArray().GetValues<string>(), .. variables,
         ]);
+    }
+
+    /// <summary>The mounts that turn the image's files into those of a tag.</summary>
+    internal async Task<string[]> Layers(string tag)
+    {
+        if (tag != WrongBuild) return [];
+        await (_wrongBuilt ??= Bash.Succeeds(_folder, """
+            export NUGET_PACKAGES="$PWD/nuget"
+            sed --in-place --regexp-extended '/record Ticket/s/Buyer/Owner/; s/(ticket|\)\?)\.Buyer/\1.Owner/' \
+              Orders/Service/SeatMachine.cs
+            dotnet publish Orders/Service --no-restore --disable-build-servers --output wrong
+            chmod --recursive a+rX wrong
+            """, Compiling.MostMinutes));
+        return [$"{Path.Combine(_folder, "wrong")}:/app"];
     }
 
     async Task Build()
