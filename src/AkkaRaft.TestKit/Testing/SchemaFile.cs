@@ -52,6 +52,9 @@ internal sealed class SchemaFile(string path, RaftStateMachine machine)
         Func<int, IReadOnlyList<TableMove>> migrate)
     {
         var version = sections.GetValueOrDefault(MachineSchema.Steps)?.Steps.DefaultIfEmpty(1).Max() ?? 1;
+        if (version > machine.Definition.Versions.Newest)
+            return [$"the file has version {version}, and this build lacks it, so it would not start on that data. "
+                + $"Keep the step, or write Version({version}) in its place"];
         foreach (var (_, from, to) in migrate(version))
         {
             if (sections.Remove(from, out var moved) && to is not null) sections[to] = moved;

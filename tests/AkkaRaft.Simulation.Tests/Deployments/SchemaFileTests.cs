@@ -136,6 +136,14 @@ public sealed class SchemaFileTests : IDisposable
     }
 
     [Fact]
+    public void A_build_without_the_last_deployed_step_does_not_fit()
+    {
+        Verify(() => Shops.InCents());
+
+        Verify(() => Shops.Deployed()).Message.ShouldContain("Version(4)");
+    }
+
+    [Fact]
     public void A_file_with_a_merge_conflict_is_not_overwritten()
     {
         File.WriteAllText(_path, "<<<<<<< HEAD\n");

@@ -25,6 +25,9 @@ internal static class Shops
     [Formerly("AkkaRaft.Simulation.Tests.Deployments.Shops+Order")]
     public sealed record Insistent(int Id, string Mail, int Euros, DateTimeOffset At, int KeepDays);
 
+    [Formerly("AkkaRaft.Simulation.Tests.Deployments.Shops+Order")]
+    public sealed record Mangled(short Id, string Address, short Euros, DateTimeOffset At);
+
     /// <summary>Has the versions 1 and 3, so that a step can come late.</summary>
     public static Shop<Order> Deployed(Action<Shop<Order>>? more = null, string table = "orders") =>
         new(table, (c, at) => new Order(c.Id, c.Mail, c.Euros, at), order => $"{order.Euros} euros", shop =>
@@ -39,6 +42,11 @@ internal static class Shops
 
     public static Shop<Forgetful> ForgetsFormerly(Action<Shop<Forgetful>>? more = null) =>
         new("orders", (c, at) => new Forgetful(c.Id, c.Mail, c.Euros, at), order => $"{order.Price} euros", more);
+
+    /// <summary>Has a renamed member, two narrowed ones and a changed selector.</summary>
+    public static Shop<Mangled> Mangles() =>
+        new("orders", (c, at) => new Mangled((short)c.Id, c.Mail, (short)c.Euros, at), order => $"{order.Euros} euros",
+            shop => shop.Orders.UniqueIndex("mail", order => order.Address));
 
     public static Shop<Renamed> Renames() =>
         new("orders", (c, at) => new Renamed(c.Id, c.Mail, c.Euros, at), order => $"{order.Price} euros");

@@ -122,6 +122,17 @@ public sealed class WrongBuildTests
     }
 
     [Fact]
+    public void A_finding_names_everything_that_its_hash_would_override()
+    {
+        using var group = new Rollout();
+
+        var halted = group.Deploy(Shops.Mangles)!;
+
+        foreach (var part in (string[])["[Formerly(\"Mail\")]", "Mangled.Id is", "Mangled.Euros is", "revision: 2"])
+            halted.ShouldContain(part, customMessage: halted);
+    }
+
+    [Fact]
     public void The_hash_overrides_the_findings_of_one_schema_and_a_rollback_is_never_refused()
     {
         string halted;

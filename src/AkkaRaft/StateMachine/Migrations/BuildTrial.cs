@@ -48,7 +48,9 @@ internal sealed class BuildTrial(
     public void OnApplied(ApplyOutput output)
     {
         if (output.ChangesSchema) Forget();
-        if (output.ChangesSchema || output.RetriesMigration || (Fitness.Kind == FitnessKind.Unrecorded && NoteSizes())
+        // A finding that arose while the log was replayed must also name what only a filled table makes suspect.
+        var dependsOnSizes = Fitness is { Kind: FitnessKind.Unrecorded or FitnessKind.Unfit, NeedsMigration: false };
+        if (output.ChangesSchema || output.RetriesMigration || (dependsOnSizes && NoteSizes())
             || _assessed != (state.IsTransactional, state.Version, state.Format)) Assess();
     }
 
@@ -73,8 +75,8 @@ internal sealed class BuildTrial(
         {
             Fitness = start.MaxFormat < Formats.Migrations
                 ? Unfit($"a Migration needs format {Formats.Migrations}. Remove {SettingKeys.MaxFormat} on all nodes")
-                : new(FitnessKind.Untried, $"the migration to version {machine.Versions.Newest} has not run")
-                    { NeedsMigration = true };
+                : new(FitnessKind.Untried, $"the migration to version {machine.Versions.Newest} has not run, and no "
+                    + "rehearsal of it has finished on this node yet") { NeedsMigration = true };
         }
         else
         {
@@ -103,7 +105,7 @@ internal sealed class BuildTrial(
                 {
                     Kind = FitnessKind.Rehearsed,
                     Why = $"the migration to version {machine.Versions.Newest} has not run. Its rehearsal took "
-                        + $"{Phrase.Time(start.Time.GetElapsedTime(began))}, and requests will wait at least as long",
+                        + $"{Phrase.Time(start.Time.GetElapsedTime(began))}, and requests will wait about as long",
                 };
         }
         else
@@ -173,10 +175,20 @@ internal sealed class BuildTrial(
             .Run().Where(one => isAfterSteps || !(one.Size <= _passed.GetValueOrDefault(one.Why, -1))),
     ];
 
-    // What is certain comes first, and the first finding ends the scans.
-    static string? FindingAmong(List<Suspicion> suspicions) => suspicions.OrderBy(one => one.Scan is not null)
-        .Select(one => one.Scan is null ? one.Why : one.Scan() is { } proof ? $"{one.Why} ({proof})" : null)
-        .FirstOrDefault(finding => finding is not null);
+    // What is certain comes first, and the first finding ends the scans. The remaining suspicions are named too,
+    // because accept-schema would override them as well.
+    static string? FindingAmong(List<Suspicion> suspicions)
+    {
+        List<string> findings = [];
+        foreach (var one in suspicions.OrderBy(one => one.Scan is not null))
+        {
+            if (one.Scan is null) findings.Add(one.Why);
+            else if (findings.Count > 0) findings.Add($"{one.Why} (the rows were not checked for this)");
+            else if (one.Scan() is { } proof) findings.Add($"{one.Why} ({proof})");
+        }
+
+        return findings.Count > 0 ? string.Join(". Also, ", findings) : null;
+    }
 
     Fitness VerdictOf(string? finding) => finding is not null && !IsAccepted ? Unfit(WithOverride(finding))
         : Records && Record.ChangesFor(Schema).Any() ? new(FitnessKind.Unrecorded) { Accepted = finding }
@@ -184,6 +196,6 @@ internal sealed class BuildTrial(
 
     Fitness Unfit(string why) => new(FitnessKind.Unfit, why) { NeedsMigration = NeedsMigration };
 
-    string WithOverride(string finding) => $"{finding}. If that is intended, set "
-        + $"{RaftSettings.Section}.{SettingKeys.AcceptSchema} = {Schema.Hash}";
+    string WithOverride(string finding) => $"{finding}. If all of that is intended, set "
+        + $"{RaftSettings.Section}.{SettingKeys.AcceptSchema} = {Schema.Hash} (in appsettings.json: AcceptSchema)";
 }

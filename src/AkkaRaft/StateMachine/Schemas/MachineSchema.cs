@@ -62,7 +62,7 @@ internal sealed class MachineSchema
     }
 
     /// <inheritdoc cref="SectionReader.WhyNotRows" />
-    public string? WhyNotRead(StoredTable table, SchemaSection stored) =>
+    public IEnumerable<string> WhyNotRead(StoredTable table, SchemaSection stored) =>
         new SectionReader(stored, _codec, _contracts).WhyNotRows(table.ValueType!);
 
     static string TextOf(string title, SchemaSection section) =>

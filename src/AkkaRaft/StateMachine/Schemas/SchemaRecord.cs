@@ -51,7 +51,7 @@ internal sealed class SchemaRecord(TableStore store)
 
         SectionState StateOf(RecordedSection old) => !own.TryGetValue(old.Name, out var mine)
             ? old.State == SectionState.Latest ? SectionState.Earlier : old.State
-            : schema.WhyNotRead(mine.Table, old.Section) is null ? SectionState.Earlier : SectionState.Unreadable;
+            : schema.WhyNotRead(mine.Table, old.Section).Any() ? SectionState.Unreadable : SectionState.Earlier;
     }
 
     /// <summary>Makes this build's sections the latest, in the running transaction.</summary>

@@ -23,6 +23,9 @@ internal sealed class SchemaReview(
     /// <summary>In a smaller table, all rows may well be due by chance.</summary>
     const int RowsOfSuspectExpiry = 100;
 
+    /// <summary>A finding travels in the node's status, which must fit into one message.</summary>
+    const int ShownReasons = 20;
+
     readonly ILookup<string, RecordedSection> _recorded = record.ToLookup(one => one.Name);
     readonly TableStore _tables = machine.Tables!;
 
@@ -44,6 +47,10 @@ internal sealed class SchemaReview(
 
     public IEnumerable<Suspicion> Run() => OfSteps().Concat(OfAbandonedTables()).Concat(schema.Tables.SelectMany(
         one => OfTable(one.Table, one.Section), (one, found) => found with { Size = SizeClassOf(one.Table) }));
+
+    static string CannotRead(StoredTable table, List<string> reasons) =>
+        $"it cannot read the rows of \"{table.Name}\": {string.Join(". Also, ", reasons.Take(ShownReasons))}"
+        + (reasons.Count > ShownReasons ? $". There are {reasons.Count - ShownReasons} more reasons" : "");
 
     IEnumerable<Suspicion> OfSteps()
     {
@@ -76,14 +83,12 @@ internal sealed class SchemaReview(
         var recorded = _recorded[table.Name].Where(one => one.State != SectionState.Unreadable).ToList();
         if (_recorded[table.Name].Any(one => one.Section == own)) yield break;
         var mayHaveRows = !HasRows || table.Rows.Count > 0;
-        foreach (var old in recorded.OrderBy(one => one.State))
-        {
-            if (schema.WhyNotRead(table, old.Section) is not { } why) continue;
-            why = $"it cannot read the rows of \"{table.Name}\": {why}";
-            if (old.State == SectionState.Latest && !IsAfterSteps) yield return new Suspicion(why);
-            else if (mayHaveRows) yield return new Suspicion(why, () => FindUnreadable(table));
-            break;
-        }
+        var reasons = recorded.SelectMany(old => schema.WhyNotRead(table, old.Section), (old, why) => (old.State, why))
+            .ToLookup(one => one.State == SectionState.Latest && !IsAfterSteps, one => one.why);
+        List<string> certain = [.. reasons[true].Distinct()], possible = [.. reasons[false].Except(certain)];
+        if (certain.Count > 0) yield return new Suspicion(CannotRead(table, certain));
+        if (possible.Count > 0 && mayHaveRows)
+            yield return new Suspicion(CannotRead(table, possible), () => FindUnreadable(table));
 
         if (!mayHaveRows || recorded.Find(one => one.State == SectionState.Latest) is not { } latest) yield break;
         foreach (var index in table.Indexes?.All ?? [])

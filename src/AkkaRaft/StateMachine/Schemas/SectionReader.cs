@@ -15,17 +15,19 @@ namespace AkkaRaft.StateMachine;
 internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, TypeContracts contracts)
 {
     readonly Dictionary<string, StoredType> _types = section.ReadTypes();
-    readonly HashSet<(string Stored, Type Type)> _seen = [];
 
-    /// <returns>A clause with the remedy; null if all rows are readable.</returns>
-    public string? WhyNotRows(Type declared)
+    // An application's type is judged once, because it may contain itself. Other types are judged in each place.
+    readonly HashSet<(string Stored, Type Type, string Place)> _seen = [];
+
+    /// <returns>Each reason as a clause with its remedy; none if all rows are readable.</returns>
+    public IEnumerable<string> WhyNotRows(Type declared)
     {
-        if (section.RowType is not { } stored) return null;
+        if (section.RowType is not { } stored) return [];
         var (name, type) = (stored.TrimEnd('?'), Nullable.GetUnderlyingType(declared) ?? declared);
         if (section.HasOwnSerializer != codec.IsBound(type))
-            return $"its rows were written {(section.HasOwnSerializer ? "with" : "without")} a serializer of their "
-                + $"own, and {type} is bound otherwise now. Keep the binding, and use a new type for the other form";
-        if (section.HasOwnSerializer) return HasSameName(name, type) ? null : Missing(name);
+            return [$"its rows were written {(section.HasOwnSerializer ? "with" : "without")} a serializer of their "
+                + $"own, and {type} is bound otherwise now. Keep the binding, and use a new type for the other form"];
+        if (section.HasOwnSerializer) return HasSameName(name, type) ? [] : [Missing(name)];
 
         // A row carries the name of its type, and is decoded as that type if this build has one (see RenamedRows).
         var named = _types.TryGetValue(name, out var old) ? Find(old, typeof(object)) : null;
@@ -34,7 +36,7 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
                 || (!type.IsAbstract && NamesUnknownType(name))
             : old.IsAbstract || !codec.TypesAssignableTo(type).Any(other => other != type);
         return isReadable ? WhyNot(stored, named is null || named == type ? declared : named, "a row")
-            : old is not null && named is null ? Missing(name) : Changed(stored, declared, "a row");
+            : [old is not null && named is null ? Missing(name) : Changed(stored, declared, "a row")];
     }
 
     static bool AreNumbers(Type stored, Type type) => TypedResults.IsNumber(stored) && TypedResults.IsNumber(type);
@@ -72,9 +74,9 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
     Type? Find(StoredType old, Type declared) => codec.TypesAssignableTo(declared)
         .FirstOrDefault(type => old.Names.Any(name => HasSameName(name, type)));
 
-    string? WhyNot(string stored, Type declared, string place)
+    List<string> WhyNot(string stored, Type declared, string place)
     {
-        if (!_seen.Add((stored, declared))) return null;
+        if (!_seen.Add((stored, declared, _types.ContainsKey(stored) ? "" : place))) return [];
         var (text, type) = (TypeText.Parse(stored), Nullable.GetUnderlyingType(declared) ?? declared);
         if (text.IsOptional)
             return ContractMember.CanBeNull(declared) ? WhyNot(text.Arguments[0], type, place) : Mismatch();
@@ -85,33 +87,37 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
             return WhyNot(old?.StoredAs ?? stored, converter.Stored, place);
         if (hasFields) return PlainTypes.IsPlain(type) || type.IsEnum ? Mismatch() : WhyNotObjects(old!, type);
         if (old is { IsEnum: true })
-            return FirstOf(old.EnumMembers.Select(names => WhyNotValue($"\"{string.Join('|', names)}\"", type)));
+            return [.. old.EnumMembers.Select(names => WhyNotValue($"\"{string.Join('|', names)}\"", type))
+                .OfType<string>()];
         if (old is not null) return Mismatch();
         if (ScalarNamed(stored) is { } scalar)
             return scalar == type || ExtremesOf(scalar).All(value =>
                 WhyNotValue(JsonOutput.TextOf(JsonForms.Of(contracts).Exact(scalar), value), type) is null)
-                ? null : Mismatch();
+                ? [] : Mismatch();
 
         // A collection of bytes is written as one text.
         var own = TypeText.Parse(TypeText.Of(type));
         return PlainTypes.IsPlain(type) && own.Layout == text.Layout
             && (own.Arguments is [nameof(Byte)]) == (text.Arguments is [nameof(Byte)])
-            ? FirstOf(text.Arguments.Zip(PayloadTypeClosure.PartsOf(type),
-                (item, part) => WhyNot(item, part, $"an element of {place}")))
+            ? [.. text.Arguments.Zip(PayloadTypeClosure.PartsOf(type),
+                (item, part) => WhyNot(item, part, $"an element of {place}")).SelectMany(reasons => reasons)]
             : Mismatch();
 
-        string Mismatch() => Changed(stored, declared, place);
+        List<string> Mismatch() => [Changed(stored, declared, place)];
     }
 
-    string? WhyNotObjects(StoredType old, Type type) =>
-        (old.IsAbstract ? null : type.IsAbstract ? Missing(old.Name) : WhyNotMembers(old, contracts.Of(type)))
-        ?? FirstOf(old.Subtypes.Select(name => _types.TryGetValue(name, out var subtype)
-            && Find(subtype, type) is { } found ? WhyNot(name, found, $"a {name}") : Missing(name)));
+    List<string> WhyNotObjects(StoredType old, Type type) =>
+    [
+        .. old.IsAbstract ? [] : type.IsAbstract ? [Missing(old.Name)] : WhyNotMembers(old, contracts.Of(type)),
+        .. old.Subtypes.SelectMany(name => _types.TryGetValue(name, out var subtype)
+            && Find(subtype, type) is { } found ? WhyNot(name, found, $"a {name}") : [Missing(name)]),
+    ];
 
-    string? WhyNotMembers(StoredType old, TypeContract contract)
+    List<string> WhyNotMembers(StoredType old, TypeContract contract)
     {
         var members = old.Members.ToList();
-        int[] indexes;
+        List<string> reasons = [];
+        int[]? indexes = null;
         try
         {
             indexes = new OtherVersion(contract,
@@ -119,18 +125,20 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
         }
         catch (SerializationException refused)
         {
-            return refused.Message;
+            reasons.Add(refused.Message);
         }
 
         foreach (var (index, member) in contract.Members.Index())
         {
-            var why = Array.IndexOf(indexes, index) is >= 0 and var at
-                ? WhyNot(members[at].Type, member.Type, $"{contract.Type}.{member.Name}")
-                : contract.CanLack(index) ? null : contract.MissingValue(member).Message;
-            if (why is not null) return why;
+            // After a refusal, the members that have kept their names can still be compared.
+            var at = indexes is null ? members.FindIndex(one => one.Names.Contains(member.Name))
+                : Array.IndexOf(indexes, index);
+            if (at >= 0) reasons.AddRange(WhyNot(members[at].Type, member.Type, $"{contract.Type}.{member.Name}"));
+            else if (indexes is not null && !contract.CanLack(index))
+                reasons.Add(contract.MissingValue(member).Message);
         }
 
-        return null;
+        return reasons;
     }
 
     string? WhyNotValue(string json, Type type)
@@ -146,6 +154,4 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
             return refused.GetBaseException().Message;
         }
     }
-
-    static string? FirstOf(IEnumerable<string?> reasons) => reasons.FirstOrDefault(why => why is not null);
 }
