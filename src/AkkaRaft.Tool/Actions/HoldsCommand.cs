@@ -21,6 +21,8 @@ internal static class HoldsCommand
         holds.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), async (client, timeout) =>
         {
             var diagnosis = await client.Diagnose(timeout);
+            if (diagnosis.Explanations.Count == 0)
+                return ExitCodes.Report(ExitCodes.NotApplied, StatusCommands.WhyNobodyAnswers(options.Read(result)));
             foreach (var hold in diagnosis.Holds)
                 Console.WriteLine(
                     result.GetValue(json) ? StatusJson.Of(hold).ToJsonString(ReplicaCommands.Readable) : $"{hold}");

@@ -66,7 +66,7 @@ public static class StatusCommands
     }
 
     // A node silently drops messages for another cluster, group or address, so all causes look the same.
-    static string WhyNobodyAnswers(ClientOptions options) =>
+    internal static string WhyNobodyAnswers(ClientOptions options) =>
         "No node answers. Either no node runs at these addresses, or one of these does not match the nodes: cluster "
         + $"{options.Cluster} (--cluster), group {options.Group} (--group), ActorSystem {options.SystemName} "
         + "(--system), their addresses exactly as in their member lists (--peers), and with TLS its settings "
