@@ -82,7 +82,8 @@ public sealed class InspectorTests
 
         (await client.Inspector.Rows("items").Select(row => row.Value.Length).ToListAsync())
             .ShouldBe([600_002, 600_002]);
-        var large = await client.Inspector.Entries().SingleAsync(entry => entry.IsTransaction);
+        var large = await client.Inspector.Entries().SingleAsync(entry => entry.Type == typeof(Fill).FullName);
+        large.IsTransaction.ShouldBeTrue();
         large.Json.ShouldContain("\"items\"");
         (await client.Inspector.Entries(large.Id.Index).FirstAsync()).ShouldBe(large);
     }

@@ -27,7 +27,9 @@ public sealed class StoppedHandlerTests
     [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task Endless_requests_fail_and_the_leader_goes_on(string store)
     {
-        await using var group = await Start(3, $"stall-timeout = 2s, table-store = {store}");
+        // Only a stall may move the leadership: neither a late heartbeat on a busy machine, nor rebalancing.
+        await using var group = await Start(3, $"stall-timeout = 2s, table-store = {store}, "
+            + "election-timeout-min = 5s, election-timeout-max = 10s, rebalance-after = 1h");
         var term = (await group.Cluster.Groups[1].GetStatus()).Term;
 
         (await Should.ThrowAsync<QueryFailedException>(group.Client.Query(new Loop())))
