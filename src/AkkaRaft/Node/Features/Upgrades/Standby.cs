@@ -84,6 +84,10 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
 
     bool MayMigrate => Fitness.NeedsMigration && !IsUnfit && !trial.IsClaimed && majority.WaitsFor is null;
 
+    // Steps that are queued behind a hang do not run. If the others waited for them, none would take over.
+    bool HangsElsewhere =>
+        context.Machine.Status.Condition == RaftMachineCondition.Stalled && !context.Machine.Activity.IsMigrating;
+
     bool IsStuck => IsUnfit || (Fitness.NeedsMigration && majority.HasAskedAll
         && (!majority.IsDue || majority.InSteps.Exists(peer => !majority.Answers(peer))));
 
@@ -155,7 +159,7 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
         context.Options.Rehearsals.Report(Group, !_hasCaughtUp ? node.State.Log.Last == EntryId.Zero ? null : false
             : !Fitness.IsStandby || Fitness.Kind == FitnessKind.Outdated ? null
             : Fitness.Kind == FitnessKind.Rehearsed);
-        var state = migration.IsEvaluating || trial.IsClaimed ? BuildState.InSteps
+        var state = (migration.IsEvaluating || trial.IsClaimed) && !HangsElsewhere ? BuildState.InSteps
             : IsUnfit ? BuildState.Unfit
             : Fitness.IsStandby ? BuildState.Standby
             : BuildState.Serves;
