@@ -99,6 +99,9 @@ public sealed record RunCounters
     /// <summary>Those attempts in which a step has thrown.</summary>
     public long FailedMigrations { get; set; }
 
+    /// <summary>Those failed attempts whose node had passed a rehearsal of the steps.</summary>
+    public long FailedAfterRehearsal { get; set; }
+
     /// <summary>Those attempts that the simulation has made hang.</summary>
     public long StepHangs { get; set; }
 
@@ -235,10 +238,11 @@ public sealed record RunCounters
         if (committed is CommandEntry entry && PayloadReference.In(entry.Command) is not null) LargeCommands++;
     }
 
-    internal void Count(StateMachine.MigrationEvaluated migration)
+    internal void Count(StateMachine.MigrationEvaluated migration, bool wasRehearsed)
     {
         MigrationAttempts++;
         if (migration.Failure is not null) FailedMigrations++;
+        if (migration.Failure is not null && wasRehearsed) FailedAfterRehearsal++;
     }
 
     internal void Count(Effect effect)
@@ -278,7 +282,8 @@ public sealed record RunCounters
         + $"asked {TransfersDone} done, {Reconfigurations} reconfigurations, {DisksWiped} disks wiped {WipedRefused} "
         + $"refused, {Recoveries} recoveries, {Bootstraps} bootstrap attempts {MajoritiesLost} majorities lost, "
         + $"{Upgrades} upgrades {Rollbacks} rolled back {TooOld} too old {VersionsRaised} versions raised, "
-        + $"{MigrationAttempts} migration attempts {FailedMigrations} failed {StepHangs} hung, "
+        + $"{MigrationAttempts} migration attempts {FailedMigrations} failed "
+        + $"{FailedAfterRehearsal} of them after a rehearsal {StepHangs} hung, "
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
         + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
         + $"{Transactions} transactions {RepeatedKeys} repeated keys {SkippedTransactions} skipped, "

@@ -25,6 +25,7 @@ internal sealed class SimulatedNode : INodeObserver
     ProtocolTrace? _trace;
     IActorRef? _newestMachine;
     bool _isQuiescent;
+    bool _wasRehearsed;
 
     // While the invariants check an entry: the timers, outbox and feeds right after it.
     AkkaRaft.StateMachine.ActionView? _checkedView;
@@ -197,7 +198,8 @@ internal sealed class SimulatedNode : INodeObserver
             foreach (var invariant in History.Invariants) invariant.OnCommandsArrived(View, commands, History.View);
         }
 
-        if (line.Message is AkkaRaft.StateMachine.MigrationEvaluated evaluated) _world.Counters.Count(evaluated);
+        if (line.Message is AkkaRaft.StateMachine.MigrationEvaluated evaluated)
+            _world.Counters.Count(evaluated, _wasRehearsed);
         _world.OnTrace(line, View.State);
     }
 
@@ -425,7 +427,9 @@ internal sealed class SimulatedNode : INodeObserver
     public void EvaluationBegins()
     {
         CountStop();
-        if (!IsFromReplacedMachine) _transactions.OnBegins();
+        if (IsFromReplacedMachine) return;
+        _wasRehearsed = Machine?.Replica.Entries.Activity.Fitness.Kind == AkkaRaft.StateMachine.FitnessKind.Rehearsed;
+        _transactions.OnBegins();
     }
 
     public void Evaluated(EntryId entry, Proposal proposal, Payload transaction)

@@ -79,10 +79,29 @@ public sealed class MigrationOrderTests
         group.Cluster.RunFor(60.Seconds());
 
         (_runs, group.Leader.Number, group.Send(new Describe(1))).ShouldBe((2, 1, "5 euros"));
+        group.Cluster.Counters.FailedAfterRehearsal.ShouldBePositive();
         group.WhyNotReady(2)!.ShouldContain("Attempt");
         group.WhyNotReady(3)!.ShouldContain("Attempt");
         fails = false;
         group.Release(RaftHoldKind.Build);
+        group.Send(new Describe(1)).ShouldBe("500 cents");
+    }
+
+    [Fact]
+    public void A_rehearsal_that_is_queued_behind_a_hang_holds_up_no_migration()
+    {
+        using var group = new Rollout();
+        group.Lead(1);
+        group.Start(Counted, 3);
+        group.RunUntil(() => group.Cluster.AllNodes[2].View.State is { Leader: not null } state
+            && state.Applied == group.Leader.View.State!.Applied);
+        group.Cluster.HangStateMachine(3);
+        group.Cluster.RunFor(30.Seconds());
+        _runs.ShouldBe(0);
+
+        group.Cluster.Upgrade(2);
+
+        group.AwaitReady(2).ShouldBeNull();
         group.Send(new Describe(1)).ShouldBe("500 cents");
     }
 

@@ -19,11 +19,11 @@ internal sealed class SliceEvaluator(
     public BuildGap? Run(IndexSlice slice, EvaluationRules rules)
     {
         var mark = store.Undo.Count;
-        _transaction.Reset();
-        scope.Transaction = _transaction;
-        if (slice == IndexSlice.Resume) _indexes.Catalog.ResumeExpiry();
-        else Work(slice, new SliceBudget(start, _transaction, rules), mark);
-        scope.Transaction = null;
+        WritesOf(_ =>
+        {
+            if (slice == IndexSlice.Resume) _indexes.Catalog.ResumeExpiry();
+            else Work(slice, new SliceBudget(start, _transaction, rules), mark);
+        });
         start.Activity.Begin(MachineWork.Batch, 0);
 
         // A member that this build lacks may say that the row must stay.
@@ -33,7 +33,7 @@ internal sealed class SliceEvaluator(
         return gap;
     }
 
-    /// <summary>Runs other work of the leader itself, and returns its writes.</summary>
+    /// <summary>Runs work of the leader itself, and returns its writes.</summary>
     public List<StateWrite> WritesOf(Action<TableStore> work)
     {
         _transaction.Reset();

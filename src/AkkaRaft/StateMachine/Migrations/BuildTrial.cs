@@ -6,9 +6,9 @@ namespace AkkaRaft.StateMachine;
 /// <remarks>
 /// A verdict is kept until the recorded schema, the group's version or its format changes, so a failover repeats no
 /// scan. Rows that are written meanwhile have the latest section, and a build that cannot read that section is unfit
-/// without a scan. There are two exceptions. Some rules spare an empty or small table, so an unrecorded build is judged
-/// again when a table outgrows that. And a pending <c>Migration</c> may remove unreadable rows, so the leader's attempt
-/// repeats the trial on the rows that it leaves.
+/// without a scan. There are two exceptions. Some rules spare an empty or small table, so an unrecorded or unfit build
+/// is judged again when a table outgrows that. And a pending <c>Migration</c> may remove unreadable rows, so the
+/// leader's attempt repeats the trial on the rows that it leaves.
 /// </remarks>
 internal sealed class BuildTrial(
     MachineDefinition machine, ReplicatedState state, StepRunner steps, PendingRenames renames, StartMachine start)
@@ -94,9 +94,9 @@ internal sealed class BuildTrial(
         if (Fitness.Kind != FitnessKind.Untried) return;
         var (mayRename, began) = (renames.Prepare(), start.Time.GetTimestamp());
         start.Observer?.EvaluationBegins();
+        start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
         if (NeedsMigration)
         {
-            start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
             var failure = steps.Try(steps.NextEntry(request.Build), MigrationWrites.ToDiscard(),
                 renames: mayRename ? renames : null, review: ReviewOfSteps());
             if (failure is not null) OnFailed(failure);
@@ -111,7 +111,6 @@ internal sealed class BuildTrial(
         else
         {
             using var aliases = renames.Use();
-            start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
             var suspicions = Review(state.Version, isAfterSteps: false);
             Fitness = VerdictOf(FindingAmong(suspicions));
             foreach (var one in Fitness.IsStandby ? [] : suspicions) _passed[one.Why] = one.Size;

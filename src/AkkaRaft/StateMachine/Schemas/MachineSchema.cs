@@ -13,13 +13,12 @@ internal sealed class MachineSchema
     const string TableTitle = "table ";
 
     readonly IPayloadCodec _codec;
-    readonly TypeContracts _contracts;
 
     /// <summary>The codec must have admitted the machine's types.</summary>
     public MachineSchema(MachineDefinition machine, IPayloadCodec codec)
     {
-        (_codec, _contracts) = (codec, codec.Contracts);
-        var writer = new SectionWriter(machine.Tables!, codec, _contracts);
+        _codec = codec;
+        var writer = new SectionWriter(machine.Tables!, codec);
         Tables = [.. machine.Tables!.All.Where(table => table.Keys is not null && !StoredTable.IsHidden(table.Name))
             .Select(table => (table, writer.Write(table)))];
         Versions = new SchemaSection(string.Join('\n', machine.Versions.Numbers.Prepend(1)
@@ -63,7 +62,7 @@ internal sealed class MachineSchema
 
     /// <inheritdoc cref="SectionReader.WhyNotRows" />
     public IEnumerable<string> WhyNotRead(StoredTable table, SchemaSection stored) =>
-        new SectionReader(stored, _codec, _contracts).WhyNotRows(table.ValueType!);
+        new SectionReader(stored, _codec).WhyNotRows(table.ValueType!);
 
     static string TextOf(string title, SchemaSection section) =>
         $"{title}\n{string.Concat(section.Text.Split('\n').Select(line => $"{SchemaSection.Indent}{line}\n"))}";

@@ -12,8 +12,9 @@ namespace AkkaRaft.StateMachine;
 /// reader each enum member and the extreme values of each scalar. Only the walk over containers is its own. It runs no
 /// converter, because one may refuse an invented value.
 /// </remarks>
-internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, TypeContracts contracts)
+internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec)
 {
+    readonly TypeContracts _contracts = codec.Contracts;
     readonly Dictionary<string, StoredType> _types = section.ReadTypes();
 
     // An application's type is judged once, because it may contain itself. Other types are judged in each place.
@@ -62,7 +63,7 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
     bool HasSameName(string stored, Type type)
     {
         var old = TypeText.Parse(stored);
-        return TypeText.NamesOf(type, contracts.Changes).Select(TypeText.Parse).Any(own => own.Head == old.Head
+        return TypeText.NamesOf(type, _contracts.Changes).Select(TypeText.Parse).Any(own => own.Head == old.Head
                 || (type.IsInterface && PlainTypes.IsPlain(type) && own.Layout == old.Layout))
             && old.Arguments.Zip(PayloadTypeClosure.PartsOf(type), HasSameName).All(isSame => isSame);
     }
@@ -83,7 +84,7 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
 
         var old = _types.GetValueOrDefault(stored);
         var hasFields = old is { IsEnum: false, StoredAs: null };
-        if (contracts.Converters.Find(type) is { } converter && !(hasFields && converter.MayUseFields))
+        if (_contracts.Converters.Find(type) is { } converter && !(hasFields && converter.MayUseFields))
             return WhyNot(old?.StoredAs ?? stored, converter.Stored, place);
         if (hasFields) return PlainTypes.IsPlain(type) || type.IsEnum ? Mismatch() : WhyNotObjects(old!, type);
         if (old is { IsEnum: true })
@@ -92,7 +93,7 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
         if (old is not null) return Mismatch();
         if (ScalarNamed(stored) is { } scalar)
             return scalar == type || ExtremesOf(scalar).All(value =>
-                WhyNotValue(JsonOutput.TextOf(JsonForms.Of(contracts).Exact(scalar), value), type) is null)
+                WhyNotValue(JsonOutput.TextOf(JsonForms.Of(_contracts).Exact(scalar), value), type) is null)
                 ? [] : Mismatch();
 
         // A collection of bytes is written as one text.
@@ -108,7 +109,7 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec, 
 
     List<string> WhyNotObjects(StoredType old, Type type) =>
     [
-        .. old.IsAbstract ? [] : type.IsAbstract ? [Missing(old.Name)] : WhyNotMembers(old, contracts.Of(type)),
+        .. old.IsAbstract ? [] : type.IsAbstract ? [Missing(old.Name)] : WhyNotMembers(old, _contracts.Of(type)),
         .. old.Subtypes.SelectMany(name => _types.TryGetValue(name, out var subtype)
             && Find(subtype, type) is { } found ? WhyNot(name, found, $"a {name}") : [Missing(name)]),
     ];

@@ -4,8 +4,9 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Writes the <see cref="SchemaSection"/> of a table. The order of declarations does not change it.</summary>
-internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec, TypeContracts contracts)
+internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec)
 {
+    readonly TypeContracts _contracts = codec.Contracts;
     readonly SortedDictionary<string, List<string>> _types = new(StringComparer.Ordinal);
 
     /// <summary>The members that hold a copy of another table's row.</summary>
@@ -36,7 +37,7 @@ internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec, Type
 
     void Add(Type type, StoredTable table)
     {
-        var converter = contracts.Converters.Find(type);
+        var converter = _contracts.Converters.Find(type);
         if (converter is null && PlainTypes.IsPlain(type))
         {
             foreach (var part in PayloadTypeClosure.PartsOf(type)) Add(part, table);
@@ -52,11 +53,11 @@ internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec, Type
         if (converter is not null) Add(converter.Stored, table);
     }
 
-    IEnumerable<string> NamesOf(Type type) => TypeText.NamesOf(type, contracts.Changes);
+    IEnumerable<string> NamesOf(Type type) => TypeText.NamesOf(type, _contracts.Changes);
 
     IEnumerable<string> EnumMembers(Type type) =>
         from field in type.GetFields(BindingFlags.Public | BindingFlags.Static)
-        let former = contracts.Changes.FormerNames(field, field.Name).Select(one => one.Name)
+        let former = _contracts.Changes.FormerNames(field, field.Name).Select(one => one.Name)
         select StoredType.TextOf(former.Prepend(field.Name).Distinct());
 
     IEnumerable<string> Subtypes(Type type, StoredTable table)
@@ -76,7 +77,7 @@ internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec, Type
             yield break;
         }
 
-        var contract = contracts.Of(type);
+        var contract = _contracts.Of(type);
         foreach (var removed in contract.Removed) yield return StoredType.Removed + removed;
         foreach (var (index, member) in contract.Members.Index())
         {

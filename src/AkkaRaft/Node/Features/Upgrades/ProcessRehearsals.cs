@@ -8,8 +8,7 @@ namespace AkkaRaft.Node;
 internal sealed class ProcessRehearsals
 {
     readonly Lock _lock = new();
-    readonly HashSet<string> _all = [];
-    readonly SortedSet<string> _unfinished = new(StringComparer.Ordinal);
+    readonly SortedDictionary<string, bool> _hasPassed = new(StringComparer.Ordinal);
 
     /// <param name="group">The group.</param>
     /// <param name="hasPassed">Null if its node is known not to be in standby, or has stopped.</param>
@@ -17,18 +16,18 @@ internal sealed class ProcessRehearsals
     {
         lock (_lock)
         {
-            _ = hasPassed is null ? _all.Remove(group.Value) : _all.Add(group.Value);
-            _ = hasPassed is false ? _unfinished.Add(group.Value) : _unfinished.Remove(group.Value);
+            if (hasPassed is { } passed) _hasPassed[group.Value] = passed;
+            else _hasPassed.Remove(group.Value);
         }
     }
 
     public bool HasOthers(GroupId except)
     {
-        lock (_lock) return _all.Count > (_all.Contains(except.Value) ? 1 : 0);
+        lock (_lock) return _hasPassed.Count > (_hasPassed.ContainsKey(except.Value) ? 1 : 0);
     }
 
     public string? Unfinished(GroupId except)
     {
-        lock (_lock) return _unfinished.FirstOrDefault(group => group != except.Value);
+        lock (_lock) return _hasPassed.FirstOrDefault(group => !group.Value && group.Key != except.Value).Key;
     }
 }
