@@ -322,7 +322,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
     void RestartIfHung(SimulatedNode node)
     {
         if (node.Host?.MachineStall.Hung is null) return;
-        if (node.View.State is { Role: RaftRole.Leader, IsOnlyVoter: false })
+        if (node.View.State is { Role: RaftRole.Leader, IsOnlyVoter: false } leader && !HasOnlyUnfitPeers(leader))
         {
             world.Kernel.After(1.Seconds(), 0, null, () => RestartIfHung(node));
             return;
@@ -331,6 +331,12 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
         processes.Crash(node.Number);
         processes.Restart(node.Number);
     }
+
+    // A hung leader must hand over by itself, but not to a build with a finding. Then only its restart helps.
+    bool HasOnlyUnfitPeers(NodeState leader) => world.Nodes
+        .Where(peer => peer.View.State != leader && leader.Quorum.Contains(peer.Id))
+        .All(peer => peer.View.State is not null
+            && peer.Machine?.Replica.Entries.Activity.Fitness.Kind == StateMachine.FitnessKind.Unfit);
 
     void Cut(string from, string to, bool isCut)
     {

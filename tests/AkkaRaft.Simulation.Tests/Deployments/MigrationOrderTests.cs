@@ -126,6 +126,27 @@ public sealed class MigrationOrderTests
     }
 
     [Fact]
+    public void A_hung_leader_whose_peers_all_have_a_finding_needs_its_restart()
+    {
+        using var group = new Rollout();
+        var isServiceDown = true;
+        group.Start(() => Shops.InCents(() =>
+        {
+            if (isServiceDown) throw new IOException("The service is down.");
+        }), 1, 2, 3);
+        group.Cluster.RunFor(20.Seconds());
+        var leader = group.Leader.Number;
+        group.Cluster.HangStateMachine(leader);
+        isServiceDown = false;
+        group.Cluster.RunFor(30.Seconds());
+        (group.Leader.Number, group.Version).ShouldBe((leader, 3));
+
+        group.Cluster.EndFaults();
+
+        group.Send(new Describe(1)).ShouldBe("500 cents");
+    }
+
+    [Fact]
     public void A_corrected_build_replaces_a_broken_one_of_the_same_version()
     {
         using var group = new Rollout();
