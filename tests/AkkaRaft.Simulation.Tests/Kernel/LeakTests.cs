@@ -25,12 +25,14 @@ public sealed class LeakTests
         while (failures.Count < MaxRuns && !failures[^1].Contains(Culprit, StringComparison.Ordinal));
         failures[^1].ShouldContain(Culprit);
 
-        // The pool counts pending and completed items, but not one that is running at the end of the step.
+        // The pool counts pending and completed items, but not one that is running at the end of the step. So a
+        // single item could be running just then, while one of the runner's has gone from pending to completed.
         static void Leak()
         {
-            var before = ThreadPool.CompletedWorkItemCount;
-            ThreadPool.QueueUserWorkItem(_ => { });
-            SpinWait.SpinUntil(() => ThreadPool.CompletedWorkItemCount > before, TimeSpan.FromMinutes(1));
+            const int Items = 1000;
+            var expected = ThreadPool.CompletedWorkItemCount + Items;
+            for (var i = 0; i < Items; i++) ThreadPool.QueueUserWorkItem(_ => { });
+            SpinWait.SpinUntil(() => ThreadPool.CompletedWorkItemCount >= expected, TimeSpan.FromMinutes(1));
         }
     }
 
