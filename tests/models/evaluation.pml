@@ -13,6 +13,10 @@
  * can be offered to any leader any number of times, which covers all retries and all queues of proposals. Left out
  * are timers and deliveries, which use the same overlay, failed and large commands, and the end of sessions.
  *
+ * A leader keeps the writes of its transactions until their commit. Nothing tells its state machine that a batch was
+ * not appended, or that the leadership has ended. A flush may roll the kept writes back at any time. That matters only
+ * to the next evaluation, and so is a choice of that step.
+ *
  * The steps of a migration need not be deterministic, so each attempt writes any number of pieces up to MAX_PIECES.
  * With MAX_PIECES=0 there is no migration. A leader may abandon an attempt at any time, as after a member's rollback.
  * Any node may have either build at any time. A leader in standby evaluates nothing, which needs no step here.
@@ -27,8 +31,8 @@
 /* The rules. With -DWITHOUT=RULE one of them is missing, and Spin must find a violation. */
 #define SAME_TERM 1   /* Proposals.OnBatch: a batch is appended only in the term of its evaluation... */
 #define SAME_INDEX 2  /* Proposals.OnBatch: ...and only if the log has not grown since. */
-#define ROLLBACK 3    /* BatchEvaluator.Evaluate: an evaluation leaves the state unchanged. */
-#define STAGING 4     /* BatchEvaluator.Stage: it sees the transactions that are appended and not yet applied. */
+#define HIDING 3      /* UndoLog.Hide: outside an evaluation, the kept writes are no part of the state. */
+#define STAGING 4     /* BatchEvaluator.Stage: after a rollback, it restores the unapplied transactions. */
 #define BARRIER 5     /* LeaderEvaluation.MayEvaluate: it waits until all entries that cannot be staged are applied. */
 #define BATCH_ENDS 6  /* BatchEvaluator.Run: a batch ends after such an entry. */
 #define SESSIONS 7    /* SessionTable.IsNew: a command that was applied does not run again. */
@@ -42,7 +46,9 @@
 #define FAILOVER 15   /* EntryApplier.DiscardPieces: each leader's first entry discards the stored pieces... */
 #define ABANDON 16    /* MigrationPieces.Discarding: ...and so does a leader that abandons its attempt. */
 #define STANDBY 17    /* BuildTrial.Assess: a build runs handlers only if its applied state has its version. */
-#define GOAL 18       /* A retry is skipped under another leader. */
+#define OWN_LOG 18    /* KeptWrites.AreThoseOf: a batch runs on kept writes only if they are the unapplied ones. */
+#define OWN_ENTRY 19  /* KeptWrites.Commit: a kept transaction stands for a committed one only if they are equal. */
+#define GOAL 20       /* A retry is skipped under another leader. */
 
 #include "rules.h"
 
@@ -82,6 +88,9 @@ typedef Node {
     byte applied; Machine state;
     bool leads; byte barrier;
 
+    /* The values that the kept transactions have written, oldest first, and then zeros. */
+    byte kept[MAX_LOG + 1];
+
     /* The evaluated batch, on its way from the state machine to the core. */
     byte batchTerm; byte batchAfter; byte batchLength; Entry batch[MAX_BATCH];
 
@@ -120,6 +129,28 @@ inline Apply(machine, entry) {
     fi
 }
 
+inline RollBack() { for (key : 0 .. MAX_LOG) { me.kept[key] = 0 } }
+
+inline Keep(written) {
+    key = 0;
+    do
+    :: me.kept[key] > 0 -> key++
+    :: else -> break
+    od;
+    me.kept[key] = written
+}
+
+/* Follows Apply. If the entry is the oldest kept transaction, the rows come from that and not from the log. */
+inline CommitKept(entry) {
+    if
+    :: IsCommand(entry.kind) && me.kept[0] > 0 && (me.kept[0] == entry.value || !HAS(OWN_ENTRY)) ->
+        me.state.value = me.kept[0];
+        for (key : 1 .. MAX_LOG) { me.kept[key - 1] = me.kept[key] }
+    :: entry.kind == SKIPPED
+    :: else -> RollBack()
+    fi
+}
+
 /* What only a replica does. The single machine knows no pieces. */
 inline ApplyMigration(machine, entry) {
     if
@@ -154,6 +185,7 @@ inline EndLeadership() {
 }
 
 inline RunSteps() {
+    RollBack();
     me.migrates = true; me.base = me.state.value; me.pieces = first;
     me.state.value = (HAS(FORK) -> me.base : Migrated(me.base, first))
 }
@@ -196,6 +228,7 @@ inline EvaluateOne(candidate) {
         /* Without the rule, a refusal is answered from this state. Its command may have been sent just now. */
         assert(HAS(VIA_LOG) || sum >= truth.value);
         sum = sum + candidate;
+        Keep(sum);
         Set(me.batch[i], 0, candidate, sum, Seen(me.length + i + 1, me.state.migrated || !HAS(STANDBY)));
         seen = seen | (HAS(OVERLAY) -> Bit(candidate) : 0)
     fi
@@ -203,21 +236,36 @@ inline EvaluateOne(candidate) {
 
 /* One message of the state machine, which has applied all that it was given before. */
 inline Evaluate() {
-    sum = me.state.value;
     seen = (HAS(SESSIONS) -> me.state.done : 0);
+    isOpen = true; key = 0;
     for (i : me.applied + 1 .. me.length) {
         next = me.log[i].kind;
-        sum = (HAS(STAGING) && IsCommand(next) -> me.log[i].value : sum);
+        isOpen = isOpen && (!IsCommand(next) || me.kept[key] == me.log[i].value);
+        key = key + IsCommand(next);
         seen = seen | (HAS(OVERLAY) && IsCommand(next) -> Bit(next) : 0)
     }
+    if
+    :: hasFlushed || (HAS(OWN_LOG) && !(isOpen && me.kept[key] == 0)) ->
+        RollBack();
+        for (i : me.applied + 1 .. me.length) {
+            if
+            :: HAS(STAGING) && IsCommand(me.log[i].kind) -> Keep(me.log[i].value)
+            :: else
+            fi
+        }
+    :: else
+    fi;
+    sum = me.state.value;
+    for (key : 0 .. MAX_LOG) { sum = (me.kept[key] > 0 -> me.kept[key] : sum) }
     me.batchTerm = me.term; me.batchAfter = me.length;
     isOpen = true;
     EvaluateOne(first); EvaluateOne(second);
-    me.state.value = (HAS(ROLLBACK) -> me.state.value : sum)
+    me.state.value = (HAS(HIDING) -> me.state.value : sum)
 }
 
-inline AppendBatch() {
-    isOpen = me.leads && me.length + me.batchLength <= MAX_LOG &&
+/* A leader refuses a batch during a transfer of its leadership, which may then fail. */
+inline AppendBatch(isTransferring) {
+    isOpen = !isTransferring && me.leads && me.length + me.batchLength <= MAX_LOG &&
         (me.batchTerm == me.term || !HAS(SAME_TERM)) && (me.batchAfter == me.length || !HAS(SAME_INDEX));
     for (i : 0 .. me.batchLength - 1) {
         if
@@ -257,7 +305,7 @@ inline Follow() {
     && !me.migrates && !me.state.migrated && (me.applied == me.length || !HAS(WHOLE_LOG)))
 
 active [2] proctype Member() {
-    byte first, second;
+    byte first, second; bool hasFlushed;
 end:
     do
     /* By symmetry, node 0 leads first. */
@@ -271,8 +319,13 @@ end:
     :: d_step { me.migrates && me.leads && me.length < MAX_LOG -> Append(DISCARD, 0, 0); EndAttempt() }
     :: atomic { MayEvaluate ->
         select (first : ADD_1 .. STEP); select (second : 0 .. STEP);
-        d_step { Evaluate(); first = 0; second = 0 } }
-    :: d_step { me.batchTerm > 0 -> AppendBatch() }
+        if
+        :: me.kept[0] > 0 && me.applied < me.length -> hasFlushed = true
+        :: true
+        fi;
+        d_step { Evaluate(); first = 0; second = 0; hasFlushed = false } }
+    :: d_step { me.batchTerm > 0 -> AppendBatch(false) }
+    :: d_step { me.batchTerm > 0 -> AppendBatch(true) }
     :: atomic { other.leads && other.term >= me.term ->
         select (first : 0 .. other.length);
         d_step { Follow(); first = 0 } }
@@ -285,6 +338,7 @@ end:
         first = 0 }
     :: d_step { me.applied < commitIndex && Has(me, me.applied + 1) ->
             me.applied++; Apply(me.state, me.log[me.applied]); ApplyMigration(me.state, me.log[me.applied]);
+            CommitKept(me.log[me.applied]);
             assert(me.state.value == valueAt[me.applied]) }
     od
 }

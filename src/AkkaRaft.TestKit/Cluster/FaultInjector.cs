@@ -335,8 +335,7 @@ internal sealed class FaultInjector(SimulatedWorld world, NodeProcesses processe
     // A hung leader must hand over by itself, but not to a build with a finding. Then only its restart helps.
     bool HasOnlyUnfitPeers(NodeState leader) => world.Nodes
         .Where(peer => peer.View.State != leader && leader.Quorum.Contains(peer.Id))
-        .All(peer => peer.View.State is not null
-            && peer.Machine?.Replica.Entries.Activity.Fitness.Kind == StateMachine.FitnessKind.Unfit);
+        .All(peer => peer.Fitness == StateMachine.FitnessKind.Unfit);
 
     void Cut(string from, string to, bool isCut)
     {

@@ -98,6 +98,9 @@ internal sealed class SimulatedNode : INodeObserver
 
     public RaftStateMachine? Machine { get; private set; }
 
+    /// <summary>Whether its build fits the state; null while the node is down or starts.</summary>
+    public FitnessKind? Fitness => View.State is null ? null : Machine?.Replica.Entries.Activity.Fitness.Kind;
+
     /// <summary>The state machine's actor; null while the node replaces its machine.</summary>
     public IActorRef? MachineActor { get; private set; }
 
@@ -392,6 +395,11 @@ internal sealed class SimulatedNode : INodeObserver
 
     public void QueryRuns() => TakeTime(isQuery: true);
 
+    public void Reads(string reader, FrozenView? view = null)
+    {
+        if (!IsFromReplacedMachine) _transactions.OnRead(reader, view);
+    }
+
     void TakeTime(bool isQuery)
     {
         var slow = _world.Kernel.Load.SlowHandlers;
@@ -428,7 +436,7 @@ internal sealed class SimulatedNode : INodeObserver
     {
         CountStop();
         if (IsFromReplacedMachine) return;
-        _wasRehearsed = Machine?.Replica.Entries.Activity.Fitness.Kind == AkkaRaft.StateMachine.FitnessKind.Rehearsed;
+        _wasRehearsed = Fitness == FitnessKind.Rehearsed;
         _transactions.OnBegins();
     }
 

@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
+using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Invariants;
 using Google.Protobuf;
 
@@ -9,7 +10,18 @@ namespace AkkaRaft.TestKit.Cluster;
 /// <summary>Reports a node's evaluations of transactions to the invariants, and hashes its tables for them.</summary>
 internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode node)
 {
+    static readonly (string Name, Func<StoredTable, IEnumerable<Row>> Read)[] Ways =
+    [
+        ("scans", table => table.Rows.Scan(KeyRange.All)),
+        ("seeks", table => table.Rows.Seek(KeyRange.All)),
+        ("images", table => table.Rows.Freeze().Scan()),
+        ("lookups", table => table.Uncommitted.Peek().Scan().Concat(table.Rows.Peek().Scan())
+            .DistinctBy(row => Convert.ToHexString(row.Key)).Select(row => table.Rows.Find(row.Key))
+            .Where(row => row.Exists)),
+    ];
+
     ReplicaImage? _before;
+    bool _keptWrites;
     IReadOnlyList<IndexImage> _indexes = [];
     bool _hasReadRecord;
 
@@ -41,8 +53,21 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
     public void OnSteps(AgreementEntry entry) =>
         node.History.View.Transactions.Migrations.Add((entry, Rows(new HashSet<ulong>())));
 
+    public void OnRead(string reader, FrozenView? view)
+    {
+        // Also once after the last kept write is gone, because the reader's own rollback may have removed it.
+        var (hadWrites, state) = (_keptWrites, node.Machine!.Replicated);
+        _keptWrites = node.Machine.Definition.Tables is { Kept.Transactions.Count: > 0 };
+        if (!hadWrites) return;
+        var reading = new TableReading(reader, state.Applied, written => Ways.Select(way =>
+            (way.Name, Hash(ValuesAmong(written), way.Read, view))));
+        foreach (var invariant in node.History.Invariants)
+            invariant.OnTablesRead(node.View, reading, node.History.View);
+    }
+
     public void OnEnded()
     {
+        _keptWrites = true;
         if (_before is not { } before || Image() is not { } after) return;
         foreach (var invariant in node.History.Invariants)
             invariant.OnEvaluated(node.View, before, after, node.History.View);
@@ -53,10 +78,12 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
     /// Any handler before a switch runs on each node, and so does a version step before format 7. Two releases may then
     /// store equal values as different bytes, so of the other rows only the keys count.
     /// </remarks>
-    public ulong? Rows(IReadOnlySet<ulong> written) =>
-        Hash(world.HasNextRelease && node.Machine!.Replicated.Version > 1 && !OnlyLeadersWrite
+    public ulong? Rows(IReadOnlySet<ulong> written) => Hash(ValuesAmong(written));
+
+    Func<ulong, bool> ValuesAmong(IReadOnlySet<ulong> written) =>
+        world.HasNextRelease && node.Machine!.Replicated.Version > 1 && !OnlyLeadersWrite
             ? written.Contains
-            : _ => true);
+            : _ => true;
 
     bool OnlyLeadersWrite => node.Machine!.Definition is { TransactionsSince: 1, Tables.HasTrackedTables: true };
 
@@ -90,10 +117,12 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
         var sections = SnapshotLayout.Capture(node.Machine!.Replicated)
             .Aggregate(0UL, (hash, message) => XxHash3.HashToUInt64(message.ToByteArray(), (long)hash));
         return new ReplicaImage(rows, sections,
-            world.Options.Fingerprint is null ? null : Fingerprints.Of(node, world.Options)?.State);
+            world.Options.Fingerprint is null ? null : Fingerprints.Of(node, world.Options)?.State)
+            { Applied = node.Machine.Replicated.Applied };
     }
 
-    ulong? Hash(Func<ulong, bool> countsValue)
+    ulong? Hash(Func<ulong, bool> countsValue, Func<StoredTable, IEnumerable<Row>>? read = null,
+        FrozenView? view = null)
     {
         var machine = node.Machine!;
         // The node itself must be the first to read a corrupt row.
@@ -101,11 +130,11 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
         try
         {
             var hash = 0UL;
-            foreach (var table in machine.Definition.Tables!.All)
+            foreach (var table in machine.Definition.Tables!.All.Select(live => view?.Of(live) ?? live))
             {
                 // Pieces are no state: they come and go between two transactions.
                 if (table.Name == MigrationPieces.Name) continue;
-                foreach (var row in table.Rows.Freeze().Scan())
+                foreach (var row in read?.Invoke(table) ?? table.Rows.Freeze().Scan())
                 {
                     var key = EvaluatedTransaction.KeyOf(table.Name, row.Key);
                     hash += countsValue(key) ? XxHash3.HashToUInt64(row.Value.Span, (long)key) : key;

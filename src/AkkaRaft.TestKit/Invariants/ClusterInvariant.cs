@@ -93,8 +93,13 @@ internal abstract class ClusterInvariant
     {
     }
 
-    /// <summary>A leader's machine has evaluated a batch of transactions, and rolled it back.</summary>
+    /// <summary>A leader's machine has evaluated a batch of transactions, and hidden its writes.</summary>
     public virtual void OnEvaluated(NodeView node, ReplicaImage before, ReplicaImage after, ClusterView cluster)
+    {
+    }
+
+    /// <summary>Something other than a command reads the tables of a node that has evaluated transactions.</summary>
+    public virtual void OnTablesRead(NodeView node, TableReading reading, ClusterView cluster)
     {
     }
 

@@ -35,6 +35,7 @@ internal static class ClusterInvariants
             new HeldAfterRecovery(committed),
             new FeedHasNoGap(),
             new EvaluationChangesNothing(),
+            new NothingUncommittedIsRead(),
             new StoppedHandlersChangeNothing(),
             new NoHandlerAtApply(committed),
             new ResultsAreKept(committed),

@@ -17,10 +17,13 @@ internal sealed class EvaluationChangesNothing : ClusterInvariant
             $"{node} has other sessions, timers, outbox messages or changes after it has evaluated a batch");
         Holds(before.Fingerprint == after.Fingerprint, cluster,
             $"the fingerprint of {node} was {before.Fingerprint} before it evaluated a batch, and is "
-            + $"{after.Fingerprint} after the rollback. A handler has changed a field, which no other node gets. Keep "
+            + $"{after.Fingerprint} after it. A handler has changed a field, which no other node gets. Keep "
             + $"that state in a table or a cell");
     }
 }
 
 /// <summary>Hashes of a replica's tables and of the library's own state, and the user's fingerprint.</summary>
-internal readonly record struct ReplicaImage(ulong Rows, ulong Sections, string? Fingerprint);
+internal readonly record struct ReplicaImage(ulong Rows, ulong Sections, string? Fingerprint)
+{
+    public LogIndex Applied { get; init; }
+}

@@ -23,8 +23,12 @@ internal sealed class TransactionBook
     public List<(AgreementEntry Entry, ulong? Rows)> Migrations { get; } = [];
 
     // A batch that was not appended is evaluated again, so the last evaluation for an entry is the one in the log.
-    public void Add(EntryId entry, SessionStamp? stamp, Payload payload, EvaluatedTransaction transaction) =>
+    public void Add(EntryId entry, SessionStamp? stamp, Payload payload, EvaluatedTransaction transaction)
+    {
         _evaluated[(entry, payload.Checksum, stamp)] = transaction;
+        if (CompressedTransaction.Of(payload) is { } compressed)
+            _evaluated[(entry, compressed.Checksum, stamp)] = transaction;
+    }
 
     /// <summary>The entry's transaction; null if it is none, or if no leader has evaluated it at that index.</summary>
     public EvaluatedTransaction? Find(LogEntry entry) => entry is CommandEntry { IsTransaction: true } logged

@@ -436,7 +436,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
     LogMoment Moment => new(Formats.Newest, GroupClock);
 
-    // As on a leader, a transactional handler's changes are rolled back, and only its serialized writes are applied.
+    // As on a leader, a transactional handler's changes take effect only when its entry is applied.
     ApplyOutput Propose(Proposal proposal)
     {
         if (!Machine.Replicated.IsTransactional) return Append(proposal);

@@ -35,6 +35,11 @@ internal interface INodeObserver
     /// <summary>A query handler is about to run.</summary>
     void QueryRuns() { }
 
+    /// <summary>The tables are about to be read by something that must see only committed rows.</summary>
+    /// <param name="reader">What it is, such as "a query".</param>
+    /// <param name="view">The copy that a long query reads.</param>
+    void Reads(string reader, FrozenView? view = null) { }
+
     /// <summary>A transactional handler is about to run, unless it is a long query. This may stop it.</summary>
     void RunBegins(HandlerRun run) { }
 
@@ -50,7 +55,7 @@ internal interface INodeObserver
     /// <summary>The steps of a migration have returned, which may never be appended. The tables have them.</summary>
     void StepsEvaluated(AgreementEntry entry) { }
 
-    /// <summary>The batch is rolled back.</summary>
+    /// <summary>The writes of the batch are hidden, or those of the steps are discarded.</summary>
     void EvaluationEnded() { }
 
     /// <summary>A leader's handler has returned, for an entry that may never be appended. This may throw too.</summary>

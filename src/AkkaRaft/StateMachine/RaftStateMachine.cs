@@ -341,6 +341,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     {
         using var aliases = _replica?.Renames.Use();
         _activity.Begin(MachineWork.Message, 0, message.GetType());
+        _replica?.Observer?.Reads(nameof(OnMessage));
         try
         {
             OnMessage(message);

@@ -43,6 +43,8 @@ internal sealed class Replica
         QueryTurn = new QueryTurn(Queries, start) { AdvisesLongQuery = machine.TransactionsSince is not null };
     }
 
+    public INodeObserver? Observer => _start.Observer;
+
     public EntryApplier Entries { get; }
 
     public BatchEvaluator Evaluator => _evaluator.Value;
@@ -74,8 +76,12 @@ internal sealed class Replica
         SnapshotLayout.Write(_state, Form!.Capture(_start.Codec, _state));
 
     /// <summary>Captures a snapshot: the changed rows if the tables are on disk, else the entire state.</summary>
-    public WriteSnapshot Capture(SnapshotMeta at) =>
-        Form!.Flush(_state) is { } flush ? new WriteSnapshot(at, null, flush) : new WriteSnapshot(at, Capture());
+    public WriteSnapshot Capture(SnapshotMeta at)
+    {
+        var flush = Form!.Flush(_state);
+        Observer?.Reads(flush is null ? "a snapshot" : "a flush");
+        return flush is null ? new WriteSnapshot(at, Capture()) : new WriteSnapshot(at, null, flush);
+    }
 
     /// <summary>
     /// Ends the reads of tables on disk. Called before any reply, because a handler may have caught a read failure.
@@ -161,6 +167,7 @@ internal sealed class Replica
     {
         var began = _start.Time.GetTimestamp();
         Disk?.KeepFor(check.Index, _state);
+        Observer?.Reads("a state check");
         try
         {
             return Compare() is { } state

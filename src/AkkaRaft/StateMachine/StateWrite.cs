@@ -34,18 +34,21 @@ internal readonly record struct StateWrite(WriteKind Kind, Row Row)
     /// <returns>The row that it has replaced or removed; else the default.</returns>
     public Row ApplyToTable(UndoLog? undo)
     {
-        var table = Table!;
+        var (table, rows) = (Table!, Table!.Uncommitted);
+        // Such a write would be undone with the kept ones.
+        Invariant.Holds(table.Undo is not { HidesWrites: true });
+        var before = new UndoRecord(table, rows, (rows.Count, rows.Bytes));
         if (Kind == WriteKind.Clear)
         {
-            undo?.Add(table, table.Rows);
+            undo?.Add(before);
             table.Rows = new TableRows();
             return default;
         }
 
         var old = Kind == WriteKind.Put
-            ? table.Rows.Put(Row, packs: undo is null && table.MayPack)
-            : table.Rows.Remove(Key);
-        undo?.Add(table, Row, old);
+            ? rows.Put(Row, packs: undo is not { IsKeeping: false } && table.MayPack)
+            : rows.Remove(Key);
+        undo?.Add(before with { Written = Row, Old = old });
         return old;
     }
 }

@@ -108,5 +108,5 @@ internal sealed class Rollout : ClusterDriver
            select $"{table.Name} {Convert.ToHexString(row.Key)} {Convert.ToHexString(row.Value.Span)}",
     ];
 
-    public FitnessKind FitnessOf(int node) => Cluster.AllNodes[node - 1].Machine!.Replica.Entries.Activity.Fitness.Kind;
+    public FitnessKind FitnessOf(int node) => Cluster.AllNodes[node - 1].Fitness!.Value;
 }

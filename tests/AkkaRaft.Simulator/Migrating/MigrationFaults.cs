@@ -37,16 +37,13 @@ internal sealed class MigrationFaults : ISimulatedApplication
     {
     }
 
-    static bool IsUnfit(SimulatedNode node) => node.View.State is not null
-        && node.Machine?.Replica.Entries.Activity.Fitness.Kind == StateMachine.FitnessKind.Unfit;
-
     void Watch()
     {
         if (_cluster.Leader is { } leader && World.NodeAt(leader) is { Machine.Replicated.Version: 1 } node)
         {
             // After a failed rehearsal, the leader still has the old build.
             if ((node.RunsNext && (World.AreFaultsOver || World.Counters.FailedMigrations > _retried))
-                || Array.Exists(World.Nodes, IsUnfit))
+                || Array.Exists(World.Nodes, node => node.Fitness == StateMachine.FitnessKind.Unfit))
             {
                 _retried = World.Counters.FailedMigrations;
                 World.Clients[0].Run(client => client.RetryMigration(400.Milliseconds()));

@@ -7,7 +7,7 @@ public sealed class LeaderEvaluationTests : NodeTestKit
 
     public LeaderEvaluationTests(ITestOutputHelper output) : base(output)
     {
-        _node = StartLeader(Settings(1).WithMaxPendingProposals(20));
+        _node = StartLeader(Settings(1).WithMaxPendingProposals(40));
         Commit(ExpectAppend());
     }
 
@@ -38,6 +38,19 @@ public sealed class LeaderEvaluationTests : NodeTestKit
         var next = Machine.ExpectMsg<EvaluateBatch>();
         next.Unapplied.ShouldBe(ExpectAppend().Entries);
         next.Candidates.ShouldHaveSingleItem().TakeDecoded().ShouldBe("b");
+    }
+
+    [Fact]
+    public void Behind_many_uncommitted_entries_a_batch_waits_until_it_has_grown()
+    {
+        Client.Send(_node, Proposals([.. Enumerable.Range(1, 35).Select(id => ((long)id, "a"))]));
+        Finish(Machine.ExpectMsg<EvaluateBatch>(), count: 20);
+        Machine.HasMessages.ShouldBeFalse();
+
+        Client.Send(_node, Proposals((36, "a")));
+
+        var next = Machine.ExpectMsg<EvaluateBatch>();
+        (next.Unapplied.Count, next.Candidates.Count).ShouldBe((20, 16));
     }
 
     [Fact]
@@ -85,10 +98,10 @@ public sealed class LeaderEvaluationTests : NodeTestKit
     [Fact]
     public void Waiting_commands_count_as_pending()
     {
-        for (var id = 1; id <= 21; id++) Client.Send(_node, Proposals((id, "a")));
+        for (var id = 1; id <= 41; id++) Client.Send(_node, Proposals((id, "a")));
 
         var reply = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
-        (reply.RequestId, reply.Outcome).ShouldBe((21, ClientOutcome.Overloaded));
+        (reply.RequestId, reply.Outcome).ShouldBe((41, ClientOutcome.Overloaded));
     }
 
     static Payload Transaction { get; } = new(Payload.TransactionId, "text", new byte[1]);

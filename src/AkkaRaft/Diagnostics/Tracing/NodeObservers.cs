@@ -63,6 +63,11 @@ internal sealed class NodeObservers(INodeObserver[] all) : INodeObserver
         foreach (var each in all) each.QueryRuns();
     }
 
+    public void Reads(string reader, FrozenView? view = null)
+    {
+        foreach (var each in all) each.Reads(reader, view);
+    }
+
     public void HandlerFound(bool isCommand)
     {
         foreach (var each in all) each.HandlerFound(isCommand);

@@ -68,6 +68,7 @@ internal sealed class EntryApplier(
                 + "indexes must be consecutive");
 
         Activity.Begin(MachineWork.Entry, entry.Index.Value);
+        if (!KeptWrites.Outlast(entry)) machine.Tables?.Kept.RollBack();
         state.Advance(entry);
         using var rules = LegacyReading.ForFormat(entry.Moment.Format);
         object? result = null;

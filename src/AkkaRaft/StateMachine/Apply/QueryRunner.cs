@@ -13,6 +13,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
 
     public QueryAnswered Answer(RunQuery request)
     {
+        start.Observer?.Reads(request.Query is Inspection ? "the tool" : "a query");
         if (machine.TransactionsSince is null || request.Query is Inspection) return RunWithServices(request);
         var run = new HandlerRun { Claim = request.Claim };
         QueryAnswered answer;
@@ -20,7 +21,12 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
         return UnlessFailed(request, run, answer);
     }
 
-    public FrozenView Freeze() => new(machine.Tables!, live);
+    public FrozenView Freeze()
+    {
+        var view = new FrozenView(machine.Tables!, live);
+        start.Observer?.Reads("a long query", view);
+        return view;
+    }
 
     /// <summary>Answers from a view, and closes it.</summary>
     public QueryAnswered Answer(RunQuery request, FrozenView view)

@@ -94,9 +94,10 @@ internal sealed class BuildTrial(
         if (Fitness.Kind != FitnessKind.Untried) return;
         var (mayRename, began) = (renames.Prepare(), start.Time.GetTimestamp());
         start.Observer?.EvaluationBegins();
-        start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
+        start.Observer?.Reads("the trial");
         if (NeedsMigration)
         {
+            start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
             var failure = steps.Try(steps.NextEntry(request.Build), MigrationWrites.ToDiscard(),
                 renames: mayRename ? renames : null, review: ReviewOfSteps());
             if (failure is not null) OnFailed(failure);
@@ -111,6 +112,8 @@ internal sealed class BuildTrial(
         else
         {
             using var aliases = renames.Use();
+            // After Use, which may try the renames again, and would then end the steps' activity.
+            start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
             var suspicions = Review(state.Version, isAfterSteps: false);
             Fitness = VerdictOf(FindingAmong(suspicions));
             foreach (var one in Fitness.IsStandby ? [] : suspicions) _passed[one.Why] = one.Size;

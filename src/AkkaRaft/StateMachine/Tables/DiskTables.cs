@@ -7,7 +7,7 @@ namespace AkkaRaft.StateMachine;
 /// The state machine's side of tables on disk: their file, and the flush in flight. A flush is an incremental snapshot:
 /// it writes the changed rows to the file as a new version.
 /// </summary>
-internal sealed class DiskTables(ICollection<StoredTable> tables)
+internal sealed class DiskTables(ICollection<StoredTable> tables, KeptWrites kept)
 {
     /// <summary>The least amount of freed disk space that is worth an extra flush.</summary>
     const long MinShrinkBytes = 16 * 1024 * 1024;
@@ -38,12 +38,15 @@ internal sealed class DiskTables(ICollection<StoredTable> tables)
         _file?.EndReads();
         if (_flush?.WrittenTo is not { } file) return;
         (_file, _flush) = (file, null);
+        // The undo log may have the rows of a cleared table, which belong to this flush too.
+        kept.RollBack();
         foreach (var table in tables) table.Rows.EndFlush(file);
     }
 
     public TableFlush Flush(ReplicatedState group)
     {
         EndReads();
+        kept.RollBack();
         if (group.Checks.Status.CheckedAt >= _check.Entry || group.Seed != _check.Leadership) _file?.Unpin(this);
         (Version, _flushedBytes) = (group.Applied.Value, Bytes);
         List<(TablePart, RowTree.Frozen)> changed = [];

@@ -1,7 +1,8 @@
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Changes which rows belong to which table's name. It works for undeclared tables too.</summary>
-internal sealed class TableSchema(SortedDictionary<string, StoredTable> tables, KeyCatalog keys, ReplicatedState state)
+internal sealed class TableSchema(
+    SortedDictionary<string, StoredTable> tables, KeyCatalog keys, ReplicatedState state, KeptWrites kept)
 {
     /// <summary>
     /// The group's tables that this build does not declare, except the library's own. An empty one counts too, because
@@ -26,6 +27,7 @@ internal sealed class TableSchema(SortedDictionary<string, StoredTable> tables, 
 
     public void EmptyAll()
     {
+        kept.RollBack();
         foreach (var table in tables.Values.ToList()) Empty(table);
     }
 
@@ -59,6 +61,7 @@ internal sealed class TableSchema(SortedDictionary<string, StoredTable> tables, 
     /// <summary>Exchanges the names and rows of two tables, so that each declaration stands for the other's.</summary>
     public void Swap(StoredTable one, StoredTable other)
     {
+        kept.RollBack();
         (one.Contents, other.Contents) = (other.Contents, one.Contents);
         (tables[one.Name], tables[other.Name]) = (one, other);
     }
@@ -71,6 +74,7 @@ internal sealed class TableSchema(SortedDictionary<string, StoredTable> tables, 
     /// <returns>An action that brings the tables back. No flush may begin or end before it.</returns>
     public Action Fork(bool isEmpty)
     {
+        kept.RollBack();
         var saved = tables.Values.Select(table => (Table: table, table.Contents)).ToList();
         foreach (var table in tables.Values) table.Rows = isEmpty ? new TableRows() : table.Rows.Fork();
         return () =>

@@ -16,8 +16,10 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     IPayloadCodec? _codec;
     StoredValues? _values;
 
-    /// <summary>The changes of the running command, or of the batch that a leader is evaluating.</summary>
+    /// <summary>The changes of the running command, or of a leader's transactions that are not applied.</summary>
     public UndoLog Undo { get; } = new();
+
+    public KeptWrites Kept => field ??= new KeptWrites(Undo);
 
     /// <summary>The tables' file and flushes; null while the tables are in memory.</summary>
     public DiskTables? Disk { get; private set; }
@@ -37,7 +39,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public KeyCatalog Keys => field ??= new KeyCatalog(state, _tables.Values);
 
-    public TableSchema Schema => field ??= new TableSchema(_tables, Keys, state);
+    public TableSchema Schema => field ??= new TableSchema(_tables, Keys, state, Kept);
 
     public SchemaRecord Record => field ??= new SchemaRecord(this);
 
@@ -59,7 +61,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         "A table or cell was used before its state machine started. Use it in a handler.");
 
     /// <summary>Keeps the tables on disk. Call it before the first command or restore.</summary>
-    public void UseDisk() => Disk = new DiskTables(_tables.Values);
+    public void UseDisk() => Disk = new DiskTables(_tables.Values, Kept);
 
     public StoredTable Declare(string name, KeyType? keys, Type valueType, object? initial)
     {
@@ -303,7 +305,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public bool Commit()
     {
         var hasWritten = Undo.Count > 0;
-        Undo.Clear();
+        Undo.Commit(Undo.Count);
         return hasWritten;
     }
 

@@ -4,10 +4,10 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>Turns a leader's proposals into the entries of one batch, by running their handlers in order.</summary>
 /// <remarks>
-/// The handlers change the real tables, so that each sees the writes before it, and all of that is rolled back before
-/// <see cref="Evaluate"/> returns. So queries, snapshots, flushes and state checks see only committed state, and a
-/// failover has nothing to discard. Failures and duplicates become entries too: every answer then needs a commit, and a
-/// deposed leader gives none from its stale state.
+/// The handlers change the real tables, so that each sees the writes before it. Those writes stay there as
+/// <see cref="KeptWrites"/>, and are hidden before <see cref="Evaluate"/> returns. So queries, snapshots, flushes and
+/// state checks see only committed state. Failures and duplicates become entries too: every answer then needs a commit,
+/// and a deposed leader gives none from its stale state.
 /// </remarks>
 internal sealed class BatchEvaluator
 {
@@ -44,31 +44,55 @@ internal sealed class BatchEvaluator
     /// <summary>After an exception the state is unusable.</summary>
     public BatchEvaluated Evaluate(EvaluateBatch batch)
     {
-        Invariant.Holds(_state.IsTransactional && _tables.Undo.Count == 0
+        Invariant.Holds(_state.IsTransactional
             && _state.Applied.Next + batch.Unapplied.Count == batch.Basis.First.Index);
         _start.Observer?.EvaluationBegins();
-        var output = Run(batch, bytes: batch.Unapplied.Sum(Stage) / ReplacedPerByte);
+        var output = Run(batch, bytes: CatchUp(batch.Unapplied) / ReplacedPerByte);
         output.Warnings = _commands.Warnings.Take();
-        _tables.Undo.RollBackTo(0);
-        _overlay.Clear();
+        _tables.Undo.Hide();
         _commands.Reset();
         _start.Observer?.EvaluationEnded();
         return output;
     }
 
-    /// <summary>Stages an entry of an earlier batch. The node sends none of a batch that was a barrier.</summary>
-    /// <returns>The bytes of the rows that it replaces.</returns>
-    long Stage(LogEntry entry)
+    /// <summary>Gives the tables and the overlay the state after these entries, of which none was a barrier.</summary>
+    /// <returns>The bytes of the rows that they replace.</returns>
+    long CatchUp(IReadOnlyList<LogEntry> unapplied)
     {
-        if (entry is not CommandEntry command) return 0;
-        var (transaction, replaced) = (_reader.Read(command.Command), 0L);
-        _overlay.Add(command.Stamp, transaction);
+        var isKept = _tables.Kept.AreThoseOf(unapplied);
+        if (!isKept) _tables.Kept.RollBack();
+        _tables.Undo.Show();
+        foreach (var entry in isKept ? [] : unapplied.OfType<CommandEntry>()) Stage(entry);
+
+        // The overlay is derived anew, so it always has exactly the kept transactions.
+        _overlay.Clear();
+        var replaced = 0L;
+        foreach (var kept in _tables.Kept.Transactions)
+        {
+            _overlay.Add(kept.Overlay);
+            replaced += kept.ReplacedBytes;
+        }
+
+        return replaced;
+    }
+
+    void Stage(CommandEntry entry)
+    {
+        var (transaction, mark, replaced) = (_reader.Read(entry.Command), _tables.Undo.Count, 0L);
         foreach (var write in transaction.Writes)
         {
             if (write.Table is not null) replaced += write.ApplyToTable(_tables.Undo).Bytes?.Length ?? 0;
         }
 
-        return replaced;
+        Keep(entry.Command, OverlayPart.Of(entry.Stamp, transaction), mark, replaced);
+    }
+
+    KeptTransaction Keep(Payload payload, OverlayPart overlay, int mark, long replaced)
+    {
+        var kept = new KeptTransaction(payload)
+            { Records = _tables.Undo.Count - mark, ReplacedBytes = replaced, Overlay = overlay };
+        _tables.Kept.Add(kept);
+        return kept;
     }
 
     BatchEvaluated Run(EvaluateBatch batch, long bytes)
@@ -129,9 +153,14 @@ internal sealed class BatchEvaluator
         while (true)
         {
             var id = output.Basis.IdAt(output.Entries.Count + fragments);
-            if (_candidates.Decide(new(candidate, id, rules, output)) is not var (transaction, type, failed)) return 0;
-            var payload = _writer.Write(transaction, type,
-                compressUpTo: _state.Format >= Formats.Integrity ? rules.MaxEntryBytes : 0);
+            if (_candidates.Decide(new(candidate, id, rules, output)) is not var (transaction, type, failed))
+            {
+                // A write without a transaction would be taken for one of the next.
+                _tables.Undo.RollBackTo(mark);
+                return 0;
+            }
+
+            var payload = _writer.Write(transaction, type);
             var large = payload.Bytes.Length > rules.MaxEntryBytes ? payload.Bytes : default;
             var needed = (large.Length + rules.FragmentBytes - 1) / rules.FragmentBytes;
             if (needed > fragments)
@@ -147,7 +176,10 @@ internal sealed class BatchEvaluator
                 { Stamp = proposal.Stamp });
             output.IsBarrier |= fragments > 0;
             if (failed is not null) output.Failures = output.Failures.Add(failed);
-            _overlay.Add(proposal.Stamp, transaction);
+            var kept = Keep(payload, OverlayPart.Of(proposal.Stamp, transaction), mark, _commands.ReplacedBytes);
+            _overlay.Add(kept.Overlay);
+            if (large.IsEmpty && _state.Format >= Formats.Integrity && CompressedTransaction.Suits(transaction))
+                output.Compressible.Add((output.Entries.Count - 1, kept));
             _start.Observer?.Evaluated(id, proposal, payload);
             return payload.Size + (_commands.ReplacedBytes / ReplacedPerByte);
         }

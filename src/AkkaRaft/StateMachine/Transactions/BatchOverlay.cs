@@ -2,6 +2,26 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
 
+/// <summary>What a transaction means for the <see cref="BatchOverlay"/>; the default for a skipped one.</summary>
+/// <param name="Stamp">Its client's command.</param>
+/// <param name="Cause">The firing or delivery that it consumes.</param>
+/// <param name="Timers">The timers that it sets or cancels.</param>
+internal readonly record struct OverlayPart(SessionStamp? Stamp, MachineNote? Cause, List<string>? Timers)
+{
+    public static OverlayPart Of(SessionStamp? stamp, Transaction transaction)
+    {
+        if (transaction.IsSkipped) return default;
+        List<string>? timers = null;
+        foreach (var write in transaction.Writes)
+        {
+            if (write.Kind is Proto.WriteKind.SetTimer or Proto.WriteKind.CancelTimer)
+                (timers ??= []).Add(Encoding.UTF8.GetString(write.Key));
+        }
+
+        return new OverlayPart(stamp, transaction.Cause, timers);
+    }
+}
+
 /// <summary>
 /// Sessions, timers and outbox as they will be after the transactions that precede a command and are not applied yet.
 /// Handlers cannot read these, so unlike the tables they are never changed and rolled back.
@@ -13,10 +33,9 @@ internal sealed class BatchOverlay(ReplicatedState state)
     readonly HashSet<string> _timers = [];
     readonly HashSet<ActionOrdinal> _deliveries = [];
 
-    public void Add(SessionStamp? stamp, Transaction transaction)
+    public void Add(OverlayPart transaction)
     {
-        if (transaction.IsSkipped) return;
-        if (stamp is var (session, sequence, lowest))
+        if (transaction.Stamp is var (session, sequence, lowest))
         {
             _commands.Add((session, sequence));
             _lowestUnanswered[session] = Math.Max(lowest, _lowestUnanswered.GetValueOrDefault(session));
@@ -24,11 +43,7 @@ internal sealed class BatchOverlay(ReplicatedState state)
 
         if (transaction.Cause is TimerFired fired) _timers.Add(fired.Name);
         if (transaction.Cause is DeliveryEnded ended) _deliveries.Add(ended.Message);
-        foreach (var write in transaction.Writes)
-        {
-            if (write.Kind is Proto.WriteKind.SetTimer or Proto.WriteKind.CancelTimer)
-                _timers.Add(Encoding.UTF8.GetString(write.Key));
-        }
+        if (transaction.Timers is { } timers) _timers.UnionWith(timers);
     }
 
     /// <summary>Whether a command's handler must run: no copy of it has, and its session still wants it.</summary>

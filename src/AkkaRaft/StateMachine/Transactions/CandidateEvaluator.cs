@@ -38,7 +38,7 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
 
     Decision? DecideSlice(in Evaluation work, IndexSlice slice)
     {
-        // Staging its many writes for each later batch would cost more than waiting for them.
+        // What index work is due is judged on the committed state, and hiding so many writes would slow down queries.
         work.Batch.IsBarrier = true;
         if (slices.Run(slice, work.Rules) is { } lacking) return Defer(work, lacking);
         if (slice.ExpiresUpTo is not null)

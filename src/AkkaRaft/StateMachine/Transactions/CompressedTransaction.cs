@@ -21,9 +21,13 @@ internal static class CompressedTransaction
 
     const int HeadBytes = 1 + sizeof(ushort);
 
+    // A single row repeats little. A cause stays visible, because the metrics tell timers from commands by it.
+    public static bool Suits(Transaction transaction) => transaction is { Writes.Count: > 1, Cause: null };
+
     /// <returns>Null if the transaction is to be stored as it is.</returns>
-    public static byte[]? Of(ReadOnlySpan<byte> plain)
+    public static Payload? Of(Payload transaction)
     {
+        var plain = transaction.Bytes.Span;
         if (plain.Length is < MinBytes or > MaxBytes) return null;
         var buffer = ArrayPool<byte>.Shared.Rent(HeadBytes + LZ4Codec.MaximumOutputSize(plain.Length));
         buffer[0] = Mark;
@@ -31,7 +35,7 @@ internal static class CompressedTransaction
         var length = HeadBytes + LZ4Codec.Encode(plain, buffer.AsSpan(HeadBytes));
         var compressed = length <= plain.Length * 7 / 8 && length * MaxRatio >= plain.Length ? buffer[..length] : null;
         ArrayPool<byte>.Shared.Return(buffer);
-        return compressed;
+        return compressed is null ? null : new Payload(transaction.SerializerId, transaction.Manifest, compressed);
     }
 
     /// <summary>The <c>Transaction</c> message in a payload, whether that is compressed or not.</summary>

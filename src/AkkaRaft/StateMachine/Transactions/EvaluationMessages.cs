@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// Leader to machine: turn as many of these proposals into entries as fit into a batch, and keep no change. Answered by
-/// <see cref="BatchEvaluated"/>.
+/// Leader to machine: turn as many of these proposals into entries as fit into a batch, and commit no change. Answered
+/// by <see cref="BatchEvaluated"/>.
 /// </summary>
 /// <param name="Basis">The first entry of the batch, and its clocks.</param>
 /// <param name="Unapplied">The entries between those that the machine was given to apply and the batch.</param>
@@ -56,6 +56,9 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
 {
     public List<Proposal> Entries { get; } = [];
 
+    /// <summary>The transactions that <see cref="Compress"/> tries, with their places among the entries.</summary>
+    public List<(int At, KeptTransaction Transaction)> Compressible { get; } = [];
+
     /// <summary>Whether the next batch needs these entries applied, because they cannot be staged.</summary>
     public bool IsBarrier { get; set; }
 
@@ -70,6 +73,16 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
     public IdempotencyUsage Idempotency { get; set; }
 
     public int ExpiredRows { get; set; }
+
+    /// <summary>Makes the entries smaller. The node calls it, because the machine's thread limits the group.</summary>
+    public void Compress()
+    {
+        foreach (var (at, transaction) in Compressible)
+        {
+            if (CompressedTransaction.Of(transaction.Plain) is { } compressed)
+                Entries[at] = Entries[at] with { Command = transaction.Compressed = compressed };
+        }
+    }
 }
 
 /// <summary>A transaction that records a failure.</summary>

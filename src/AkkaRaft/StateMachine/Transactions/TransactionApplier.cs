@@ -20,7 +20,9 @@ internal sealed class TransactionApplier(MachineDefinition machine, ReplicatedSt
         Transaction transaction;
         try
         {
-            transaction = _reader.Read(payload);
+            // A leader has the rows already. It reads the rest like a follower, so both keep the same result.
+            var kept = machine.Tables?.Kept.Commit(payload);
+            transaction = _reader.Read(kept ?? payload, withTables: kept is null);
             transaction.ApplyTo(state, entry.Moment.Clock);
         }
         catch (Exception cause) when (cause is not RaftInvariantException)

@@ -19,9 +19,11 @@ internal sealed class TransactionReader(TableStore? tables)
     // Valid within one transaction, because tables can be dropped or renamed between two.
     (Target? Target, StoredTable Table) _last;
 
+    /// <param name="payload">The payload of a transaction.</param>
+    /// <param name="withTables">False leaves out the writes to tables.</param>
     /// <returns>A transaction whose list of writes is valid until the next call.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public Transaction Read(Payload payload)
+    public Transaction Read(Payload payload, bool withTables = true)
     {
         if (!payload.IsIntact) throw WireChecks.Bad("the checksum of its transaction does not match");
         _targets.Clear();
@@ -41,7 +43,8 @@ internal sealed class TransactionReader(TableStore? tables)
                     _targets.Add(ReadTarget(fields.Bytes().Span));
                     break;
                 case TransactionTags.Write:
-                    _writes.Add(ReadWrite(fields.Bytes()));
+                    var write = fields.Bytes();
+                    if (withTables || !IsOfTable(write.Span)) _writes.Add(ReadWrite(write));
                     break;
                 case TransactionTags.Result:
                     // A copy: the session that keeps the result must not keep the whole transaction in memory.
@@ -76,6 +79,10 @@ internal sealed class TransactionReader(TableStore? tables)
                 written.Add((table.Name, table.KeyShape));
         }
     }
+
+    // TransactionWriter puts the kind first.
+    static bool IsOfTable(ReadOnlySpan<byte> write) =>
+        write is [(byte)TransactionTags.WriteKind, <= (byte)Proto.WriteKind.Clear, ..];
 
     Target ReadTarget(ReadOnlySpan<byte> bytes)
     {

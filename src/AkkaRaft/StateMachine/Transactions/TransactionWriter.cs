@@ -21,8 +21,7 @@ internal sealed class TransactionWriter
 
     /// <param name="transaction">What a handler did.</param>
     /// <param name="commandType">The payload's manifest.</param>
-    /// <param name="compressUpTo">The size up to which it may become a <see cref="CompressedTransaction"/>.</param>
-    public Payload Write(Transaction transaction, string commandType, int compressUpTo = 0)
+    public Payload Write(Transaction transaction, string commandType)
     {
         var cause = transaction.Cause is { } note ? NoteFormat.Write(note) : null;
         var failure = transaction.Failure is { } failed ? NoteFormat.Write(failed) : null;
@@ -48,12 +47,7 @@ internal sealed class TransactionWriter
         for (var i = writes.Length - 1; i >= 0; i--) Write(ref writer, writes[i], _targetOfWrite[i]);
         for (var i = _targets.Count - 1; i >= 0; i--) writer.Bytes(TransactionTags.Target, _targets[i]);
         Write(ref writer, TransactionTags.Cause, cause);
-        var plain = buffer.AsSpan(writer.Start);
-        // A single row repeats little. A cause stays visible, because the metrics tell timers from commands by it.
-        var compressed = writes.Length > 1 && cause is null && plain.Length <= compressUpTo
-            ? CompressedTransaction.Of(plain)
-            : null;
-        var payload = new Payload(Payload.TransactionId, commandType, compressed ?? plain.ToArray());
+        var payload = new Payload(Payload.TransactionId, commandType, buffer.AsSpan(writer.Start).ToArray());
         ArrayPool<byte>.Shared.Return(buffer);
         return payload;
     }

@@ -27,7 +27,6 @@ internal sealed class BareLeader
     readonly List<Func<RunHandler, object?>> _handlers = [];
     readonly SteppedTime _time = new();
     readonly IPayloadCodec _codec;
-    readonly TableStore _store;
 
     /// <param name="types">The registry of its process.</param>
     /// <param name="declares">False for a build that has none of the tables, types and handlers.</param>
@@ -38,7 +37,7 @@ internal sealed class BareLeader
     {
         Format = format;
         var machine = new MachineDefinition(GetType()) { TransactionsSince = 1 };
-        var store = _store = new TableStore(Scope, State, 1);
+        var store = Tables = new TableStore(Scope, State, 1);
         machine.Add(store);
         IdempotencyTables.Declare(store);
         declare?.Invoke(store);
@@ -66,6 +65,8 @@ internal sealed class BareLeader
     public Table<int, Purse> Purses { get; } = null!;
 
     public Cell<Purse> Till { get; } = null!;
+
+    public TableStore Tables { get; }
 
     public ApplyScope Scope { get; } = new();
 
@@ -111,6 +112,7 @@ internal sealed class BareLeader
     {
         var basis = Basis();
         var batch = Replica.Evaluator.Evaluate(new EvaluateBatch(basis, [.. Unapplied], candidates, Rules));
+        batch.Compress();
         Unapplied.AddRange(
             batch.Entries.Select((entry, i) => Proposals.EntryOf(entry, basis.IdAt(i), basis.Time, basis.Moment)));
         return batch;
@@ -142,7 +144,7 @@ internal sealed class BareLeader
     public void StorePurse(Payload purse)
     {
         var keys = new KeyType(typeof(int));
-        var table = _store.Named("purses", keys.Shape);
+        var table = Tables.Named("purses", keys.Shape);
         table.Rows.Put(table.RowOf(keys.Encode(1), purse));
     }
 

@@ -10,15 +10,16 @@ namespace AkkaRaft.Node;
 /// the core append the result. If the log has grown meanwhile, the same proposals are evaluated again.
 /// </summary>
 /// <remarks>
-/// A batch need not wait until the one before it is committed: the machine stages the unapplied transactions first.
-/// That saves a few concurrent callers half a round of replication. But each batch stages them anew, which under load
-/// costs more than it saves. So behind many entries a batch waits, and grows.
+/// A batch need not wait until the one before it is committed, because the machine has <see cref="KeptWrites"/>. So the
+/// machine's thread works while entries replicate. But each batch costs a round of messages and a sync on every node.
+/// So behind many entries a small batch waits, and grows.
 /// </remarks>
 internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, WaitingProposals waiting,
     ProposalBudget budget, BuildHandover handover, FatalHandlers fatal, LeaderMigration migration, IndexUpkeep indexes)
     : INodeFeature
 {
-    const int MaxStaged = 16;
+    const int FewEntries = 16;
+    const int MaxStaged = 1024;
     const int MaxStagedBytes = 1024 * 1024;
 
     readonly Throttle _reports = new(TimeSpan.FromSeconds(10));
@@ -71,6 +72,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         foreach (var warning in evaluated.Warnings) context.Log.Warning("node {0}: {1}", context.Id, warning);
         // A state that may lack writes must not be the source of new ones.
         _evaluated = node.State.IsStateSuspect ? null : evaluated;
+        _evaluated?.Compress();
         node.Step(new AppendBatch(evaluated.Basis, _evaluated?.Entries ?? []));
         _evaluated = null;
         if (evaluated.Deferred is not var (candidate, gap)) return true;
@@ -114,7 +116,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         if (state.Log.Last != _end) (_barrier, _end) = (state.Log.Last.Index, state.Log.Last);
         // The machine applies what it was given before it evaluates. Unsettled bytes limit it to its disk's pace.
         var staged = state.Log.Last.Index - state.Applying;
-        return state.Applying >= _barrier && staged <= MaxStaged
+        return state.Applying >= _barrier && staged <= (waiting.Count < FewEntries ? FewEntries : MaxStaged)
             && budget.RoomInLog(leader, staged > 0 ? MaxStagedBytes : long.MaxValue) > 0;
     }
 

@@ -44,7 +44,25 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <summary>Null unless this build declares an index or an expiry for it.</summary>
     public TableIndexes? Indexes { get; set; }
 
-    public TableRows Rows { get; set; } = new();
+    /// <summary>
+    /// The rows that the caller may see. They have a leader's <see cref="KeptWrites"/> only while it evaluates a batch,
+    /// so a reader that knows nothing of those writes gets the committed state.
+    /// </summary>
+    public TableRows Rows
+    {
+        get => Undo is { HidesWrites: true } undo ? undo.CommittedRowsOf(this) : Uncommitted;
+        set
+        {
+            Invariant.Holds(Undo is not { HidesWrites: true });
+            Uncommitted = value;
+        }
+    }
+
+    /// <summary>The rows with all writes, committed or not.</summary>
+    public TableRows Uncommitted { get; set; } = new();
+
+    /// <summary>The log that has, or has had, uncommitted writes of this table.</summary>
+    public UndoLog? Undo { get; set; }
 
     /// <summary>What is replicated of the table, as opposed to what this build declares.</summary>
     public (string Name, string KeyShape, ImmutableArray<ValueForm> Forms, TableRows Rows) Contents
@@ -84,7 +102,7 @@ internal sealed class StoredTable(string name, string keyShape)
     public StoredTable CopyFor(FrozenView view, string? whyUnusable)
     {
         var copy = (StoredTable)MemberwiseClone();
-        (copy.Rows, copy.WhyUnusable) = (Rows.CopyFor(view), whyUnusable);
+        (copy.Uncommitted, copy.Undo, copy.WhyUnusable) = (Rows.CopyFor(view), null, whyUnusable);
         return copy;
     }
 

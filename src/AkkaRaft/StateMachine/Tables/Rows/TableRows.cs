@@ -11,7 +11,7 @@ namespace AkkaRaft.StateMachine;
 /// The file's latest rows are read while another thread commits a flush. That is safe, because the frozen buffer
 /// shadows each key that the flush changes, and is dropped only after the commit.
 /// </remarks>
-internal sealed class TableRows
+internal class TableRows
 {
     /// <summary>The memory that a row in a tree takes besides its bytes.</summary>
     const int RowOverhead = 48;
@@ -36,25 +36,25 @@ internal sealed class TableRows
     int _flushes;
     ulong _sum;
 
-    public long Count { get; private set; }
+    public long Count { get; protected set; }
 
     /// <summary>The total size of the rows.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes { get; protected set; }
 
     /// <summary>
     /// The memory of the write buffer, plus the size of the rows that it replaces: a flush copies those for the readers
     /// of older versions.
     /// </summary>
-    public long BufferedBytes => _recent.Bytes + (RowOverhead * _recent.Count) + _replacedBytes;
+    public virtual long BufferedBytes => _recent.Bytes + (RowOverhead * _recent.Count) + _replacedBytes;
 
     /// <summary>The table's number in the file; 0 before its first flush.</summary>
-    public int Id { get; private set; }
+    public int Id { get; protected set; }
 
     /// <summary>The row that was written last, for the <see cref="RowAudit"/>. It may be gone by now.</summary>
     public Row LastPut { get; private set; }
 
     /// <summary>Likewise, the last row that a handler could not read.</summary>
-    public Row LastUnreadable { get; set; }
+    public virtual Row LastUnreadable { get; set; }
 
     public static TableRows In(TableFile file, TablePart part) => new()
     {
@@ -64,7 +64,7 @@ internal sealed class TableRows
     };
 
     /// <returns>The key's row, or the default if it has none.</returns>
-    public Row Find(ReadOnlySpan<byte> key) => Visible(_recent.Find(key), key);
+    public virtual Row Find(ReadOnlySpan<byte> key) => Visible(_recent.Find(key), key);
 
     /// <param name="row">The new row.</param>
     /// <param name="packs">Whether it may be packed, which does not pay if it is likely to be rolled back.</param>
@@ -90,13 +90,14 @@ internal sealed class TableRows
     }
 
     /// <summary>Enumerates the rows as they were when the enumeration began.</summary>
-    public IEnumerable<Row> Scan(KeyRange range) => _view is null ? Scan(range, isFrozen: true) : ScanView(range);
+    public virtual IEnumerable<Row> Scan(KeyRange range) =>
+        _view is null ? Scan(range, isFrozen: true) : ScanView(range);
 
     /// <summary>
     /// Enumerates a few rows in ascending order, for a caller that writes nothing meanwhile. Unlike a scan, it does not
     /// make the next write copy a path of the tree.
     /// </summary>
-    public IEnumerable<Row> Seek(KeyRange range) =>
+    public virtual IEnumerable<Row> Seek(KeyRange range) =>
         _view is not null ? ScanView(range) : Id == 0 ? SeekInMemory(range) : Scan(range, isFrozen: false);
 
     IEnumerable<Row> SeekInMemory(KeyRange range)
@@ -139,10 +140,10 @@ internal sealed class TableRows
     }
 
     /// <param name="version">The last flush's version, if the image is read during later flushes.</param>
-    public RowImage Freeze(long version = IRowFile.Latest) => Over(_recent.Freeze(), version);
+    public virtual RowImage Freeze(long version = IRowFile.Latest) => Over(_recent.Freeze(), version);
 
     /// <inheritdoc cref="RowTree.Peek" />
-    public RowImage Peek() => Over(_recent.Peek(), IRowFile.Latest);
+    public virtual RowImage Peek() => Over(_recent.Peek(), IRowFile.Latest);
 
     RowImage Over(RowTree.Frozen recent, long version)
     {
@@ -153,7 +154,7 @@ internal sealed class TableRows
     }
 
     /// <summary>A copy in constant time. Both share the lower layers, so only one of them may be flushed.</summary>
-    public TableRows Fork()
+    public virtual TableRows Fork()
     {
         var fork = (TableRows)MemberwiseClone();
         (fork._recent, fork._empty) = (_recent.Fork(), null);
@@ -164,7 +165,7 @@ internal sealed class TableRows
     public TableRows CopyFor(FrozenView view)
     {
         var copy = Fork();
-        (copy._view, copy._flushing) = (view, _flushing?.Fork());
+        (copy._view, copy._flushing) = (view, copy._flushing?.Fork());
         return copy;
     }
 
