@@ -25,6 +25,9 @@ internal sealed class CommittedRows : TableRows
 
     public override long BufferedBytes => _uncommitted.BufferedBytes;
 
+    // The audit uses only the keys of these two rows.
+    public override Row LastPut => _uncommitted.LastPut;
+
     public override Row LastUnreadable
     {
         get => _uncommitted.LastUnreadable;

@@ -32,6 +32,7 @@ internal class TableRows
 
     // Caches the last lookup in the lower layers: a handler often writes the key that it has just read.
     Row _lastRead;
+    Row _lastPut;
     long _replacedBytes;
     int _flushes;
     ulong _sum;
@@ -51,7 +52,7 @@ internal class TableRows
     public int Id { get; protected set; }
 
     /// <summary>The row that was written last, for the <see cref="RowAudit"/>. It may be gone by now.</summary>
-    public Row LastPut { get; private set; }
+    public virtual Row LastPut => _lastPut;
 
     /// <summary>Likewise, the last row that a handler could not read.</summary>
     public virtual Row LastUnreadable { get; set; }
@@ -73,7 +74,7 @@ internal class TableRows
     public Row Put(Row row, bool packs = false)
     {
         // A write buffer is dropped too soon to be worth packing.
-        var old = Overlay(LastPut = row, packs && Id == 0);
+        var old = Overlay(_lastPut = row, packs && Id == 0);
         if (!old.Exists) _empty?.Fill(row.Key);
         Account(row, 1);
         Account(old, -1);
