@@ -41,6 +41,9 @@ internal interface IRowFile : IDisposable
     /// <param name="tables">The tables to keep. Those with a higher id than all of these are kept too.</param>
     /// <returns>Whether another step is needed.</returns>
     bool CollectGarbage(IReadOnlySet<long> versions, IReadOnlySet<int> tables);
+
+    /// <summary>Begins to read the file into the operating system's cache in the background. It never fails.</summary>
+    void WarmCache() { }
 }
 
 internal enum RowFileMode

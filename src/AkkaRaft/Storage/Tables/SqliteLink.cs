@@ -23,6 +23,12 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
     /// <summary>The number of rows that the last statement changed.</summary>
     public int Changes => sqlite3_changes(Handle);
 
+    /// <summary>The sqlite3_file of the database; see <see cref="SqliteFiles"/>.</summary>
+    public nint DatabaseFile => SqliteFiles.DatabaseOf(Handle);
+
+    /// <inheritdoc cref="SqliteFiles.WalOf" />
+    public nint WalFile => SqliteFiles.WalOf(Handle);
+
     sqlite3 Handle => _connection?.Handle ?? Open();
 
     /// <summary>Loads the native library at startup. Otherwise a problem would show only at the first flush.</summary>
@@ -33,7 +39,7 @@ internal sealed class SqliteLink(string path, SqliteOpenMode mode, string setup)
         {
             using var probe = new SqliteConnection("Data Source=:memory:");
             probe.Open();
-            PageChecksums.RequireSupport();
+            SqliteFiles.RequireSupport();
         }
         catch (Exception unusable)
         {

@@ -24,6 +24,7 @@ internal sealed class SqliteRowFile : IRowFile
     readonly SqliteLink _machine;
     readonly SqliteLink _versioned;
     readonly SqliteRowWriter _writer;
+    readonly CacheWarmer _warmer;
 
     public SqliteRowFile(string path, RowFileMode mode)
     {
@@ -33,6 +34,7 @@ internal sealed class SqliteRowFile : IRowFile
         _machine = new SqliteLink(path, reading, "PRAGMA busy_timeout = 5000; PRAGMA cache_size = -16384");
         _versioned = new SqliteLink(path, reading, "PRAGMA busy_timeout = 5000");
         _writer = new SqliteRowWriter(path, creates: mode == RowFileMode.Create);
+        _warmer = new CacheWarmer(path);
     }
 
     /// <summary>The names of the file and of those that SQLite keeps beside it.</summary>
@@ -109,8 +111,11 @@ internal sealed class SqliteRowFile : IRowFile
     public bool CollectGarbage(IReadOnlySet<long> versions, IReadOnlySet<int> tables) =>
         _writer.CollectGarbage(versions, tables);
 
+    public void WarmCache() => _warmer.Start();
+
     public void Dispose()
     {
+        _warmer.Dispose();
         _machine.Dispose();
         _versioned.Dispose();
         _writer.Dispose();

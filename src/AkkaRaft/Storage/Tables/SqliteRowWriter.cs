@@ -59,6 +59,8 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
             try
             {
                 _link.Execute("BEGIN IMMEDIATE");
+                PacedWrites.AddTo(_link.WalFile);
+                PacedWrites.AddTo(_link.DatabaseFile);
                 work();
                 _link.Execute("COMMIT");
                 isCommitted = true;

@@ -72,6 +72,9 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         }
     }
 
+    /// <inheritdoc cref="IRowFile.WarmCache" />
+    public void WarmCache() => _rows.WarmCache();
+
     /// <inheritdoc cref="IRowFile.Write" />
     public void Write(long version, IEnumerable<(int Table, Row Row)> rows, Func<byte[]?> head,
         Action<Exception?> done) => Modify(() => _rows.Write(version, rows, head, done));

@@ -126,7 +126,10 @@ internal sealed class FolderSlots(string owner, IDiskFolder folder, SnapshotOpti
     {
         if (index < _machine.Index) return;
         (var before, _machine) = (_machine.File, (index, file));
-        if (before is not null && before != file) Release(before);
+        if (before == file) return;
+        // Not when the file is opened, because the offline tool opens it too, and runs no state machine on it.
+        file?.WarmCache();
+        if (before is not null) Release(before);
     }
 
     public void Delete(int slot, Action<Exception?> done)
