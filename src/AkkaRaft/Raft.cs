@@ -109,8 +109,8 @@ public sealed class Raft : IExtension
             var stores = NodeStores.Open(_system, settings, _setup.TimeProvider);
             var group = Start(stateMachine, settings, outbox, stores, archiveBytes, services);
             _groups.Add(settings.GroupId, group);
-            if (!_setup.IsSimulated && settings.Members.Count != 1)
-                FailoverRehearsal.Schedule(_system, settings.Get(SettingKeys.RehearseAfter), _log);
+            if (FailoverRehearsal.DelayOf(_system, settings) is { } delay)
+                FailoverRehearsal.Schedule(_system, delay, _log);
             if (settings.DataDir.Length > 0 && DurableFolder.Warning(settings.DataDir) is { } unsynced
                 && Notices.Of(_system).IsNew(unsynced)) _log.Warning("{0}", unsynced);
             return group;

@@ -94,6 +94,9 @@ internal sealed class NodeDeclaration
         if (services(typeof(InMemoryRaft)) is not null)
             return (Checked(SingleNode.InMemory(settings, name ?? "any", address), errors), null);
 
+        if (services(typeof(IHostEnvironment)) is IHostEnvironment environment && environment.IsDevelopment()
+            && settings.Get(SettingKeys.RehearseAfter) is null)
+            settings = settings.With(SettingKeys.RehearseAfter, Timeout.InfiniteTimeSpan);
         if (_developmentFolder is { } folder)
             settings = SingleNode.ForDevelopment(settings, name ?? "any", address, folder);
         errors.AddRange(_remotingErrors);

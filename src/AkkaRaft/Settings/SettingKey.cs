@@ -29,7 +29,7 @@ internal sealed class SettingKey<T>(
     int index, string name, string key, Func<SettingsReader, T> read, Func<T, string?>? check)
     : SettingKey(index, name, key)
 {
-    public override Type Type => typeof(T);
+    public override Type Type => Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T);
 
     public override object? Read(SettingsReader reader) => read(reader);
 

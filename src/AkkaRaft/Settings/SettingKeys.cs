@@ -37,7 +37,7 @@ internal static class SettingKeys
     public static readonly SettingKey<TimeSpan> RestAfter = Duration("rest-after");
     public static readonly SettingKey<bool> Rebalance = Switch("rebalance");
     public static readonly SettingKey<TimeSpan> RebalanceAfter = Duration("rebalance-after");
-    public static readonly SettingKey<TimeSpan> RehearseAfter = Duration("rehearse-after");
+    public static readonly SettingKey<TimeSpan?> RehearseAfter = Delay("rehearse-after");
     public static readonly SettingKey<TimeSpan> ScrubInterval = Duration("scrub-interval");
 
     public static readonly SettingKey<RaftHandlerError> OnHandlerError = Choice<RaftHandlerError>("on-handler-error");
@@ -165,10 +165,13 @@ internal static class SettingKeys
 
     /// <summary>A positive duration that a timer can wait for.</summary>
     static SettingKey<TimeSpan> Duration(string key, TimeSpan min = default, string? why = null,
-        [CallerMemberName] string name = "") => Declare(name, key, reader => reader.Time(key), value =>
-            value <= TimeSpan.Zero || value > LongestDuration
-                ? $"{SettingText.Of(value)}: it must be more than 0 and at most {SettingText.Of(LongestDuration)}."
-                : value < min ? $"{SettingText.Of(value)}: it must be at least {SettingText.Of(min)}, {why}." : null);
+        [CallerMemberName] string name = "") => Declare(name, key, reader => reader.Time(key),
+            value => CheckDuration(value, min, why));
+
+    /// <summary>A duration that may also be <c>off</c> (infinite) or <c>auto</c> (null).</summary>
+    static SettingKey<TimeSpan?> Delay(string key, [CallerMemberName] string name = "") =>
+        Declare(name, key, reader => reader.Delay(key),
+            value => value is { } time && time != Timeout.InfiniteTimeSpan ? CheckDuration(time) : null);
 
     /// <summary>A positive duration that no timer waits for, so it has no upper bound.</summary>
     static SettingKey<TimeSpan> Age(string key, [CallerMemberName] string name = "") =>
@@ -182,6 +185,11 @@ internal static class SettingKeys
         Declared.Add(setting);
         return setting;
     }
+
+    static string? CheckDuration(TimeSpan value, TimeSpan min = default, string? why = null) =>
+        value <= TimeSpan.Zero || value > LongestDuration
+            ? $"{SettingText.Of(value)}: it must be more than 0 and at most {SettingText.Of(LongestDuration)}."
+            : value < min ? $"{SettingText.Of(value)}: it must be at least {SettingText.Of(min)}, {why}." : null;
 
     static Func<T, string?> Bounds<T>(T min, T? max, Func<T, string> format, string? why = null)
         where T : struct, IComparable<T> => value =>

@@ -38,13 +38,16 @@ internal sealed class SettingsReader(
     }
 
     public TimeSpan Time(string key, bool allowInfinite = false) =>
-        Read(key, "a time, such as 100ms, 5s or 1m", (config, k) =>
-    {
-        var time = config.GetTimeSpan(k, null, allowInfinite);
-        if (config == own && WithoutUnit(pathOf(k), config.GetString(k)) is { } warning)
-            _warnings[k] = warning;
-        return time;
-    });
+        Read(key, "a time, such as 100ms, 5s or 1m", (config, k) => TimeIn(config, k, allowInfinite));
+
+    /// <summary>Reads a time; "off" gives <see cref="Timeout.InfiniteTimeSpan"/>, and "auto" gives null.</summary>
+    public TimeSpan? Delay(string key) =>
+        Read<TimeSpan?>(key, "auto, off or a time, such as 5s or 1m", (config, k) => config.GetString(k, "") switch
+        {
+            "auto" => null,
+            "off" => Timeout.InfiniteTimeSpan,
+            _ => TimeIn(config, k, allowInfinite: false),
+        });
 
     /// <summary>The warning for a duration without a unit, or null.</summary>
     public static string? WithoutUnit(string path, string? text)
@@ -190,6 +193,13 @@ internal sealed class SettingsReader(
         }
 
         return read(defaults, key);
+    }
+
+    TimeSpan TimeIn(Config config, string key, bool allowInfinite)
+    {
+        var time = config.GetTimeSpan(key, null, allowInfinite);
+        if (config == own && WithoutUnit(pathOf(key), config.GetString(key)) is { } warning) _warnings[key] = warning;
+        return time;
     }
 
     void RefuseLoop(string key, string written) => _errors[key] = $"{pathOf(key)} = {written}: {AkkaHocon.Misread}";

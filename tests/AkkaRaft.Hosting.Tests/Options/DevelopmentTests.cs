@@ -54,6 +54,25 @@ public sealed class DevelopmentTests : HostedTest
         (await group.WhenReady).Address.ShouldBe($"127.0.0.1:{_port}");
     }
 
+    [Theory]
+    [InlineData("Development", "", "", -1), InlineData("Production", "", "", null)]
+    [InlineData("Development", "00:00:15", "", 15_000), InlineData("Production", "off", "", -1)]
+    [InlineData("Development", "", "rehearse-after = 15s", 15_000)]
+    public async Task The_failover_rehearsal_is_off_unless_it_is_set(
+        string environment, string option, string hocon, int? milliseconds)
+    {
+        var section = new ConfigurationBuilder().AddInMemoryCollection([new("Raft:RehearseAfter", option)]).Build();
+        var host = await App.Start(akka => akka.WithRaft<Tally>(section.GetSection("Raft")).AddHocon($$"""
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = {{_port}} }
+            akka.raft { cluster-id = story, node-id = a, members = ["a=127.0.0.1:{{_port}}"] }
+            akka.raft { data-dir = "{{App.Folder}}", {{hocon}} }
+            """, HoconAddMode.Append), In(environment));
+
+        var group = await host.Services.GetRequiredService<IRaft<Tally>>().GetGroup();
+
+        (group.Settings.Get(Settings.SettingKeys.RehearseAfter)?.TotalMilliseconds).ShouldBe(milliseconds);
+    }
+
     /// <summary>The program's appsettings.json names three members at fixed ports, and no node.</summary>
     [Fact, Slow]
     public async Task Web_tests_have_groups_in_memory_and_run_in_parallel() =>

@@ -10,6 +10,7 @@ using AkkaRaft.Client;
 using AkkaRaft.Journals;
 using AkkaRaft.Metrics;
 using AkkaRaft.Serialization;
+using AkkaRaft.Settings;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
@@ -33,12 +34,26 @@ internal sealed class FailoverRehearsal(ExtendedActorSystem system)
         }
         """;
 
+    // Akka.TestKit adds this key to the configuration of each ActorSystem that it runs.
+    const string TestKitKey = "akka.test.timefactor";
+
+    static readonly TimeSpan DefaultDelay = TimeSpan.FromSeconds(15);
+
     static readonly RaftMember[] Members =
         [.. Enumerable.Range(1, 3).Select(number => RaftMember.Parse($"{number}=rehearsal:{number}"))];
 
     static int _hasBegun;
 
     readonly ConcurrentDictionary<string, IActorRef> _nodes = new();
+
+    /// <summary>How long after its start a node has its process rehearse; null if it does not.</summary>
+    public static TimeSpan? DelayOf(ActorSystem application, RaftSettings settings)
+    {
+        if (RaftSetup.Of(application).IsSimulated || settings.Members.Count == 1) return null;
+        if (settings.Get(SettingKeys.RehearseAfter) is { } given)
+            return given == Timeout.InfiniteTimeSpan ? null : given;
+        return application.Settings.Config.HasPath(TestKitKey) ? null : DefaultDelay;
+    }
 
     /// <summary>Runs it after a delay, unless it has run in this process by then.</summary>
     public static void Schedule(ActorSystem application, TimeSpan delay, ILoggingAdapter log)
