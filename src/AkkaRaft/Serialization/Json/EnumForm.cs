@@ -26,6 +26,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
     readonly JsonForm _number;
     readonly Type _numberType = Enum.GetUnderlyingType(typeof(T));
     readonly (string Name, T Value, ulong Bits)[] _members;
+    readonly (byte[] Json, T Value)[] _quoted;
     readonly FrozenDictionary<string, T> _values;
     readonly Dictionary<string, string> _formerNames = [];
     readonly ConcurrentDictionary<T, JsonEncodedText?> _names = new();
@@ -49,6 +50,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
 
         _values = values.ToFrozenDictionary();
         _hasUnnamedZero = NameOf(default) is "";
+        _quoted = [.. _members.Select(one => (Encoding.UTF8.GetBytes($"\"{EncodedTextOf(one.Value)}\""), one.Value))];
     }
 
     public override void Write(JsonOutput output, T value)
@@ -66,14 +68,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
             return;
         }
 
-        if (!_names.TryGetValue(value, out var name))
-        {
-            name = TextOf(value) is { } text
-                ? JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping) : null;
-            if (_names.Count < MaxCached) _names.TryAdd(value, name);
-        }
-
-        if (name is { } known) output.Writer.WriteStringValue(known);
+        if (EncodedTextOf(value) is { } known) output.Writer.WriteStringValue(known);
         else _number.WriteObject(output, Convert.ChangeType(value, _numberType, null));
     }
 
@@ -84,16 +79,42 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
             return (T)Enum.ToObject(typeof(T), _number.ReadObject(ref reader, input)!);
         if (reader.TokenType != JsonTokenType.String) throw new TypeMismatchException(ref reader, typeof(T));
         var text = reader.GetString()!;
-        if (!_values.TryGetValue(text, out var value))
-        {
-            if (_isFlags && text.Length == 0 && input.IsState) return default;
-            ulong bits = 0;
-            foreach (var name in _isFlags ? text.Split(Separator) : [text]) bits |= Bits(MemberNamed(name));
-            value = (T)Enum.ToObject(typeof(T), bits);
-        }
-
+        if (_isFlags && text.Length == 0 && input.IsState) return default;
+        var value = Parse(text);
         if (TextOf(value) != text) input.IsOfOtherVersion = true;
         return value;
+    }
+
+    public override bool TryWrite(ref DirectWriter writer, T value) =>
+        EncodedTextOf(value) is { EncodedUtf8Bytes: { IsEmpty: false } text } && writer.PutQuoted(text);
+
+    public override bool TryRead(ref DirectReader reader, out T value)
+    {
+        foreach (var member in _quoted)
+        {
+            value = member.Value;
+            if (reader.TakeAll(member.Json)) return true;
+        }
+
+        value = default;
+        return _isFlags && DirectTexts.TryRead(ref reader, out var text) && TextOf(value = Parse(text)) == text;
+    }
+
+    JsonEncodedText? EncodedTextOf(T value)
+    {
+        if (_names.TryGetValue(value, out var name)) return name;
+        name = TextOf(value) is { } text
+            ? JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping) : null;
+        if (_names.Count < MaxCached) _names.TryAdd(value, name);
+        return name;
+    }
+
+    T Parse(string text)
+    {
+        if (_values.TryGetValue(text, out var value)) return value;
+        ulong bits = 0;
+        foreach (var name in _isFlags ? text.Split(Separator) : [text]) bits |= Bits(MemberNamed(name));
+        return (T)Enum.ToObject(typeof(T), bits);
     }
 
     T MemberNamed(string names)

@@ -10,6 +10,10 @@ internal delegate ref TField FieldOf<TObject, TField>(ref TObject owner);
 /// <summary>Writes and reads one field of an object.</summary>
 internal abstract class FieldForm<TObject>
 {
+    public abstract FieldInfo Member { get; }
+
+    public abstract JsonForm Form { get; }
+
     public abstract void Write(JsonOutput output, ref TObject owner);
 
     public abstract void Read(ref Utf8JsonReader reader, JsonInput input, ref TObject owner);
@@ -24,9 +28,12 @@ internal abstract class FieldForm<TObject>
 
 internal sealed class FieldForm<TObject, TField>(FieldInfo field, JsonForms forms) : FieldForm<TObject>
 {
-    readonly FieldInfo _member = field;
     readonly FieldOf<TObject, TField> _field = Compiled(field);
     readonly JsonForm<TField> _form = forms.Declared<TField>();
+
+    public override FieldInfo Member { get; } = field;
+
+    public override JsonForm Form => _form;
 
     public override void Write(JsonOutput output, ref TObject owner)
     {
@@ -34,7 +41,7 @@ internal sealed class FieldForm<TObject, TField>(FieldInfo field, JsonForms form
         {
             _form.Write(output, _field(ref owner));
         }
-        catch (MemberPathException error) when (error.Passes(owner!, _member))
+        catch (MemberPathException error) when (error.Passes(owner!, Member))
         {
             // The filter never accepts: rethrowing at each of a hundred levels could overflow the stack.
             throw;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
@@ -11,6 +12,8 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
 
     // Lazy, because Akka creates serializers before the system has extensions.
     readonly Lazy<PayloadTypes> _types;
+
+    readonly ConcurrentDictionary<Type, DirectCodec> _direct = new();
 
     volatile JsonForms? _forms;
 
@@ -29,8 +32,14 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
     public override byte[] ToBinary(object obj) =>
         Write(obj, new JsonWriting(_types.Value, PayloadFormat.FirstJson)).Bytes.ToArray();
 
+    public DirectCodec DirectFor(Type type) => _direct.TryGetValue(type, out var known) && known.IsCurrent
+        ? known
+        : _direct[type] = new DirectCodec(type, _types.Value);
+
     public Payload Write(object value, in JsonWriting writing)
     {
+        if (writing is { Readers: null, ExtraOf: null, Identities: null } && DirectFor(value.GetType()) is var direct
+            && direct.Write(value) is { IsEmpty: false } json) return new Payload(Id, direct.Manifest, json.ToArray());
         var root = RootOf(value);
         if (writing.IsLossless) StandIn.RequireLossless(value, root.Type);
         return PayloadOf(root, writing,
@@ -72,6 +81,9 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
         var types = _types.Value;
         var name = ExtendedJson.Unmarked(manifest);
         var type = types.Data.Find(name) ?? throw UnknownType(types, name);
+        // A snapshot may be too large to risk reading it twice.
+        if (!isState && objects is null && DirectFor(type) is var direct && manifest == direct.Manifest
+            && direct.Read(bytes.Span) is { } value) return new DecodedPayload(value) { IsVerbatim = true };
         var read = JsonInput.Read(
             Forms(types).Exact(type), type, bytes, types, ExtendedJson.IsMarked(manifest), isState, objects);
         return name == types.Contracts.NameOf(type) ? read : read with { IsOfOtherVersion = true };

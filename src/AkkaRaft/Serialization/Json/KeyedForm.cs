@@ -30,6 +30,21 @@ internal sealed class KeyedForm<TCollection, T>(
     readonly bool _keepsOrder =
         typeof(TCollection) == typeof(HashSet<T>) || typeof(TCollection).Definition() == typeof(Dictionary<,>);
 
+    // Other keys are hashed and compared by the application's code.
+    readonly bool _hasPlainKeys =
+        typeof(TCollection).GenericTypeArguments[0] is var key && (key.IsEnum || PlainTypes.Values.Contains(key));
+
+    public override bool TryWrite(ref DirectWriter writer, TCollection value) =>
+        _keepsOrder && comparers(value).AreDefault && JsonArrays.TryWriteAny(ref writer, element, value);
+
+    public override bool TryRead(ref DirectReader reader, out TCollection value)
+    {
+        value = null!;
+        if (!_keepsOrder || !_hasPlainKeys || JsonArrays.TryRead(ref reader, element) is not { } elements) return false;
+        value = build(elements, new ComparerCodes(Comparers.Default));
+        return value.Count == elements.Count;
+    }
+
     public override void Write(JsonOutput output, TCollection value)
     {
         var codes = output.IsCanonical ? new ComparerCodes(Comparers.Default) : comparers(value);
@@ -97,6 +112,19 @@ internal sealed class EntryForm<TKey, TValue>(JsonForm<TKey> key, JsonForm<TValu
         key.Write(output, entry.Key);
         value.Write(output, entry.Value);
         output.Writer.WriteEndArray();
+    }
+
+    public override bool TryWrite(ref DirectWriter writer, KeyValuePair<TKey, TValue> entry) =>
+        writer.Put('[') && key.TryWrite(ref writer, entry.Key) && writer.Put(',')
+        && value.TryWrite(ref writer, entry.Value) && writer.Put(']');
+
+    public override bool TryRead(ref DirectReader reader, out KeyValuePair<TKey, TValue> entry)
+    {
+        entry = default;
+        if (!reader.Take('[') || !key.TryRead(ref reader, out var readKey) || !reader.Take(',')
+            || !value.TryRead(ref reader, out var readValue)) return false;
+        entry = new(readKey, readValue);
+        return reader.Take(']');
     }
 
     public override KeyValuePair<TKey, TValue> Read(ref Utf8JsonReader reader, JsonInput input)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 
 namespace AkkaRaft.Serialization;
@@ -18,6 +19,15 @@ internal sealed class ListViewForm<TView, T>(JsonForms forms, Func<IList<T>, TVi
             && identities.IsShared(list)) output.WriteNamed(Of, forms.Declared<IList<T>>(), list);
         else _elements.Write(output, value);
     }
+
+    // Any other list may run the application's code when it is enumerated. The compiler generates the lists of
+    // collection expressions.
+    public override bool TryWrite(ref DirectWriter writer, TView value) =>
+        ListOf(value).GetType() is var list
+        && (list == typeof(List<T>) || list.IsArray || list.IsDefined(typeof(CompilerGeneratedAttribute), false))
+        && _elements.TryWrite(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out TView value) => _elements.TryRead(ref reader, out value);
 
     public override TView Read(ref Utf8JsonReader reader, JsonInput input)
     {

@@ -35,6 +35,22 @@ internal sealed class IntegerForm<T> : JsonForm<T> where T : IBinaryInteger<T>
         throw new TypeMismatchException(ref reader, typeof(T));
     }
 
+    public override bool TryWrite(ref DirectWriter writer, T value) => DirectNumbers.TryWrite(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out T value)
+    {
+        if (typeof(T) == typeof(ulong))
+        {
+            var isUnsigned = DirectNumbers.TryReadUnsigned(ref reader, out var unsigned);
+            value = T.CreateTruncating(unsigned);
+            return isUnsigned;
+        }
+
+        var isSigned = DirectNumbers.TryReadSigned(ref reader, out var signed);
+        value = T.CreateTruncating(signed);
+        return isSigned && long.CreateTruncating(value) == signed;
+    }
+
     // A member that used to be a decimal may be stored as 2.00.
     static bool IsIntegralDecimal(ref Utf8JsonReader reader, out T value)
     {
@@ -82,6 +98,12 @@ internal sealed class FloatForm<T>(int safeDigits) : JsonForm<T> where T : struc
         throw new TypeMismatchException(ref reader, typeof(T));
     }
 
+    public override bool TryWrite(ref DirectWriter writer, T value) =>
+        T.IsFinite(value) && DirectNumbers.TryWrite(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out T value) =>
+        DirectNumbers.TryReadAsFormatted(ref reader, out value);
+
     bool IsExact(ReadOnlySpan<byte> text, T value, JsonInput input)
     {
         // Only a decimal is written as 1.50 or as 0.00001.
@@ -124,6 +146,12 @@ internal sealed class DecimalForm : JsonForm<decimal>
         && IsExact(reader.ValueSpan, value, input)
             ? value
             : throw new TypeMismatchException(ref reader, typeof(decimal));
+
+    public override bool TryWrite(ref DirectWriter writer, decimal value) =>
+        DirectNumbers.TryWriteDecimal(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out decimal value) =>
+        DirectNumbers.TryReadDecimal(ref reader, out value);
 
     static decimal WithoutTrailingZeros(decimal value)
     {

@@ -36,6 +36,15 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
     FieldForm<T>[] ByName => _byName ??= [.. Fields.Index()
         .OrderBy(one => contract.Members[one.Index].Name, StringComparer.Ordinal).Select(one => one.Item)];
 
+    DirectMembers<T> Direct => field ??= new DirectMembers<T>(
+        Encoding.UTF8.GetBytes($"[[\"{_names}\"]{(Fields.Length > 0 ? "," : "")}"), Fields);
+
+    public override bool TryWrite(ref DirectWriter writer, T value) =>
+        _callbacks is null && Direct.TryWrite(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out T value) =>
+        _callbacks is null ? Direct.TryRead(ref reader, out value) : base.TryRead(ref reader, out value);
+
     public override void Write(JsonOutput output, T value)
     {
         if (_callbacks is null || !output.CanExtend)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -45,6 +46,39 @@ internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T
 
         if (_default is null) throw new TypeMismatchException(ref reader, typeof(T));
         return (T?)input.ReadExact(ref reader, DefaultForm, _default);
+    }
+
+    public override bool TryWrite(ref DirectWriter writer, T? value) => value is null ? writer.PutAll("null"u8)
+        : value.GetType() == _default ? DefaultForm.TryWriteObject(ref writer, value)
+        : TryWriteWithName(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out T? value)
+    {
+        value = null;
+        if (reader.TakeAll("null"u8)) return true;
+        if (reader.Take('{')) value = TryReadWithName(ref reader);
+        else if (_default is not null) value = Unsafe.As<T>(DefaultForm.TryReadObject(ref reader));
+        return value is not null;
+    }
+
+    bool TryWriteWithName(ref DirectWriter writer, T value)
+    {
+        var standIn = writer.Types.Compatible.Admits(value.GetType())
+            ? new StandIn(value, value.GetType())
+            : StandIn.OfCollectionExpression(value, typeof(T));
+        if (standIn is not var (written, type) || type == _default) return false;
+        var (name, form) = _others.GetOrAdd(type, Other);
+        return writer.Put('{') && writer.PutQuoted(name.EncodedUtf8Bytes) && writer.Put(':')
+            && form.TryWriteObject(ref writer, written) && writer.Put('}');
+    }
+
+    T? TryReadWithName(ref DirectReader reader)
+    {
+        if (!DirectTexts.TryRead(ref reader, out var name) || !reader.Take(':')
+            || (CollectionNames.Find(name, typeof(T)) ?? reader.Types.Data.Find(name)) is not { } type
+            || type == _default || type.IsAbstract || !type.IsAssignableTo(typeof(T))) return null;
+        var (written, form) = _others.GetOrAdd(type, Other);
+        return written.Value == name && form.TryReadObject(ref reader) is T value && reader.Take('}') ? value : null;
     }
 
     void WriteWithName(JsonOutput output, T value)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 
@@ -8,6 +9,13 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
     : JsonForm<TSequence>
     where TSequence : IEnumerable<T>
 {
+    const int MaxGuessedLength = 32;
+
+    readonly bool _isArray = typeof(TSequence) == typeof(T[]);
+
+    // The arrays of one member often have the same length, and then each needs only one allocation.
+    int _guessedLength = 1;
+
     public override void Write(JsonOutput output, TSequence value)
     {
         if (IsDefaultImmutableArray(value)) output.Writer.WriteBooleanValue(false);
@@ -33,6 +41,49 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
         var value = build(ReadElements(ref reader, input));
         wrapped.Close(ref reader, typeof(TSequence));
         return value;
+    }
+
+    public override bool TryWrite(ref DirectWriter writer, TSequence value)
+    {
+        if (typeof(T) == typeof(byte)) return value is byte[] bytes && DirectTexts.TryWriteBase64(ref writer, bytes);
+        if (_isArray) return JsonArrays.TryWrite(ref writer, element, Unsafe.As<TSequence, T[]>(ref value));
+        return value is List<T> list ? JsonArrays.TryWrite(ref writer, element, CollectionsMarshal.AsSpan(list))
+            : !IsDefaultImmutableArray(value) && JsonArrays.TryWriteAny(ref writer, element, value);
+    }
+
+    public override bool TryRead(ref DirectReader reader, out TSequence value)
+    {
+        value = default!;
+        if (!_isArray)
+        {
+            if (typeof(T) == typeof(byte) || JsonArrays.TryRead(ref reader, element) is not { } items) return false;
+            value = build(items);
+            return true;
+        }
+
+        var array = typeof(T) == typeof(byte) ? (T[]?)(object?)DirectTexts.ReadBase64(ref reader)
+            : TryReadArray(ref reader);
+        if (array is null) return false;
+        // The general path gives the same empty array each time, and records compare arrays by reference.
+        value = array.Length == 0 ? build([]) : Unsafe.As<T[], TSequence>(ref array);
+        return true;
+    }
+
+    T[]? TryReadArray(ref DirectReader reader)
+    {
+        if (!reader.Take('[')) return null;
+        if (reader.Take(']')) return [];
+        var (array, count) = (new T[_guessedLength], 0);
+        do
+        {
+            if (count == array.Length) Array.Resize(ref array, 2 * count);
+            if (!element.TryRead(ref reader, out array[count++])) return null;
+        }
+        while (reader.Take(','));
+
+        if (count != _guessedLength) _guessedLength = Math.Min(count, MaxGuessedLength);
+        if (count != array.Length) Array.Resize(ref array, count);
+        return reader.Take(']') ? array : null;
     }
 
     // A default ImmutableArray is neither null nor empty.
@@ -84,7 +135,7 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
     }
 }
 
-/// <summary>Reads the elements of a JSON array.</summary>
+/// <summary>Reads and writes the elements of a JSON array.</summary>
 internal static class JsonArrays
 {
     public static List<T> Read<T>(ref Utf8JsonReader reader, JsonInput input, JsonForm<T> element, Type wanted)
@@ -94,5 +145,41 @@ internal static class JsonArrays
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
             elements.Add(element.Read(ref reader, input));
         return elements;
+    }
+
+    /// <returns>Null to decline.</returns>
+    public static List<T>? TryRead<T>(ref DirectReader reader, JsonForm<T> element)
+    {
+        if (!reader.Take('[')) return null;
+        var elements = new List<T>();
+        while (!reader.Take(']'))
+        {
+            if ((elements.Count > 0 && !reader.Take(',')) || !element.TryRead(ref reader, out var item)) return null;
+            elements.Add(item);
+        }
+
+        return elements;
+    }
+
+    public static bool TryWrite<T>(ref DirectWriter writer, JsonForm<T> element, ReadOnlySpan<T> items)
+    {
+        for (var i = 0; i < items.Length; i++)
+        {
+            if (!writer.Put(i == 0 ? '[' : ',') || !element.TryWrite(ref writer, items[i])) return false;
+        }
+
+        return items.IsEmpty ? writer.PutAll("[]"u8) : writer.Put(']');
+    }
+
+    public static bool TryWriteAny<T>(ref DirectWriter writer, JsonForm<T> element, IEnumerable<T> items)
+    {
+        var isEmpty = true;
+        foreach (var item in items)
+        {
+            if (!writer.Put(isEmpty ? '[' : ',') || !element.TryWrite(ref writer, item)) return false;
+            isEmpty = false;
+        }
+
+        return isEmpty ? writer.PutAll("[]"u8) : writer.Put(']');
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Encodings.Web;
 using System.Text.Json;
 
 namespace AkkaRaft.Serialization;
@@ -17,7 +18,7 @@ internal sealed class StringForm : JsonForm<string?>
         if (value is null) output.Writer.WriteNullValue();
         else if (!value.AsSpan().ContainsAnyInRange(FirstSurrogate, LastSurrogate))
             output.Writer.WriteStringValue(value);
-        else if (IsWellFormed(value)) WriteWithSurrogates(output.Writer, value);
+        else if (IsWellFormed(value)) output.Writer.WriteRawValue(WithSurrogates(value), skipInputValidation: true);
         else WriteNumbers(output.Writer, value);
     }
 
@@ -28,6 +29,12 @@ internal sealed class StringForm : JsonForm<string?>
         JsonTokenType.StartObject => ReadNumbers(ref reader),
         _ => throw new TypeMismatchException(ref reader, typeof(string)),
     };
+
+    public override bool TryWrite(ref DirectWriter writer, string? value) => value is null ? writer.PutAll("null"u8)
+        : DirectTexts.TryWritePlain(ref writer, value) || TryWriteEscaped(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out string? value) =>
+        DirectTexts.TryRead(ref reader, out value) || reader.TakeAll("null"u8);
 
     /// <summary>Whether the text has no unpaired surrogate, so that UTF-8 can represent it.</summary>
     public static bool IsWellFormed(ReadOnlySpan<char> text)
@@ -41,8 +48,17 @@ internal sealed class StringForm : JsonForm<string?>
         return true;
     }
 
+    static bool TryWriteEscaped(ref DirectWriter writer, string value)
+    {
+        if (value.Length > writer.Free.Length) return false;
+        return value.AsSpan().ContainsAnyInRange(FirstSurrogate, LastSurrogate)
+            ? IsWellFormed(value) && writer.PutAll(Encoding.UTF8.GetBytes(WithSurrogates(value)))
+            : writer.PutQuoted(
+                JsonEncodedText.Encode(value, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).EncodedUtf8Bytes);
+    }
+
     // Utf8JsonWriter would escape each character above U+FFFF, which takes 12 bytes.
-    static void WriteWithSurrogates(Utf8JsonWriter writer, string value)
+    static string WithSurrogates(string value)
     {
         var text = new StringBuilder(value.Length + 2).Append('"');
         foreach (var c in value)
@@ -52,7 +68,7 @@ internal sealed class StringForm : JsonForm<string?>
             else text.Append(c);
         }
 
-        writer.WriteRawValue(text.Append('"').ToString(), skipInputValidation: true);
+        return text.Append('"').ToString();
     }
 
     static void WriteNumbers(Utf8JsonWriter writer, string value)
@@ -87,6 +103,15 @@ internal sealed class CharForm(StringForm text) : JsonForm<char>
 
     public override char Read(ref Utf8JsonReader reader, JsonInput input) =>
         text.Read(ref reader, input) is [var only] ? only : throw new TypeMismatchException(ref reader, typeof(char));
+
+    public override bool TryWrite(ref DirectWriter writer, char value) => text.TryWrite(ref writer, value.ToString());
+
+    public override bool TryRead(ref DirectReader reader, out char value)
+    {
+        var isChar = DirectTexts.TryRead(ref reader, out var read) && read.Length == 1;
+        value = isChar ? read![0] : default;
+        return isChar;
+    }
 }
 
 internal sealed class NullableForm<T>(JsonForm<T> form) : JsonForm<T?> where T : struct
@@ -99,4 +124,16 @@ internal sealed class NullableForm<T>(JsonForm<T> form) : JsonForm<T?> where T :
 
     public override T? Read(ref Utf8JsonReader reader, JsonInput input) =>
         reader.TokenType == JsonTokenType.Null ? null : form.Read(ref reader, input);
+
+    public override bool TryWrite(ref DirectWriter writer, T? value) =>
+        value is { } present ? form.TryWrite(ref writer, present) : writer.PutAll("null"u8);
+
+    public override bool TryRead(ref DirectReader reader, out T? value)
+    {
+        value = null;
+        if (reader.TakeAll("null"u8)) return true;
+        var isRead = form.TryRead(ref reader, out var present);
+        value = present;
+        return isRead;
+    }
 }

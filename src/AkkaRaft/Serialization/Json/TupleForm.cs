@@ -9,6 +9,12 @@ internal sealed class TupleForm<T>(JsonForms forms) : JsonForm<T>
     readonly FieldForm<T>[] _items =
         [.. ContractMember.FieldsOf(typeof(T)).Select(field => FieldForm<T>.Of(field, forms))];
 
+    DirectMembers<T> Direct => field ??= new DirectMembers<T>([(byte)'['], _items);
+
+    public override bool TryWrite(ref DirectWriter writer, T value) => Direct.TryWrite(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out T value) => Direct.TryRead(ref reader, out value);
+
     public override void Write(JsonOutput output, T value)
     {
         output.Writer.WriteStartArray();

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Text.Json;
 
 namespace AkkaRaft.Serialization;
@@ -12,6 +13,11 @@ internal sealed class BooleanForm : JsonForm<bool>
         JsonTokenType.False => false,
         _ => throw new TypeMismatchException(ref reader, typeof(bool)),
     };
+
+    public override bool TryWrite(ref DirectWriter writer, bool value) => writer.PutAll(value ? "true"u8 : "false"u8);
+
+    public override bool TryRead(ref DirectReader reader, out bool value) =>
+        (value = reader.TakeAll("true"u8)) || reader.TakeAll("false"u8);
 }
 
 internal sealed class GuidForm : JsonForm<Guid>
@@ -22,6 +28,16 @@ internal sealed class GuidForm : JsonForm<Guid>
         reader.TokenType == JsonTokenType.String && reader.TryGetGuid(out var value)
             ? value
             : throw new TypeMismatchException(ref reader, typeof(Guid));
+
+    public override bool TryWrite(ref DirectWriter writer, Guid value) =>
+        writer.Put('"') && value.TryFormat(writer.Free, out var length) && writer.Advance(length) && writer.Put('"');
+
+    public override bool TryRead(ref DirectReader reader, out Guid value)
+    {
+        value = default;
+        return DirectTexts.TryReadPlain(ref reader, out var text)
+            && Utf8Parser.TryParse(text, out value, out var length, 'D') && length == text.Length;
+    }
 }
 
 /// <summary>Writes local times as UTC. Otherwise a node in another time zone would read a different instant.</summary>
@@ -42,6 +58,12 @@ internal sealed class DateTimeForm : JsonForm<DateTime>
         && value.Kind != DateTimeKind.Local
             ? value
             : throw new TypeMismatchException(ref reader, typeof(DateTime));
+
+    public override bool TryWrite(ref DirectWriter writer, DateTime value) =>
+        value.Kind != DateTimeKind.Local && DirectTimes.TryWrite(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out DateTime value) =>
+        DirectTimes.TryRead(ref reader, out value);
 }
 
 internal sealed class DateTimeOffsetForm : JsonForm<DateTimeOffset>
@@ -62,6 +84,13 @@ internal sealed class DateTimeOffsetForm : JsonForm<DateTimeOffset>
         && reader.ValueSpan is [.., (byte)'Z'] or [.., (byte)'+' or (byte)'-', _, _, (byte)':', _, _]
             ? value
             : throw new TypeMismatchException(ref reader, typeof(DateTimeOffset));
+
+    public override bool TryWrite(ref DirectWriter writer, DateTimeOffset value) => value.Offset == TimeSpan.Zero
+        ? DirectTimes.TryWrite(ref writer, value.UtcDateTime)
+        : DirectTimes.TryWrite(ref writer, value);
+
+    public override bool TryRead(ref DirectReader reader, out DateTimeOffset value) =>
+        DirectTimes.TryRead(ref reader, out value);
 }
 
 /// <summary>The JSON of a type that is written as a short, culture-independent string.</summary>
@@ -75,6 +104,15 @@ internal sealed class TextForm<T>(Func<T, string> write, TextForm<T>.Parsing par
         reader.TokenType == JsonTokenType.String && parse(reader.GetString()!, out var value)
             ? value
             : throw new TypeMismatchException(ref reader, typeof(T));
+
+    public override bool TryWrite(ref DirectWriter writer, T value) =>
+        DirectTexts.TryWritePlain(ref writer, write(value));
+
+    public override bool TryRead(ref DirectReader reader, out T value)
+    {
+        value = default!;
+        return DirectTexts.TryRead(ref reader, out var text) && parse(text, out value);
+    }
 }
 
 internal static class TextForms

@@ -33,6 +33,9 @@ internal interface IPayloadCodec
     Payload EncodeStored(object value, int format, bool borrows, Func<object, ExtraMembers?>? extraOf = null) =>
         Encode(value, format);
 
+    /// <summary>A shortcut for <see cref="EncodeStored"/> and <see cref="InspectRow"/>, or null.</summary>
+    DirectCodec? DirectFor(Type type) => null;
+
     /// <summary>Whether the value is a <c>byte[]</c> that is its own payload.</summary>
     bool PassesThrough(object value) => false;
 

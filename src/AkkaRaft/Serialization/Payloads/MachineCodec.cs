@@ -105,6 +105,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     public Payload EncodeStored(object value, int format, bool borrows, Func<object, ExtraMembers?>? extraOf = null) =>
         _process.EncodeStored(value, format, borrows, extraOf);
 
+    public DirectCodec? DirectFor(Type type) => _process.DirectFor(type);
+
     public bool PassesThrough(object value) => _process.PassesThrough(value);
 
     public bool IsImmutable(Type type) => _process.IsImmutable(type);

@@ -60,6 +60,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         Write(value, new(format), readers: null, use: borrows ? PayloadUse.Borrowed : PayloadUse.Kept, isStored: true,
             extraOf: extraOf);
 
+    public DirectCodec? DirectFor(Type type) => BoundTo(type) is null ? _json.DirectFor(type) : null;
+
     public bool PassesThrough(object value) => value.GetType() == typeof(byte[]) && _plainBytesId.Value is not null;
 
     public Payload Encode(object value, Capabilities readers, int format) =>

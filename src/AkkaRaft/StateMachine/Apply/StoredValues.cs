@@ -38,6 +38,10 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         }
     }
 
+    /// <summary>The codec for a row that needs none of the checks of this class; null for any other.</summary>
+    public DirectCodec? DirectFor(StoredTable table, object value) =>
+        IsStrict && value.GetType() == table.ValueType ? table.Direct.WriterFor(Codec, table.ValueType) : null;
+
     /// <summary>Whether a row needs a trial decoding: not if its type or serializer guarantees success.</summary>
     public bool MustReadBackRow(Payload stored, object value) => stored.SerializerId == JsonPayloadSerializer.Id
         ? !IsStrict || ExtendedJson.IsMarked(stored.Manifest) || !Codec.AlwaysReadsBack(value.GetType())

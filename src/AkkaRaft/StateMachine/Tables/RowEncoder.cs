@@ -17,7 +17,13 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     {
         // A faulty converter must fail this command, and not every node that later reads the key.
         if (table.KeyType is { UsesConverter: true } keys) keys.Decode(key);
-        if (value is not null) return Accept(table, key, value, Encode(table, key, value, allowance: 0));
+        if (value is not null)
+        {
+            return WriteDirectly(table, value, out var form) is { IsEmpty: false } json
+                ? Accept(table, value, table.RowOf(key, form, json))
+                : Accept(table, key, value, Encode(table, key, value, allowance: 0));
+        }
+
         return !table.IsTracked ? table.RowOf(key, null) : throw new ArgumentNullException(nameof(value),
             $"Null cannot be stored in \"{table.Name}\", which takes its keys from its values. Remove the row "
             + "instead.");
@@ -31,6 +37,12 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     public Row ChangeOf(in RowObject tracked)
     {
         var (table, row, value) = (tracked.Table, tracked.Row, tracked.Value!);
+        if (WriteDirectly(table, value, out var form) is { IsEmpty: false } json && table.FormOf(row) == form)
+        {
+            if (json.SequenceEqual(row.Value.Span)) return default;
+            if (tracked.IsVerbatim) return Accept(table, value, table.RowOf(row.Key, form, json));
+        }
+
         var encoded = Encode(table, row.Key, value, row.Bytes.Length);
         if (table.Holds(row, encoded.Payload)) return default;
         var isVerbatim = tracked.IsVerbatim && table.FormOf(row) == ValueForm.Of(encoded.Payload);
@@ -52,6 +64,16 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     public byte[]? BytesOf(RowObject kept) => Aside(kept, static (encoder, kept) =>
         encoder.Encode(kept.Table, kept.Row.Key, kept.Value!, kept.Row.Bytes.Length).Payload.Bytes.ToArray());
 
+    /// <returns>The bytes, until this thread writes another value; empty if the general path is needed.</returns>
+    ReadOnlySpan<byte> WriteDirectly(StoredTable table, object value, out ValueForm form)
+    {
+        form = default;
+        if (scope.Transaction is { Kept.HasMetUnknown: true } || store.Values.DirectFor(table, value) is not { } direct)
+            return [];
+        form = DirectRows.FormOf(direct);
+        return direct.Write(value);
+    }
+
     Payload Fresh(StoredTable table, Row row)
     {
         var value = row.Form == Row.NoValue ? store.NewInitial(table) : store.Read(table, row).Value!;
@@ -70,12 +92,23 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
                 HasLocalTime: DateTimeForm.Conversions != conversions);
     }
 
-    Row Accept(StoredTable table, ReadOnlySpan<byte> key, object value, Encoded encoded)
+    static Row Accept(StoredTable table, object value, Row row)
+    {
+        RequireOwnKey(table, row.Key, value);
+        return row;
+    }
+
+    static void RequireOwnKey(StoredTable table, ReadOnlySpan<byte> key, object value)
     {
         if (table.IsTracked && table.KeyType!.Encode(table.KeyOf!(value)) is var own && !own.SequenceEqual(key))
             throw Misuse.Error($"The row with the key {KeyText.Of(key)} in \"{table.Name}\" was not "
                 + $"stored, because its value has the key {KeyText.Of(own)}. To give a row another key, remove it, "
                 + "change it, and add it again.");
+    }
+
+    Row Accept(StoredTable table, ReadOnlySpan<byte> key, object value, Encoded encoded)
+    {
+        RequireOwnKey(table, key, value);
         if (store.Values.MustReadBackRow(encoded.Payload, value)) RequireReadable(table, encoded.Payload, value);
         if (encoded.HasLocalTime && scope.Transaction is { IsMigration: false } command
             && KeyThatMoves(table, key, value, encoded.Payload) is { } moved)

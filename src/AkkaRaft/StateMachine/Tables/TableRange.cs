@@ -164,7 +164,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     private protected ReadOnlySpan<byte> Lookup(TKey key) => Lookup(KeyType, key);
 
     // Replicas of earlier releases fail a command that looks up a key which is too long to be stored.
-    ReadOnlySpan<byte> Lookup(KeyType type, object key) =>
+    ReadOnlySpan<byte> Lookup<T>(KeyType type, T key) =>
         type.EncodeAny(key) is var bytes && (bytes.Length <= KeyType.MaxBytes || !Store.MayBeReplicated) ? bytes
             : type.Encode(key);
 
@@ -184,14 +184,14 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     // Adds a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.
     static string ContinuationAfter(ReadOnlySpan<byte> key) => Base64Url.EncodeToString([.. Crc32.Hash(key), .. key]);
 
-    TKey KeyOf(Row row) => (TKey)KeyType.Decode(row.Key);
+    TKey KeyOf(Row row) => KeyType.Decode<TKey>(row.Key);
 
     KeyValuePair<TKey, TValue> PairOf(Row row) => new(KeyOf(row), ValueOf(row));
 
     internal TableRange<TKey, TValue> With(RangeBounds bounds, bool? tracks = null) =>
         new(Store, _table, KeyType) { Bounds = bounds, Tracks = tracks ?? Tracks, Definition = Definition };
 
-    TableRange<TKey, TValue> Matching(KeyType type, object members) =>
+    TableRange<TKey, TValue> Matching<TPart>(KeyType type, TPart members) =>
         With(Bounds.Matching(Lookup(type, members), type.Parts.Count));
 
     // A row that cannot be decoded must fail the same command on replicas of all releases.

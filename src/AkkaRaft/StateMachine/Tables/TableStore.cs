@@ -158,6 +158,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     {
         try
         {
+            if (table.Direct.Read(Codec, table, row, scope.Transaction) is { } direct)
+                return new RowObject(table, row, direct, IsVerbatim: true, IsOriginal: true);
             var (stored, type) = (table.ValueOf(row), table.ValueType!);
             var read = IsSerialized(stored) ? scope.Transaction?.Read(Codec, table, row, stored) : null;
             var value = read?.Value ?? Decode(stored, Codec, type);

@@ -38,6 +38,8 @@ internal sealed class KeptMembers
     /// <summary>False if unknown members are dropped.</summary>
     public bool IsEnabled { get; set; }
 
+    public bool HasMetUnknown => _rows is not null;
+
     public int RowCount => _rows?.Count ?? 0;
 
     /// <summary>The members that a write could lose, because no object carries them.</summary>
@@ -53,6 +55,15 @@ internal sealed class KeptMembers
         (_earlyBytes, _decoded, _rows) = (0, null, null);
     }
 
+    /// <summary>Remembers the value of a row that has no unknown members.</summary>
+    /// <returns>False if the command has met such members, so that the row needs <see cref="Read"/>.</returns>
+    public bool TryRemember(object value, int size)
+    {
+        if (HasMetUnknown) return false;
+        if (IsEnabled && (_earlyBytes += size) <= MaxEarlyBytes) _earlyValues.Add(value);
+        return true;
+    }
+
     /// <summary>Decodes a row, and remembers the unknown members of its objects.</summary>
     public DecodedPayload Read(IPayloadCodec codec, StoredTable table, Row row, Payload stored)
     {
@@ -60,8 +71,7 @@ internal sealed class KeptMembers
         if (!IsEnabled) return read;
         if (read.Unknown is null && _rows?.Contains(IdOf(table, row.Key)) != true)
         {
-            if (_decoded is not null) _decoded.TryAdd(read.Value, null);
-            else if ((_earlyBytes += stored.Size) <= MaxEarlyBytes) _earlyValues.Add(read.Value);
+            if (!TryRemember(read.Value, stored.Size)) _decoded!.TryAdd(read.Value, null);
             return read;
         }
 

@@ -99,6 +99,12 @@ internal sealed class TransactionScope
         lock (_reading) return Noted(Kept.Read(codec, table, row, stored));
     }
 
+    /// <inheritdoc cref="KeptMembers.TryRemember" />
+    public bool TryRemember(object value, int size)
+    {
+        lock (_reading) return Kept.TryRemember(value, size);
+    }
+
     /// <summary>Whether a scan cannot give this row, because the transaction has put another value there.</summary>
     /// <remarks>Writing a tracked object back changes nothing for a handler, so it must not fail a scan.</remarks>
     public bool HasChanged(StoredTable table, Row row) =>

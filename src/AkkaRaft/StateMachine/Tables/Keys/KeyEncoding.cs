@@ -63,7 +63,9 @@ internal static class KeyEncoding
                 key.Write([flag ? True : False]);
                 break;
             case Guid id:
-                key.Write([Uuid, .. id.ToByteArray(bigEndian: true)]);
+                key.Write([Uuid]);
+                id.TryWriteBytes(key.GetSpan(16), bigEndian: true, out var written);
+                key.Advance(written);
                 break;
             case double number:
                 // Adding 0 turns -0 into 0: they are equal. All NaNs are equal too, and below all numbers.
@@ -172,20 +174,35 @@ internal static class KeyEncoding
         }
     }
 
-    // A negative number has its magnitude inverted, so that a greater one sorts first.
-    static void WriteInteger(ArrayBufferWriter<byte> key, ulong magnitude, bool isNegative)
+    /// <summary>A negative number has its magnitude inverted, so that a greater one sorts first.</summary>
+    public static void WriteInteger(ArrayBufferWriter<byte> key, ulong magnitude, bool isNegative)
     {
         var length = sizeof(long) - (BitOperations.LeadingZeroCount(magnitude) / 8);
-        Span<byte> bytes = stackalloc byte[1 + sizeof(long)];
-        BinaryPrimitives.WriteUInt64BigEndian(bytes[1..], isNegative ? ~magnitude : magnitude);
-        bytes[^(length + 1)] = (byte)(isNegative ? Zero - length : Zero + length);
-        key.Write(bytes[^(length + 1)..]);
+        var bytes = key.GetSpan(1 + sizeof(long));
+        bytes[0] = (byte)(isNegative ? Zero - length : Zero + length);
+        BinaryPrimitives.WriteUInt64BigEndian(bytes[1..], (isNegative ? ~magnitude : magnitude) << (64 - (8 * length)));
+        key.Advance(1 + length);
+    }
+
+    /// <summary>Consumes the first part, without boxing. Null unless it is an integer that fits.</summary>
+    public static long? ReadInt64(ref ReadOnlySpan<byte> key)
+    {
+        var length = Take(ref key, 1)[0] - Zero;
+        if (Math.Abs(length) > sizeof(long)) return null;
+        var magnitude = MagnitudeOf(Take(ref key, Math.Abs(length)), length < 0);
+        return magnitude > long.MaxValue ? null : length < 0 ? -(long)magnitude : (long)magnitude;
+    }
+
+    static ulong MagnitudeOf(ReadOnlySpan<byte> bytes, bool isNegative)
+    {
+        var magnitude = 0UL;
+        foreach (var octet in bytes) magnitude = (magnitude << 8) | (isNegative ? (byte)~octet : octet);
+        return magnitude;
     }
 
     static object ReadInteger(ReadOnlySpan<byte> bytes, bool isNegative)
     {
-        var magnitude = 0UL;
-        foreach (var octet in bytes) magnitude = (magnitude << 8) | (isNegative ? (byte)~octet : octet);
+        var magnitude = MagnitudeOf(bytes, isNegative);
         if (isNegative) return unchecked(-(long)magnitude);
         return magnitude <= long.MaxValue ? (long)magnitude : (object)magnitude;
     }

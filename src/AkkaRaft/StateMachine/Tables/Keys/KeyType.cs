@@ -51,8 +51,7 @@ internal sealed class KeyType
 
         if (depth == MaxDepth) throw Refusal();
         if (!typeof(ITuple).IsAssignableFrom(_type) && !IsRecord) return;
-        _members = [.. _type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-            .OrderBy(field => field.MetadataToken).Select(field => (field, new KeyType(field.FieldType, depth + 1)))];
+        _members = [.. FieldsOf(_type).Select(field => (field, new KeyType(field.FieldType, depth + 1)))];
         if (_members.All(member => member.Type.IsUsable)) UseMembers();
     }
 
@@ -79,8 +78,16 @@ internal sealed class KeyType
         Parts.Count == 1 && !Values.Contains(_type) && !typeof(ITuple).IsAssignableFrom(_type) ? [_type]
         : _members?.SelectMany(member => member.Type.Named).ToArray() ?? new Type?[Parts.Count];
 
+    // Not cached before the converters are known, because they decide how the members are stored.
+    KeyCodec Codec => field ?? (IsUsable ? field = NewCodec() : throw NotBound());
+
     bool IsRecord => _type.GetMethod("PrintMembers", BindingFlags.Instance | BindingFlags.NonPublic) is not null
         && !_type.IsAbstract && (_type.IsValueType || _type.BaseType == typeof(object));
+
+    /// <summary>The members of a tuple or record, in the order of their parts.</summary>
+    public static IEnumerable<FieldInfo> FieldsOf(Type type) => type
+        .GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+        .OrderBy(field => field.MetadataToken);
 
     /// <summary>Completes the type with the application's converters, which are known when a machine starts.</summary>
     /// <remarks>A type that can be a key by itself never uses its converter, because that would change the keys of
@@ -109,25 +116,28 @@ internal sealed class KeyType
         prefix, static (type, known) => new KeyType(type).Bind(known), _converters ?? PayloadConverters.BuiltIn);
 
     /// <summary>Encodes a key. The bytes are valid until this thread encodes another key.</summary>
-    public ReadOnlySpan<byte> Encode(object key) => EncodeAny(key) is { Length: <= MaxBytes } bytes ? bytes
+    public ReadOnlySpan<byte> Encode<T>(T key) => EncodeAny(key) is { Length: <= MaxBytes } bytes ? bytes
         : throw new ArgumentException($"The key has {_buffer!.WrittenCount} bytes; a table's keys have at most "
             + $"{MaxBytes}. Use a shorter key, and put the rest into the value.");
 
     /// <summary>
-    /// Like <see cref="Encode"/>, for a lookup. A key that is too long is cut, because the storage relies on the limit.
-    /// It stays too long even without its last byte, so it equals no stored key, and keeps its place among them.
+    /// Like <see cref="Encode{T}"/>, for a lookup. A key that is too long is cut, because the storage relies on the
+    /// limit. It stays too long even without its last byte, so it equals no stored key, and keeps its place among them.
     /// </summary>
-    public ReadOnlySpan<byte> EncodeAny(object key)
+    public ReadOnlySpan<byte> EncodeAny<T>(T key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        if (!IsUsable) throw NotBound();
+        var codec = Codec;
         var bytes = _buffer is { Capacity: <= 8 * MaxBytes } kept ? kept : _buffer = new ArrayBufferWriter<byte>();
         bytes.ResetWrittenCount();
-        Write(bytes, key);
+        if (codec is KeyCodec<T> typed) typed.Write(bytes, key);
+        else codec.WriteObject(bytes, key);
         return bytes.WrittenSpan[..Math.Min(bytes.WrittenCount, MaxBytes + 2)];
     }
 
-    public object Decode(ReadOnlySpan<byte> key) => Read(ref key)!;
+    public object Decode(ReadOnlySpan<byte> key) => Codec.ReadObject(ref key)!;
+
+    public T Decode<T>(ReadOnlySpan<byte> key) => Codec is KeyCodec<T> typed ? typed.Read(ref key) : (T)Decode(key);
 
     /// <summary>Whether a key is what an id holds until it is assigned: 0, or an empty Guid.</summary>
     public bool IsUnsetId(ReadOnlySpan<byte> key) => KeyEncoding.IsZero(key) && !Parts[0].IsEnum;
@@ -188,7 +198,21 @@ internal sealed class KeyType
     static Type Kind(Type part) =>
         Type.GetTypeCode(part) is >= TypeCode.SByte and <= TypeCode.UInt64 ? typeof(long) : part;
 
-    void Write(ArrayBufferWriter<byte> bytes, object? value)
+    KeyCodec NewCodec()
+    {
+        if (_isOptional) return New(typeof(KeyCodec<>), [typeof(Nullable<>).MakeGenericType(_type)], this);
+        if (_members is not null && RuntimeFeature.IsDynamicCodeCompiled)
+            return New(typeof(MembersKeyCodec<>), [_type], this, Array.ConvertAll(_members, one => one.Type.Codec));
+        return Kind(_type) == typeof(long)
+            ? New(typeof(IntegerKeyCodec<,>), [_type, _type.IsEnum ? _type.GetEnumUnderlyingType() : _type], this)
+            : New(typeof(KeyCodec<>), [_type], this);
+
+        static KeyCodec New(Type definition, Type[] arguments, params object[] parameters) =>
+            (KeyCodec)Activator.CreateInstance(definition.MakeGenericType(arguments), parameters)!;
+    }
+
+    /// <summary>The general path, by reflection, for what a <see cref="KeyCodec"/> does not handle itself.</summary>
+    public void Write(ArrayBufferWriter<byte> bytes, object? value)
     {
         if (_converted is var (converter, stored))
         {
@@ -218,7 +242,8 @@ internal sealed class KeyType
                 + "null. In a key that stands for a missing value. Return another value, such as an empty string.");
     }
 
-    object? Read(ref ReadOnlySpan<byte> key)
+    /// <inheritdoc cref="Write" />
+    public object? Read(ref ReadOnlySpan<byte> key)
     {
         if (_converted is var (converter, stored))
         {

@@ -24,6 +24,8 @@ internal sealed class StoredTable(string name, string keyShape)
     /// <summary>The type of the values; null for a stored table that the machine does not declare.</summary>
     public Type? ValueType { get; init; }
 
+    public DirectRows Direct { get; } = new();
+
     /// <summary>A cell's value while it has no row.</summary>
     public object? Initial { get; init; }
 
