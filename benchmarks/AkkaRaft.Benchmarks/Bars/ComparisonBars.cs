@@ -11,6 +11,8 @@ internal static class ComparisonBars
 
     public static IReadOnlyList<BarResult> Of(ComparisonResult result) => [.. Peers(result), .. FailOver(result)];
 
+    // Reads have no goal. dotNext's return a stored array over this program's own framing, without a client library,
+    // a serializer or a deadline, so they are a floor and not a peer.
     static IEnumerable<BarResult> Peers(ComparisonResult result) =>
     [
         Faster(result, Work.Writes1000, 7, Etcd),
@@ -22,8 +24,6 @@ internal static class ComparisonBars
         Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.6, Etcd),
         Sooner(result, Work.Writes1, "p50", measured => measured.P50, 0.6, DotNextSync),
         Sooner(result, Work.HalfOfEtcd, "p99", measured => measured.P99, 0.7, Etcd),
-        Faster(result, Work.Reads100, 1, DotNextSync),
-        Faster(result, Work.Reads1000, 1, DotNextSync),
     ];
 
     static BarResult Faster(ComparisonResult result, Work work, double times, string peer)

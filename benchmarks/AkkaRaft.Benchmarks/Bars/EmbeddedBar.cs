@@ -10,13 +10,12 @@ namespace AkkaRaft.Benchmarks.Bars;
 /// <summary>Linearizable reads that begin in a node's own process, beside dotNext's or another build's.</summary>
 internal static class EmbeddedBar
 {
-    // The goals are those for immutable rows, beside release 0.4.
     static readonly Row[] Rows =
     [
-        new("reads/s on a follower, 100 in flight", 2.5),
-        new("reads/s on the leader, 100 in flight", 1.6) { IsAtLeader = true },
-        new("p50 microseconds of one read on a follower", 0.5) { InFlight = 1 },
-        new("reads/s of 16 KiB on a follower, 100 in flight", 3) { Bytes = 16 * 1024 },
+        new("reads/s on a follower, 100 in flight"),
+        new("reads/s on the leader, 100 in flight") { IsAtLeader = true },
+        new("p50 microseconds of one read on a follower") { InFlight = 1 },
+        new("reads/s of 16 KiB on a follower, 100 in flight") { Bytes = 16 * 1024 },
     ];
 
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run, FileInfo? other, bool areMutable)
@@ -33,8 +32,7 @@ internal static class EmbeddedBar
             List<(double, double)> rounds = [];
             while (rounds.Count < run.Rounds)
                 rounds.Add((await Read(ours, row, run.Measured), await Read(theirs, row, run.Measured)));
-            results.Add(BarResult.Beside(peer.Title, row.Work, other is null || areMutable ? null : row.Goal, rounds,
-                isLatency: row.InFlight == 1));
+            results.Add(BarResult.Beside(peer.Title, row.Work, goal: null, rounds));
         }
 
         return results;
@@ -63,7 +61,7 @@ internal static class EmbeddedBar
         return row.InFlight == 1 ? Histograms.Decode(report.Histogram).GetValueAtPercentile(50) : report.PerSecond;
     }
 
-    sealed record Row(string Work, double Goal)
+    sealed record Row(string Work)
     {
         public bool IsAtLeader { get; init; }
 

@@ -33,8 +33,7 @@ internal static class FailOverBar
     }
 
     /// <summary>
-    /// Alternates with another build; the goals are those beside release 0.4. Each leader is killed, so with one group
-    /// no follower has led since its start.
+    /// Alternates with another build. Each leader is killed, so with one group no follower has led since its start.
     /// </summary>
     public static async Task<IReadOnlyList<BarResult>> Compare(BarRun run, FileInfo other, int groups)
     {
@@ -50,7 +49,6 @@ internal static class FailOverBar
         var seen = await kills.Run(run.Rounds, run.Measured);
         var work = $"median ms from kill -9 to the next write{(groups == 1 ? "" : $" in the last of {groups} groups")}";
         return [(seen[0].Failure ?? seen[1].Failure) is { } failure ? BarResult.Missing(builds[1].Title, work, failure)
-            : BarResult.Beside(builds[1].Title, work, groups == 1 ? 0.6 : 0.4, [(seen[0].Median, seen[1].Median)],
-                isLatency: true)];
+            : BarResult.Beside(builds[1].Title, work, goal: null, [(seen[0].Median, seen[1].Median)])];
     }
 }

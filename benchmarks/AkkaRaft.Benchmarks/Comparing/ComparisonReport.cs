@@ -48,6 +48,11 @@ internal sealed class ComparisonReport
             ratios within a round are more reliable than absolute figures.
             """);
         Paragraph($"""
+            The values are raw bytes, and AkkaRaft sends them with a handwritten serializer. So these figures show the
+            cost of replication; the [transaction workloads](../workloads.md) show what typed rows add to it. dotNext's
+            reads return a stored array without a client library, a serializer or a deadline, so read them as a floor.
+            """);
+        Paragraph($"""
             All .NET nodes and clients are compiled ahead of time where possible, and run without tiered PGO and with
             {ThisProgram.Runtime}.
             """);
