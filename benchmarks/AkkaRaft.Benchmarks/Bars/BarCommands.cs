@@ -85,8 +85,8 @@ internal static class BarCommands
     }
 
     static Command Workloads() => New(OwnBar.Workloads,
-        "Workloads after TPC-B and TPC-C, beside PostgreSQL or another build.", WorkloadsOptions.All,
-        (run, parsed) => new WorkloadsBar(run, parsed).Measure());
+        "Workloads after TPC-B and TPC-C, and the CPU time of the leader, beside PostgreSQL or another build.",
+        WorkloadsOptions.All, (run, parsed) => new WorkloadsBar(run, parsed).Measure());
 
     static Command Actions() => New(OwnBar.Actions, "What pending timers and a feed cost writes; how late timers fire.",
         [], (run, _) => ActionsBar.Measure(run));

@@ -15,6 +15,7 @@ internal static class BarProgram
         RecoveringNode.Kind => RecoveringNode.Run(arguments[0], arguments[1], arguments.ElementAtOrDefault(2)),
         ArchiveBar.FoldKind => ArchiveBar.Fold(arguments[0], arguments[1], arguments[2]),
         LargeTable.Kind => LargeTable.Run(arguments[0]),
+        Workloads.DictionaryFloor.Kind => Workloads.DictionaryFloor.Run(arguments[0], arguments[1]),
         Persisting.PersistingNode.Kind =>
             Persisting.PersistingNode.Run(arguments[0], arguments[1], arguments[2], arguments[3]),
         _ => throw new ArgumentException($"There is no process \"{kind}\" of a bar."),

@@ -36,7 +36,7 @@ internal sealed record OwnBar(
     public static OwnBar Indexes { get; } =
         new("indexes", "Indexes, expiry and long queries", 5, 3, run => IndexesBar.Measure(run, []));
 
-    /// <summary>It needs 10 GB of memory and 20 GB of disk.</summary>
+    /// <summary>It needs 20 GB of disk, and 16 GB of memory to keep the tables on disk in the page cache.</summary>
     public static OwnBar Workloads { get; } = new("workloads", "Workloads after TPC-B and TPC-C", 5, 4,
         run => new WorkloadsBar(run, WorkloadsOptions.Defaults).Measure());
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using AkkaRaft.Benchmarks.Comparing;
+using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Persisting;
 using AkkaRaft.Benchmarks.Workloads;
 
@@ -10,13 +10,18 @@ namespace AkkaRaft.Benchmarks.Bars;
 internal sealed class WorkloadsBar(BarRun run, ParseResult options)
 {
     const int Million = 1_000_000;
-    const int LoggedTransactions = 3000;
     const int TransactionsBeforeRestart = 100_000;
 
-    static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
+    // With fewer, TPC-C's random mix would move the ratio of two logs by several percent.
+    const int LoggedTransactions = 10_000;
+
+    // Rare paths are compiled for minutes, so the JIT's share of a turn never quite reaches zero.
+    const double WarmJitShare = 0.05;
+    const int LeastWarmUpTurns = 3;
+
+    static readonly TimeSpan WarmUpTurn = TimeSpan.FromSeconds(2);
 
     readonly FileInfo? _other = options.GetValue(WorkloadsOptions.Other);
-    readonly int[] _inFlight = options.GetRequiredValue(WorkloadsOptions.InFlight);
     readonly List<BarResult> _results = [];
 
     public async Task<IReadOnlyList<BarResult>> Measure()
@@ -26,14 +31,15 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
         {
             var accounts = new BankWorkload(options.GetValue(WorkloadsOptions.Accounts)
                 ?? (part is WorkloadsPart.Disk or WorkloadsPart.Memory ? 10 * Million : Million)).Accounts;
-            var size = BarRun.Text($"{accounts:n0} accounts");
+            var size = WorkloadsPlan.Size(accounts);
+            run.Say($"{part}");
             await (part switch
             {
-                WorkloadsPart.TpcB => Transactions($"TPC-B, {size}", () => new BankWorkload(accounts)),
-                WorkloadsPart.TpcC =>
-                    Transactions($"TPC-C, {warehouses} warehouses", () => new WholesaleWorkload(warehouses)),
-                WorkloadsPart.Disk => Transactions($"TPC-B on disk, {size}", () => new BankWorkload(accounts),
-                    "akka.raft.table-store = disk"),
+                WorkloadsPart.TpcB => Transactions(WorkloadsPlan.TpcB(accounts)),
+                WorkloadsPart.TpcC => Transactions(WorkloadsPlan.TpcC(warehouses)),
+                WorkloadsPart.Tracked => Transactions(WorkloadsPlan.Tracked(accounts)),
+                WorkloadsPart.Delay => Transactions(WorkloadsPlan.Delay()),
+                WorkloadsPart.Disk => Transactions(WorkloadsPlan.Disk(accounts)),
                 WorkloadsPart.Memory => Memory($"resident MiB of a node after loading {size}", accounts),
                 WorkloadsPart.Restart => Timed($"seconds from a restart to the first answer, {size}", accounts,
                     store => store.Run(1000, TransactionsBeforeRestart), store => store.Restart(new BalanceOf(1))),
@@ -45,53 +51,101 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
         return _results;
     }
 
-    async Task Transactions(string title, Func<IWorkload> workload, string settings = "")
+    async Task Transactions(WorkloadsPlan plan)
     {
-        await using var ours = NewStore(workload(), null, settings);
-        await using WorkloadStore? peer = _other is not null ? NewStore(workload(), _other, settings)
-            : ReplicatedPostgres.Find() is { } binaries ? new PostgresStore(workload(), NewFolder(), binaries) : null;
-        if (peer is null) _results.Add(BarResult.Missing("PostgreSQL", title, "initdb was not found"));
+        await using var ours = NewStore(plan, null);
+        await using var peer = _other is null ? NewPostgres(plan) : NewStore(plan, _other);
         WorkloadStore[] stores = peer is null ? [ours] : [ours, peer];
-        var most = _inFlight.Max();
-        await Prepare(stores, store => store.Run(most, () => Task.Delay(WarmUp)));
-        // After its long pause, the first store catches up on background work.
-        await Alternate(stores, 1, store => store.Run(most, () => Task.Delay(WarmUp)));
-        foreach (var callers in _inFlight)
-        {
-            var rounds =
-                await Alternate(stores, run.Rounds, store => store.Run(callers, () => Task.Delay(run.Measured)));
-            var work = $"{title}, {callers} in flight";
-            // Totals, because a median would hide the turns that have a flush or a snapshot.
-            Turn[] totals = [.. stores.Select((_, i) => Turn.Total([.. rounds.Select(round => round[i])]))];
-            Add($"{work}: transactions/s", peer, [totals], turn => turn.Rate);
-            Add($"{work}: transactions per CPU second", peer, [totals], turn => turn.PerCpuSecond);
-            Add($"{work}: the same by round", peer, rounds, turn => turn.PerCpuSecond);
-            Add($"{work}: p99 ms", peer, rounds, turn => turn.P99Milliseconds);
-        }
+        var inFlight = options.GetValue(WorkloadsOptions.InFlight) is [_, ..] chosen ? chosen : plan.InFlight;
+        var most = inFlight.Max();
+        await Prepare(stores, store => WarmUp(store, most, plan.IsOnDisk));
+        var report = new WorkloadsReport(_results, peer?.Title);
+        await (plan.IsOnDisk ? OnDisk(plan, stores, inFlight, report) : InMemory(plan, stores, inFlight, report));
 
-        Add($"{title}: log bytes of a transaction", peer,
-            await Alternate(stores, 1, store => store.LogBytes(() => store.Run(most, LoggedTransactions))),
-            bytes => bytes / LoggedTransactions);
+        report.AddCost($"{plan.Title}: log bytes of a transaction", [await Round(stores, 0,
+            async store => await store.LogBytes(() => store.Run(most, LoggedTransactions)) / LoggedTransactions)]);
         await ours.Resume();
         if (await ours.CheckAfterKill(most) is [_, ..] faults)
             throw new InvalidOperationException($"The benchmark has failed: {string.Join("; ", faults)}.");
-        _results.Add(new($"{title}: consistency after kill -9 of the leader", "all conditions hold", "all hold", true));
+        _results.Add(
+            new($"{plan.Title}: consistency after kill -9 of the leader", "all conditions hold", "all hold", true));
+    }
+
+    async Task InMemory(WorkloadsPlan plan, WorkloadStore[] stores, int[] inFlight, WorkloadsReport report)
+    {
+        await using var floor =
+            plan.HasFloor ? await DictionaryFloor.Start((ITpcWorkload)plan.Workload(), run.Folder) : null;
+        if (floor is not null) await floor.RunFloor(WarmUpTurn);
+        await CatchUp(stores, store => store.Run(inFlight.Max(), () => Task.Delay(WarmUpTurn)));
+        foreach (var callers in inFlight)
+        {
+            List<Turn[]> rounds = [];
+            List<double> floors = [];
+            while (rounds.Count < run.Rounds)
+            {
+                rounds.Add(
+                    await Round(stores, rounds.Count, store => store.Run(callers, () => Task.Delay(run.Measured))));
+                if (floor is not null) floors.Add(await floor.RunFloor(run.Measured / 4));
+            }
+
+            report.AddTurns(plan, callers, rounds, floors);
+        }
+    }
+
+    // A turn of fixed length would have a flush or not by chance, so each lasts until the leader has ended one.
+    async Task OnDisk(WorkloadsPlan plan, WorkloadStore[] stores, int[] inFlight, WorkloadsReport report)
+    {
+        var latest = TimeSpan.Zero;
+        // Otherwise the first turn would begin with a buffer that is filled to a random level.
+        await CatchUp(stores, store => UntilFlushed(store, inFlight.Max()), WarmCache);
+        foreach (var callers in inFlight)
+        {
+            List<Turn[]> rounds = [];
+            List<double[]> cached = [];
+            while (rounds.Count < Math.Max(1, options.GetValue(WorkloadsOptions.Flushes)))
+            {
+                var shares = new double[stores.Length];
+                rounds.Add(await Round(stores, rounds.Count, async store =>
+                {
+                    var turn = await UntilFlushed(store, callers);
+                    shares[Array.IndexOf(stores, store)] = PageCache.CachedPercent(store.TableFiles);
+                    return turn;
+                }, WarmCache));
+                cached.Add(shares);
+            }
+
+            report.AddTurns(plan, callers, rounds, floors: []);
+            report.AddFigure($"{plan.Title}, {callers} in flight: % of the table files in the page cache", cached);
+        }
+
+        async Task<Turn> UntilFlushed(WorkloadStore store, int callers)
+        {
+            // PostgreSQL has no such flushes, so its turn is as long as our latest.
+            var turn = await store.Run(callers, () => (store as RaftStore)?.NextFlush() ?? Task.Delay(latest));
+            if (store is RaftStore) latest = TimeSpan.FromSeconds(turn.Seconds);
+            return turn;
+        }
     }
 
     // One cluster at a time, because six such nodes may not fit into the memory.
     async Task Memory(string work, int accounts)
     {
+        FileInfo?[] builds = _other is null ? [null] : [null, _other];
         List<double[]> rounds = [];
         while (rounds.Count < run.Rounds)
-            rounds.Add(_other is null ? [await Resident(null)] : [await Resident(null), await Resident(_other)]);
-        Add(work, null, rounds, mebibytes => mebibytes);
-
-        async Task<double> Resident(FileInfo? build)
         {
-            await using var store = NewStore(new BankWorkload(accounts), build);
-            await Load(store);
-            return store.ResidentMebibytes;
+            var mebibytes = new double[builds.Length];
+            foreach (var (i, build) in InOrder(builds, rounds.Count))
+            {
+                await using var store = NewStore(new BankWorkload(accounts), build);
+                await Load(store);
+                mebibytes[i] = store.ResidentMebibytes;
+            }
+
+            rounds.Add(mebibytes);
         }
+
+        new WorkloadsReport(_results, _other is null ? null : RaftStore.OtherTitle).AddCost(work, rounds);
     }
 
     async Task Timed(string work, int accounts, Func<RaftStore, Task> prepare, Func<RaftStore, Task> measured)
@@ -100,7 +154,10 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
         await using var peer = _other is null ? null : NewStore(new BankWorkload(accounts), _other);
         RaftStore[] stores = peer is null ? [ours] : [ours, peer];
         await Prepare(stores, prepare);
-        Add(work, peer, await Alternate(stores, run.Rounds, store => Seconds(() => measured(store))), time => time);
+        List<double[]> rounds = [];
+        while (rounds.Count < run.Rounds)
+            rounds.Add(await Round(stores, rounds.Count, store => Seconds(() => measured(store))));
+        new WorkloadsReport(_results, peer?.Title).AddCost(work, rounds);
     }
 
     async Task Prepare<TStore>(TStore[] stores, Func<TStore, Task> warmUp) where TStore : WorkloadStore
@@ -119,35 +176,62 @@ internal sealed class WorkloadsBar(BarRun run, ParseResult options)
         run.Say($"{store.Title}: started and loaded in {seconds:0.0} s");
     }
 
-    async Task<List<T[]>> Alternate<TStore, T>(TStore[] stores, int count, Func<TStore, Task<T>> measure)
-        where TStore : WorkloadStore
+    async Task WarmUp(WorkloadStore store, int callers, bool isOnDisk)
     {
-        List<T[]> rounds = [];
-        while (rounds.Count < count)
+        if (isOnDisk) WarmCache(store);
+        var (turns, seconds, jit) = (0, 0.0, 1.0);
+        while (seconds < options.GetValue(WorkloadsOptions.WarmUp) && (turns < LeastWarmUpTurns || jit > WarmJitShare))
         {
-            rounds.Add(new T[stores.Length]);
-            foreach (var (i, store) in stores.Index())
-            {
-                await store.Resume();
-                rounds[^1][i] = await measure(store);
-                store.Pause();
-                run.Say($"round {rounds.Count}, {store.Title}: {rounds[^1][i]:0.00}");
-            }
+            var turn = await store.Run(callers, () => Task.Delay(WarmUpTurn));
+            (turns, seconds, jit) = (turns + 1, seconds + turn.Seconds, turn.JitShare);
         }
 
-        return rounds;
+        if (turns > 0) run.Say($"{store.Title}: after {seconds:0} s of warm-up, the JIT runs {jit:0.0%} of the time");
     }
 
-    void Add<T>(string work, WorkloadStore? peer, List<T[]> rounds, Func<T, double> figure) =>
-        _results.Add(rounds is [[_, _], ..]
-            ? BarResult.Beside(peer?.Title ?? "the other build", work, null,
-                [.. rounds.Select(round => (figure(round[0]), figure(round[1])))])
-            : new(work, "none", $"{Spread.Of([.. rounds.Select(round => figure(round[0]))])}", null));
+    // After its first pause a store catches up on background work, and compiles the code that handles a pause.
+    Task<Turn[]> CatchUp(WorkloadStore[] stores, Func<WorkloadStore, Task<Turn>> turn,
+        Action<WorkloadStore>? before = null) => Round(stores, round: null, turn, before);
+
+    static void WarmCache(WorkloadStore store) => PageCache.Warm(store.TableFiles);
+
+    /// <summary>Gives each store a turn. <paramref name="before"/> runs while that store is still paused.</summary>
+    async Task<T[]> Round<TStore, T>(TStore[] stores, int? round, Func<TStore, Task<T>> measure,
+        Action<TStore>? before = null) where TStore : WorkloadStore
+    {
+        var figures = new T[stores.Length];
+        foreach (var (i, store) in InOrder(stores, round ?? 0))
+        {
+            before?.Invoke(store);
+            await store.Resume();
+            figures[i] = await measure(store);
+            store.Pause();
+            run.Say($"{(round is null ? "warm-up" : $"round {round + 1}")}, {store.Title}: {figures[i]:0.00}");
+        }
+
+        return figures;
+    }
+
+    // The order alternates, so that a drift of the machine's speed favors neither side.
+    static IEnumerable<(int Index, T Item)> InOrder<T>(T[] sides, int round) =>
+        round % 2 == 0 ? sides.Index() : sides.Index().Reverse();
+
+    WorkloadStore? NewPostgres(WorkloadsPlan plan)
+    {
+        if (plan.Workload() is not ITpcWorkload workload) return null;
+        if (ReplicatedPostgres.Find() is { } binaries) return new PostgresStore(workload, NewFolder(), binaries);
+        _results.Add(BarResult.Missing("PostgreSQL", plan.Title, "initdb was not found"));
+        return null;
+    }
+
+    RaftStore NewStore(WorkloadsPlan plan, FileInfo? build) => NewStore(plan.Workload(), build,
+        RaftHocon.NoRehearsal + (plan.IsOnDisk ? "akka.raft.table-store = disk" : ""), plan.RoundTrip);
 
     // A node takes its pauses for idle time, so its background check would fill far more than its usual 2 % of a run.
-    RaftStore NewStore(IWorkload workload, FileInfo? build, string settings = "") =>
+    RaftStore NewStore(IWorkload workload, FileInfo? build, string settings = "", TimeSpan? roundTrip = null) =>
         new(workload, NewFolder(),
-            $"akka.raft.state-check = off\n{settings}\n{options.GetValue(WorkloadsOptions.Settings)}", build);
+            $"akka.raft.state-check = off\n{settings}\n{options.GetValue(WorkloadsOptions.Settings)}", build,
+            roundTrip);
 
     string NewFolder() => Path.Combine(run.Folder, $"{Guid.NewGuid():n}");
 

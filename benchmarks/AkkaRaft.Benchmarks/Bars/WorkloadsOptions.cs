@@ -6,6 +6,8 @@ internal enum WorkloadsPart
 {
     TpcB,
     TpcC,
+    Tracked,
+    Delay,
     Disk,
     Memory,
     Restart,
@@ -29,9 +31,15 @@ internal static class WorkloadsOptions
 
     public static readonly Option<int[]> InFlight = new("--in-flight")
     {
-        DefaultValueFactory = _ => [16, 100], AllowMultipleArgumentsPerToken = true,
-        Description = "The numbers of concurrent callers.",
+        AllowMultipleArgumentsPerToken = true,
+        Description = "The numbers of concurrent callers. By default 200 for Delay, 100 for Disk, else 16 and 100.",
     };
+
+    public static readonly Option<int> Flushes = new("--flushes")
+        { DefaultValueFactory = _ => 3, Description = "The rounds of Disk, each of which lasts until a flush ends." };
+
+    public static readonly Option<double> WarmUp = new("--warm-up")
+        { DefaultValueFactory = _ => 60, Description = "The most seconds that a store runs until its JIT is done." };
 
     public static readonly Option<FileInfo> Other = new Option<FileInfo>("--other")
         { Description = "AkkaRaft.Benchmarks.dll of a build that takes PostgreSQL's place." }.AcceptExistingOnly();
@@ -39,8 +47,15 @@ internal static class WorkloadsOptions
     public static readonly Option<string> Settings = new("--settings")
         { DefaultValueFactory = _ => "", Description = "HOCON over the defaults, for all nodes." };
 
-    public static Option[] All => [Parts, Accounts, Warehouses, InFlight, Other, Settings];
+    public static Option[] All => [Parts, Accounts, Warehouses, InFlight, Flushes, WarmUp, Other, Settings];
 
-    public static ParseResult Defaults =>
-        new Command("workloads") { Parts, Accounts, Warehouses, InFlight, Other, Settings }.Parse("");
+    public static ParseResult Defaults
+    {
+        get
+        {
+            var command = new Command("workloads");
+            foreach (var option in All) command.Add(option);
+            return command.Parse("");
+        }
+    }
 }

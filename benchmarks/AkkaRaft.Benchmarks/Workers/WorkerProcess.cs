@@ -51,6 +51,10 @@ internal sealed class WorkerProcess : INodeProcess
     public async Task<long> Run(Persisting.PersistOrder order) =>
         (await Ask(new WorkerRequest { Order = order }, s_patience)).Events;
 
+    /// <returns>The CPU microseconds of a transaction on dictionaries.</returns>
+    public async Task<double> RunFloor(TimeSpan time) =>
+        (await Ask(new WorkerRequest { Floor = time }, time + s_patience)).FloorMicroseconds;
+
     public async Task<ProcessCost> Cost() => (await Ask(new WorkerRequest { Cost = true }, s_patience)).Cost!;
 
     public void Kill() => _child.Kill();

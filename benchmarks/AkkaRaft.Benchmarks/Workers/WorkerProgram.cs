@@ -1,6 +1,8 @@
 using System.Runtime;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using AkkaRaft.Benchmarks.Contenders;
+using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
 using AkkaRaft.Benchmarks.Persisting;
 
@@ -12,7 +14,8 @@ internal static class WorkerProgram
     public const string Ready = "ready";
 
     /// <summary>Without a store it only reports its costs.</summary>
-    public static async Task Serve(IStoreClient? store, Func<PersistOrder, Task<long>>? persist = null)
+    public static async Task Serve(IStoreClient? store, Func<PersistOrder, Task<long>>? persist = null,
+        Func<TimeSpan, double>? floor = null)
     {
         await Console.Out.WriteLineAsync(Ready);
         while (await Console.In.ReadLineAsync() is { } line)
@@ -24,6 +27,7 @@ internal static class WorkerProgram
                     ? await LoadRunner.Run(store ?? throw new InvalidOperationException("This process has no client."),
                     load) : null,
                 Events = request.Order is { } order ? await persist!(order) : 0,
+                FloorMicroseconds = request.Floor is { } time ? floor!(time) : 0,
                 Cost = request.Cost ? ProcessCost.Now() : null,
             };
             await Console.Out.WriteLineAsync(JsonSerializer.Serialize(answer));
@@ -44,6 +48,8 @@ internal sealed record WorkerRequest
 
     public PersistOrder? Order { get; init; }
 
+    public TimeSpan? Floor { get; init; }
+
     public bool Cost { get; init; }
 }
 
@@ -53,6 +59,8 @@ internal sealed record WorkerAnswer
 
     public long Events { get; init; }
 
+    public double FloorMicroseconds { get; init; }
+
     public ProcessCost? Cost { get; init; }
 }
 
@@ -60,13 +68,17 @@ internal sealed record WorkerAnswer
 internal sealed record ProcessCost(double CpuSeconds, long AllocatedBytes, double GcPauseSeconds, int[] Collections,
     double JitSeconds)
 {
+    /// <summary>The part of <see cref="CpuSeconds"/> that a <see cref="MeasuredMachine"/> has used.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double MachineSeconds { get; init; }
+
     public static ProcessCost Now() => new(
         Environment.CpuUsage.TotalTime.TotalSeconds, GC.GetTotalAllocatedBytes(precise: true),
         GC.GetTotalPauseDuration().TotalSeconds, [.. Enumerable.Range(0, 3).Select(GC.CollectionCount)],
-        JitInfo.GetCompilationTime().TotalSeconds);
+        JitInfo.GetCompilationTime().TotalSeconds) { MachineSeconds = MeasuredMachine.CpuSeconds };
 
     public ProcessCost Since(ProcessCost before) => new(
         CpuSeconds - before.CpuSeconds, AllocatedBytes - before.AllocatedBytes, GcPauseSeconds - before.GcPauseSeconds,
         [.. Collections.Zip(before.Collections, (now, then) => now - then)],
-        JitSeconds - before.JitSeconds);
+        JitSeconds - before.JitSeconds) { MachineSeconds = MachineSeconds - before.MachineSeconds };
 }

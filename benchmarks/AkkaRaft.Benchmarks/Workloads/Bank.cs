@@ -1,4 +1,4 @@
-using PutValue = AkkaRaft.Benchmarks.Contenders.Raft.PutValue;
+using AkkaRaft.Benchmarks.Contenders.Raft;
 
 namespace AkkaRaft.Benchmarks.Workloads;
 
@@ -11,20 +11,8 @@ internal sealed record Account(int BranchId, int Balance, string Filler);
 internal sealed record Booking(int TellerId, int BranchId, int AccountId, int Delta, DateTimeOffset Time,
     string? Filler);
 
-internal sealed record OpenBranch(int Id);
-
-internal sealed record OpenAccounts(int First, int Count);
-
-internal sealed record Deposit(int AccountId, int TellerId, int BranchId, int Delta) : IRaftCommand<int>;
-
-internal sealed record BalanceOf(int AccountId) : IRaftQuery<int>;
-
-internal sealed record SumOfPage(string Table, int From) : IRaftQuery<PageSum>;
-
-internal sealed record PageSum(long Sum, int Rows);
-
-/// <summary>TPC-B as pgbench defines it. It uses only the API of release 0.4, to be comparable with that.</summary>
-internal sealed class Bank : TransactionalStateMachine
+/// <summary>TPC-B as pgbench defines it, on untracked tables of immutable rows.</summary>
+internal sealed class Bank : MeasuredMachine
 {
     public const string Name = "bank";
     public const int AccountsPerBranch = 100_000;
@@ -52,27 +40,18 @@ internal sealed class Bank : TransactionalStateMachine
         Command((OpenBranch c) =>
         {
             branches[c.Id] = new(0, null);
-            for (var i = 1; i <= TellersPerBranch; i++)
-                tellers[((c.Id - 1) * TellersPerBranch) + i] = new(c.Id, 0, null);
+            foreach (var id in c.TellerIds()) tellers[id] = new(c.Id, 0, null);
         });
         Command((OpenAccounts c) =>
         {
-            var (branch, filler) = (((c.First - 1) / AccountsPerBranch) + 1, new string(' ', 84));
-            // The balances cancel out. With pgbench's zeros all rows would be equal, and unrealistically compact.
-            for (var i = 0; i < c.Count; i++) accounts[c.First + i] = new(branch, i % 2 == 0 ? 1 : -1, filler);
+            foreach (var (id, account) in c.Rows()) accounts[id] = account;
         });
         Query((SumOfPage q) => q.Table switch
         {
-            "branches" => Sum(branches, q.From, b => b.Balance),
-            "tellers" => Sum(tellers, q.From, t => t.Balance),
-            "accounts" => Sum(accounts, q.From, a => a.Balance),
-            _ => Sum(history, q.From, h => h.Delta),
+            "branches" => q.Over(branches, b => b.Balance),
+            "tellers" => q.Over(tellers, t => t.Balance),
+            "accounts" => q.Over(accounts, a => a.Balance),
+            _ => q.Over(history, h => h.Delta),
         });
-    }
-
-    static PageSum Sum<T>(Table<int, T> table, int from, Func<T, long> amount)
-    {
-        var amounts = table.From(from).Values.Take(20_000).Select(amount).ToList();
-        return new(amounts.Sum(), amounts.Count);
     }
 }

@@ -3,12 +3,14 @@ using static AkkaRaft.Benchmarks.Load.SteadyCommands;
 namespace AkkaRaft.Benchmarks.Workloads;
 
 /// <summary>The client's side of TPC-B. Accounts, tellers and branches are drawn uniformly, as by pgbench.</summary>
-internal sealed class BankWorkload(int accounts) : IWorkload
+internal sealed class BankWorkload(int accounts, string machine = Bank.Name) : ITpcWorkload
 {
     // Their writes fit into one entry.
     const int AccountsPerCommand = 400;
 
     long _deposits;
+
+    public string Machine => machine;
 
     public string Name => Bank.Name;
 
@@ -25,6 +27,8 @@ internal sealed class BankWorkload(int accounts) : IWorkload
         await client.Propose(Next(), Patience);
         Interlocked.Increment(ref _deposits);
     }
+
+    public object NextRequest() => Next();
 
     public (string Sql, int[] Arguments) NextCall()
     {

@@ -9,12 +9,12 @@ internal sealed class PostgresStore : WorkloadStore
 {
     const double TicksPerSecond = 100;
 
-    readonly IWorkload _workload;
+    readonly ITpcWorkload _workload;
     readonly string _folder;
     readonly ReplicatedPostgres _servers;
     readonly NpgsqlDataSource _source;
 
-    public PostgresStore(IWorkload workload, string folder, string binaries)
+    public PostgresStore(ITpcWorkload workload, string folder, string binaries)
     {
         (_workload, _folder) = (workload, folder);
         _servers = new ReplicatedPostgres(binaries, folder);
@@ -22,6 +22,9 @@ internal sealed class PostgresStore : WorkloadStore
     }
 
     public override string Title => field ??= _servers.Title;
+
+    public override IEnumerable<string> TableFiles => Directory.GetDirectories(_folder)
+        .SelectMany(server => Directory.GetFiles(Path.Combine(server, "base"), "*", SearchOption.AllDirectories));
 
     public override async Task Load()
     {
@@ -61,8 +64,14 @@ internal sealed class PostgresStore : WorkloadStore
         }
     }
 
-    protected override Task<double> CpuSeconds() => Task.FromResult(Directory.GetDirectories("/proc")
-        .Select(path => int.TryParse(Path.GetFileName(path), out var id) ? TicksOf(id) : 0).Sum() / TicksPerSecond);
+    protected override Task<Func<Task<ServerCpu>>> StartCpuMeter()
+    {
+        var before = CpuSeconds();
+        return Task.FromResult(() => Task.FromResult(new ServerCpu(CpuSeconds() - before)));
+    }
+
+    double CpuSeconds() => Directory.GetDirectories("/proc")
+        .Select(path => int.TryParse(Path.GetFileName(path), out var id) ? TicksOf(id) : 0).Sum() / TicksPerSecond;
 
     /// <summary>The CPU time of a server or of its child, with that of its ended children; else 0.</summary>
     long TicksOf(int process)

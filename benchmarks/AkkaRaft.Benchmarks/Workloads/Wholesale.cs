@@ -1,9 +1,10 @@
-using PutValue = AkkaRaft.Benchmarks.Contenders.Raft.PutValue;
+using AkkaRaft.Benchmarks.Contenders.Raft;
+using static AkkaRaft.Benchmarks.Workloads.WholesaleRules;
 
 namespace AkkaRaft.Benchmarks.Workloads;
 
 /// <summary>The tables and the five transactions of TPC-C.</summary>
-internal sealed class Wholesale : TransactionalStateMachine
+internal sealed class Wholesale : MeasuredMachine
 {
     public const string Name = "wholesale";
 
@@ -71,30 +72,20 @@ internal sealed class Wholesale : TransactionalStateMachine
         var (warehouse, district, customer) = (Warehouses[c.W], Districts[(c.W, c.D)], Customers[(c.W, c.D, c.C)]);
         var id = district.NextOrderId;
         Districts[(c.W, c.D)] = district with { NextOrderId = id + 1 };
-        Orders[(c.W, c.D, id)] =
-            new(c.W, c.D, id, c.C, Entry.Time, null, c.Lines.Length, c.Lines.All(line => line.SupplyW == c.W));
+        var order = Orders[(c.W, c.D, id)] = c.ToOrder(id, Entry.Time);
         NewOrders[(c.W, c.D, id)] = true;
 
         var confirmed = new ConfirmedLine[c.Lines.Length];
         foreach (var (i, (itemId, supplier, quantity)) in c.Lines.Index())
         {
             if (!_items.TryGetValue(itemId, out var item)) throw new RequestRefusedException("There is no such item.");
-            var stock = _stock.Update((supplier, itemId), s => s with
-            {
-                Quantity = s.Quantity - quantity + (s.Quantity >= quantity + 10 ? 0 : 91),
-                Ytd = s.Ytd + quantity,
-                OrderCount = s.OrderCount + 1,
-                RemoteCount = s.RemoteCount + (supplier == c.W ? 0 : 1),
-            });
+            var stock = _stock.Update((supplier, itemId), s => s.Supply(quantity, supplier != c.W));
             var amount = quantity * item.Price;
             Lines[(c.W, c.D, id, i + 1)] = new(itemId, supplier, null, quantity, amount, stock.DistrictInfo[c.D - 1]);
-            confirmed[i] = new(item.Name, stock.Quantity,
-                IsBrand(item.Data) && IsBrand(stock.Data), item.Price, amount);
+            confirmed[i] = Confirm(item, stock, amount);
         }
 
-        var total = confirmed.Sum(line => line.Amount) * (1 - customer.Discount) * (1 + warehouse.Tax + district.Tax);
-        return new(id, Entry.Time, customer.Last, customer.Credit, customer.Discount, warehouse.Tax, district.Tax,
-            Math.Round(total, 2), confirmed);
+        return Confirm(order, warehouse, district, customer, confirmed);
     }
 
     Receipt Pay(Payment c)
@@ -102,19 +93,10 @@ internal sealed class Wholesale : TransactionalStateMachine
         var warehouse = Warehouses.Update(c.W, w => w with { Ytd = w.Ytd + c.Amount });
         var district = Districts.Update((c.W, c.D), d => d with { Ytd = d.Ytd + c.Amount });
         var key = KeyOf(c.Payer);
-        var customer = Customers.Update(key, old => old with
-        {
-            Balance = old.Balance - c.Amount,
-            YtdPayment = old.YtdPayment + c.Amount,
-            PaymentCount = old.PaymentCount + 1,
-            Data = old.Credit == "BC"
-                ? Left($"{key.C} {key.D} {key.W} {c.D} {c.W} {c.Amount} {old.Data}", 500)
-                : old.Data,
-        });
+        var customer = Customers.Update(key, old => old.Pay(c));
         Payments[(key.W, key.D, Payments.Count + 1)] =
             new(key.C, c.W, c.D, Entry.Time, c.Amount, $"{warehouse.Name}    {district.Name}");
-        return new(warehouse.Address, district.Address, key.C,
-            customer with { Data = customer.Credit == "BC" ? Left(customer.Data, 200) : "" }, Entry.Time);
+        return ReceiptOf(warehouse, district, customer, Entry.Time);
     }
 
     int? Deliver(int w, int d, int carrier)
@@ -129,8 +111,7 @@ internal sealed class Wholesale : TransactionalStateMachine
             total += line.Amount;
         }
 
-        Customers.Update((w, d, order.CustomerId),
-            old => old with { Balance = old.Balance + total, DeliveryCount = old.DeliveryCount + 1 });
+        Customers.Update((w, d, order.CustomerId), old => old.Receive(total));
         return oldest.O;
     }
 
@@ -139,9 +120,7 @@ internal sealed class Wholesale : TransactionalStateMachine
         var key = KeyOf(buyer);
         var customer = Customers[key];
         var order = _ordersByCustomer[key].Last().Value;
-        return new(key.C, customer.First, customer.Middle, customer.Last, customer.Balance, order.Id, order.EntryDate,
-            order.CarrierId, [.. Lines.Prefix((key.W, key.D, order.Id)).Values.Select(line =>
-                new LineStatus(line.ItemId, line.SupplyWarehouseId, line.Quantity, line.Amount, line.DeliveryDate))]);
+        return Describe(customer, order, Lines.Prefix((key.W, key.D, order.Id)).Values);
     }
 
     int CountLowStock(StockLevel q)
@@ -158,8 +137,4 @@ internal sealed class Wholesale : TransactionalStateMachine
         var namesakes = _customersByName.Prefix((who.W, who.D, who.Last!)).Values.ToList();
         return (who.W, who.D, namesakes[(namesakes.Count - 1) / 2].Id);
     }
-
-    static bool IsBrand(string data) => data.Contains("ORIGINAL", StringComparison.Ordinal);
-
-    static string Left(string text, int length) => text.Length <= length ? text : text[..length];
 }

@@ -4,12 +4,14 @@ using static AkkaRaft.Benchmarks.Workloads.WholesalePopulation;
 namespace AkkaRaft.Benchmarks.Workloads;
 
 /// <summary>TPC-C's inputs and mix, without keying and think times. A delivery is answered when it is done.</summary>
-internal sealed class WholesaleWorkload(int warehouses) : IWorkload
+internal sealed class WholesaleWorkload(int warehouses) : ITpcWorkload
 {
     static readonly Random Dice = Random.Shared;
 
     int _orders = warehouses * Districts * Customers;
     int _payments = warehouses * Districts * Customers;
+
+    public string Machine => Wholesale.Name;
 
     public string Name => Wholesale.Name;
 
@@ -17,16 +19,26 @@ internal sealed class WholesaleWorkload(int warehouses) : IWorkload
 
     public IEnumerable<object> Population() => new WholesalePopulation().Commands(warehouses);
 
-    public Task Transact(RaftClient client)
+    public Task Transact(RaftClient client) => NextRequest() switch
+    {
+        NewOrder order => Place(client, order),
+        Payment payment => Pay(client, payment),
+        Delivery delivery => client.Propose(delivery, Patience),
+        OrderStatus status => client.Query(status, timeout: Patience),
+        var level => client.Query((StockLevel)level, timeout: Patience),
+    };
+
+    public object NextRequest()
     {
         var (w, d) = (Dice.Between(1, warehouses), Dice.Between(1, Districts));
         return Dice.Next(100) switch
         {
-            < 45 => Place(client, w, d),
-            < 88 => Pay(client, w, d),
-            < 92 => client.Query(new OrderStatus(Pick(w, d)), timeout: Patience),
-            < 96 => client.Propose(new Delivery(w, Dice.Between(1, 10)), Patience),
-            _ => client.Query(new StockLevel(w, d, Dice.Between(10, 20)), timeout: Patience),
+            < 45 => new NewOrder(w, d, CustomerId(), Lines(w)),
+            < 88 => new Payment(w, d, Dice.Next(100) < 85 ? Pick(w, d) : Pick(Other(w), Dice.Between(1, Districts)),
+                Dice.Money(100, 500_000)),
+            < 92 => new OrderStatus(Pick(w, d)),
+            < 96 => new Delivery(w, Dice.Between(1, 10)),
+            _ => new StockLevel(w, d, Dice.Between(10, 20)),
         };
     }
 
@@ -76,26 +88,30 @@ internal sealed class WholesaleWorkload(int warehouses) : IWorkload
 
     static int CustomerId() => Dice.Skewed(1023, 1, Customers, 259);
 
-    async Task Place(RaftClient client, int w, int d)
+    Wanted[] Lines(int w)
     {
         Wanted[] lines = [.. Enumerable.Range(0, Dice.Between(5, 15)).Select(_ =>
             new Wanted(Dice.Skewed(8191, 1, Items, 5987), Dice.Next(100) == 0 ? Other(w) : w, Dice.Between(1, 10)))];
         if (Dice.Next(100) == 0) lines[^1] = lines[^1] with { ItemId = Items + 1 };
+        return lines;
+    }
+
+    async Task Place(RaftClient client, NewOrder order)
+    {
         try
         {
-            await client.Propose(new NewOrder(w, d, CustomerId(), lines), Patience);
+            await client.Propose(order, Patience);
             Interlocked.Increment(ref _orders);
         }
-        catch (RequestRefusedException) when (lines[^1].ItemId > Items)
+        catch (RequestRefusedException) when (order.Lines[^1].ItemId > Items)
         {
             // The specification has one order in a hundred roll back.
         }
     }
 
-    async Task Pay(RaftClient client, int w, int d)
+    async Task Pay(RaftClient client, Payment payment)
     {
-        var payer = Dice.Next(100) < 85 ? Pick(w, d) : Pick(Other(w), Dice.Between(1, Districts));
-        await client.Propose(new Payment(w, d, payer, Dice.Money(100, 500_000)), Patience);
+        await client.Propose(payment, Patience);
         Interlocked.Increment(ref _payments);
     }
 

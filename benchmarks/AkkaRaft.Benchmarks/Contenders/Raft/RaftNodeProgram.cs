@@ -42,6 +42,7 @@ internal static class RaftNodeProgram
         TransactionalValues.Name => Props.Create(() => new TransactionalValues()),
         SlowMachine.Name => Props.Create(() => new SlowMachine()),
         Workloads.Bank.Name => Props.Create(() => new Workloads.Bank()),
+        Workloads.TrackedBank.Name => Props.Create(() => new Workloads.TrackedBank()),
         Workloads.Wholesale.Name => Props.Create(() => new Workloads.Wholesale()),
         not null when name.StartsWith(Customers.Name, StringComparison.Ordinal) =>
             Props.Create<Customers>(Enum.Parse<Indexing>(name.AsSpan(Customers.Name.Length))),

@@ -7,7 +7,7 @@ internal sealed record SlowCommand(int Microseconds) : IRaftCommand<long>;
 internal sealed record SlowQuery(int Microseconds) : IRaftQuery<long>;
 
 /// <summary>Its handlers keep a core busy for as long as each request says.</summary>
-internal sealed class SlowMachine : TransactionalStateMachine
+internal sealed class SlowMachine : MeasuredMachine
 {
     public const string Name = "slow";
 
