@@ -22,7 +22,14 @@ internal sealed class CacheWarmer(string path) : IDisposable
         // Both figures are those of the container, if it has a limit.
         var memory = GC.GetGCMemoryInfo();
         var free = memory.HighMemoryLoadThresholdBytes - memory.MemoryLoadBytes;
-        new Thread(() => Run(free)) { IsBackground = true, Name = "raft-cache-warmer" }.UnsafeStart();
+        try
+        {
+            new Thread(() => Run(free)) { IsBackground = true, Name = "raft-cache-warmer" }.UnsafeStart();
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process may have no further thread. A cold cache is only slower.
+        }
     }
 
     /// <summary>Reads until the file ends, the limit is reached, a read fails or the warmer is disposed.</summary>

@@ -45,13 +45,13 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         {
             DeleteOld(versions);
             hasMore = DeleteTables(tables) || Shrink();
-        });
+        }, isCollecting: true);
         return hasMore;
     }
 
     public void Dispose() => _link.Dispose();
 
-    void Transact(Action work)
+    void Transact(Action work, bool isCollecting = false)
     {
         lock (_link.Gate)
         {
@@ -68,8 +68,9 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
             finally
             {
                 if (_link.IsInTransaction) _link.Execute("ROLLBACK");
-                // A write that has filled the disk must not keep the space that the log needs.
-                Checkpoint(truncates: _isShrinking || !isCommitted);
+                // A write that has filled the disk must not keep the space that the log needs. A flush's WAL is
+                // too large to be freed at once, so the next step of the collection does that.
+                Checkpoint(truncates: (isCollecting && _isShrinking) || !isCommitted);
             }
         }
     }
