@@ -13,11 +13,12 @@ internal sealed class TransactionWriter
     /// <summary>Bytes of the tag and the length of a field, rounded up.</summary>
     const int FieldOverhead = 8;
 
-    // The serialized targets, by table or feed name, by key shape, and by serializer.
-    readonly Dictionary<(string Owner, string Shape, ValueForm? Form), byte[]> _known = [];
+    // The serialized targets, by table or feed name, by key shape, and by serializer. A machine has few, and comparing
+    // their names costs less than hashing three strings for each write.
+    readonly List<(string Owner, string Shape, ValueForm? Form, byte[] Bytes)> _known = [];
     readonly List<byte[]> _targets = [];
     readonly List<int> _targetOfWrite = [];
-    (string? Owner, string Shape, ValueForm? Form, byte[] Bytes) _last = (null, "", null, []);
+    int _last;
 
     /// <param name="transaction">What a handler did.</param>
     /// <param name="commandType">The payload's manifest.</param>
@@ -97,18 +98,20 @@ internal sealed class TransactionWriter
         if ((write.Table?.Name ?? write.Feed) is not { } owner) return null;
         var form = write.Kind == Proto.WriteKind.Put ? write.Table!.FormOf(write.Row) : null;
         var shape = write.Table?.KeyShape ?? "";
-        if (owner == _last.Owner && shape == _last.Shape && form == _last.Form) return _last.Bytes;
-        if (!_known.TryGetValue((owner, shape, form), out var bytes))
+        for (var tried = 0; tried < _known.Count; tried++)
         {
-            _known[(owner, shape, form)] = bytes = new Proto.WriteTarget
-            {
-                Name = owner,
-                KeyShape = shape,
-                Form = form is var (id, manifest) ? new() { Serializer = id, Manifest = manifest } : null,
-            }.ToByteArray();
+            var known = _known[_last];
+            if (known.Owner == owner && known.Shape == shape && known.Form == form) return known.Bytes;
+            if (++_last == _known.Count) _last = 0;
         }
 
-        _last = (owner, shape, form, bytes);
+        var bytes = new Proto.WriteTarget
+        {
+            Name = owner,
+            KeyShape = shape,
+            Form = form is var (id, manifest) ? new() { Serializer = id, Manifest = manifest } : null,
+        }.ToByteArray();
+        _known.Add((owner, shape, form, bytes));
         return bytes;
     }
 }
