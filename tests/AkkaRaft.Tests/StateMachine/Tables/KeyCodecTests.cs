@@ -37,7 +37,8 @@ public sealed class KeyCodecTests
     public void A_record_that_is_null_or_derived_is_refused()
     {
         var type = new KeyType(typeof((int, Shelf)));
-        Should.Throw<ArgumentException>(() => type.Encode((1, (Shelf?)null)).ToArray()).Message.ShouldContain("has null");
+        Should.Throw<ArgumentException>(() => type.Encode((1, (Shelf?)null)).ToArray())
+            .Message.ShouldContain("has null");
         Should.Throw<ArgumentException>(() => type.Encode<(int, Shelf)>((1, new TopShelf())).ToArray())
             .Message.ShouldContain(nameof(TopShelf));
     }
