@@ -43,7 +43,7 @@ public sealed class UncommittedReadTests
         cluster.RunUntil(write.Ended);
     }
 
-    [Theory, InlineData(RaftTableStore.Memory), InlineData(RaftTableStore.Disk)]
+    [Theory, Slow, InlineData(RaftTableStore.Memory), InlineData(RaftTableStore.Disk)]
     public void Snapshots_and_state_checks_are_taken_while_the_leader_always_has_kept_writes(RaftTableStore store)
     {
         using var cluster = Serving(all => all.WithTableStore(store).WithSnapshotBytes(4000)

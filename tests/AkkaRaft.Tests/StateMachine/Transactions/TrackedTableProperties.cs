@@ -41,8 +41,16 @@ public sealed class TrackedTableProperties : CodecTest
     static void Take(Step[] steps, IReadOnlyDictionary<int, Part> rows, Action<Part> put, Action<int> remove,
         Action clear)
     {
-        // It also has the objects whose rows were removed or replaced since.
+        // It also has the objects whose rows were removed since.
         List<Part> held = [];
+
+        // A table refuses a change of an object that another one has replaced, which a dictionary would ignore.
+        void Replace(Part part)
+        {
+            held.RemoveAll(one => one.Id == part.Id && one != part);
+            put(part);
+        }
+
         foreach (var (kind, key, seed) in steps)
         {
             var random = new Random(seed);
@@ -57,7 +65,7 @@ public sealed class TrackedTableProperties : CodecTest
                     foreach (var one in kind == Kind.Scan ? rows.Values : held) one.Change(random);
                     break;
                 case Kind.Put or Kind.WriteBack when part is not null:
-                    put(part);
+                    Replace(part);
                     break;
                 case Kind.Remove:
                     remove(key);
@@ -65,7 +73,7 @@ public sealed class TrackedTableProperties : CodecTest
                 case Kind.Move when part is not null:
                     remove(key);
                     part.Id = random.Next(4);
-                    put(part);
+                    Replace(part);
                     break;
                 case Kind.Clear:
                     clear();
