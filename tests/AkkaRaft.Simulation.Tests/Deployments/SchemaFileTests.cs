@@ -53,6 +53,7 @@ public sealed class SchemaFileTests : IDisposable
         var plain = new Plain { Name = "ann" };
         Agrees<Plain, Backed>(plain, true);
         Agrees<Plain, Tagged>(plain, true);
+        Agrees<Plain, Entity>(plain, true);
         Agrees<Plain, Titled>(plain, false);
         Agrees<List<Plain>, List<Titled>>([plain], false);
         Agrees<Payment, Payment>(new Card("1"), true);
@@ -201,6 +202,18 @@ public sealed class SchemaFileTests : IDisposable
         public string Name { get; set; } = "";
 
         public List<string> Tags => field ??= [];
+    }
+
+    /// <summary>As in EF Core: only its private constructor can supply the new member.</summary>
+    public sealed class Entity
+    {
+        public Entity(string text) => Name = text;
+
+        Entity() { }
+
+        public string Name { get; private set; } = "";
+
+        public int Visits { get; set; }
     }
 
     public sealed class Titled

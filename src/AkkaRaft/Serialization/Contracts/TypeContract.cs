@@ -51,8 +51,11 @@ internal sealed class TypeContract
     /// <summary>Whether an object can be created from data that lacks only this member.</summary>
     public bool CanLack(int index) => Without(index).IsPossible;
 
+    /// <summary>Like <see cref="CanLack"/>, for a shape, which must equal that of release 0.4.</summary>
+    public bool CanLackInShape(int index) => WithoutForComparison(index).IsPossible;
+
     /// <summary>The value that a member gets if the data lacks it. Also null if no object can be created.</summary>
-    public object? ValueWithout(int index) => Without(index).Value;
+    public object? ValueWithout(int index) => WithoutForComparison(index).Value;
 
     /// <summary>Creates an object from the members of any version.</summary>
     public object Make(IReadOnlyList<(string Name, object? Value)> stored)
@@ -132,10 +135,15 @@ internal sealed class TypeContract
         return indexes;
     }
 
+    (bool IsPossible, object? Value) WithoutForComparison(int index)
+    {
+        using var rules = LegacyReading.ForComparison();
+        return Without(index);
+    }
+
     [SuppressMessage("Design", "CA1031", Justification = "A constructor of the user's may throw anything.")]
     (bool IsPossible, object? Value) Without(int index)
     {
-        using var rules = LegacyReading.ForComparison();
         var given = new bool[Members.Count];
         Array.Fill(given, true);
         given[index] = false;

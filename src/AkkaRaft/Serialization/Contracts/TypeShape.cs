@@ -37,7 +37,7 @@ internal sealed class TypeShape(ImmutableSortedSet<string> entries)
                 string[] names = [contract.Members[index].Name, .. contract.Members[index].FormerNames];
                 entries.UnionWith(names);
                 entries.UnionWith(names.Select(name => $"{name}{Typed}{Code(contract.Members[index].Type)}"));
-                if (!contract.CanLack(index)) entries.Add(string.Join(Or, names) + Needed);
+                if (!contract.CanLackInShape(index)) entries.Add(string.Join(Or, names) + Needed);
             }
         }
 
