@@ -42,12 +42,13 @@ internal sealed class SettingsReader(
 
     /// <summary>Reads a time; "off" gives <see cref="Timeout.InfiniteTimeSpan"/>, and "auto" gives null.</summary>
     public TimeSpan? Delay(string key) =>
-        Read<TimeSpan?>(key, "auto, off or a time, such as 5s or 1m", (config, k) => config.GetString(k, "") switch
-        {
-            "auto" => null,
-            "off" => Timeout.InfiniteTimeSpan,
-            _ => TimeIn(config, k, allowInfinite: false),
-        });
+        Read<TimeSpan?>(key, "auto, off or a time, such as 5s or 1m", (config, k) =>
+            config.GetString(k, "")?.ToUpperInvariant() switch
+            {
+                "AUTO" => null,
+                "OFF" => Timeout.InfiniteTimeSpan,
+                _ => TimeIn(config, k, allowInfinite: false),
+            });
 
     /// <summary>The warning for a duration without a unit, or null.</summary>
     public static string? WithoutUnit(string path, string? text)

@@ -32,6 +32,7 @@ public sealed class FailoverRehearsalTests
     [Theory]
     [InlineData("", false, 15), InlineData("", true, null)]
     [InlineData("rehearse-after = off", false, null), InlineData("rehearse-after = auto", false, 15)]
+    [InlineData("rehearse-after = Off", false, null), InlineData("rehearse-after = AUTO", false, 15)]
     [InlineData("rehearse-after = 15s", true, 15), InlineData("rehearse-after = 1h", false, 3600)]
     [InlineData("members = [\"1=a:1\"], rehearse-after = 1s", false, null)]
     public async Task It_is_off_under_a_TestKit_unless_a_time_is_set(string hocon, bool isTest, int? seconds)
