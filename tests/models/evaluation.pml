@@ -47,8 +47,7 @@
 #define ABANDON 16    /* MigrationPieces.Discarding: ...and so does a leader that abandons its attempt. */
 #define STANDBY 17    /* BuildTrial.Assess: a build runs handlers only if its applied state has its version. */
 #define OWN_LOG 18    /* KeptWrites.AreThoseOf: a batch runs on kept writes only if they are the unapplied ones. */
-#define OWN_ENTRY 19  /* KeptWrites.Commit: a kept transaction stands for a committed one only if they are equal. */
-#define GOAL 20       /* A retry is skipped under another leader. */
+#define GOAL 19       /* A retry is skipped under another leader. */
 
 #include "rules.h"
 
@@ -140,10 +139,11 @@ inline Keep(written) {
     me.kept[key] = written
 }
 
-/* Follows Apply. If the entry is the oldest kept transaction, the rows come from that and not from the log. */
+/* Follows Apply. If the entry is the oldest kept transaction, the rows come from that and not from the log. Comparing
+   the two is no rule of its own: a next leader's first entry, or else OWN_LOG, has rolled back any other one. */
 inline CommitKept(entry) {
     if
-    :: IsCommand(entry.kind) && me.kept[0] > 0 && (me.kept[0] == entry.value || !HAS(OWN_ENTRY)) ->
+    :: IsCommand(entry.kind) && me.kept[0] > 0 && me.kept[0] == entry.value ->
         me.state.value = me.kept[0];
         for (key : 1 .. MAX_LOG) { me.kept[key - 1] = me.kept[key] }
     :: entry.kind == SKIPPED
