@@ -6,6 +6,7 @@ using Akka.Hosting;
 using AkkaRaft.Hosting.Backups;
 using AkkaRaft.Hosting.Health;
 using AkkaRaft.Hosting.Reading;
+using AkkaRaft.Settings;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -71,10 +72,20 @@ internal static class GroupStarts
     {
         foreach (var declared in Declared.GetOrCreateValue(akka))
             declared.Validate(RemotingDefaults.HoconOf(akka), services.GetService);
+        Refuse("The process refuses to start:", SharedNames(DeclaredNodes(akka)));
         foreach (var declared in DeclaredNodes(akka))
             services.GetService<ScopedConstructorCheck>()?.Run(declared.Type, services);
         if (Declared.GetOrCreateValue(akka) is [{ Options: { } options }, ..]) ProcessCheck.Run(akka, options);
     }
+
+    // Otherwise the first node would start, and might create the group's data with the wrong state machine.
+    static IEnumerable<string> SharedNames(List<DeclaredGroup> nodes) =>
+        from node in nodes
+        group node by node.Declaration!.Group into same
+        where same.Count() > 1
+        select $"{string.Join(" and ", same.Select(node => $"WithRaft<{node.Type.Name}>"))} start the same group, "
+            + $"\"{same.Key}\". Give the group that is new a name of its own, in "
+            + $"{string.Join(" or ", same.Select(node => node.Options!.PathOf(SettingKeys.GroupId)).Distinct())}.";
 
     static AkkaConfigurationBuilder Add(AkkaConfigurationBuilder akka, DeclaredGroup declared,
         Func<ActorSystem, IDependencyResolver, HostedGroup> start)

@@ -64,6 +64,21 @@ public sealed class OptionsTests : HostedTest
         ]);
     }
 
+    [Fact]
+    public async Task Two_nodes_of_one_group_are_refused_before_the_first_one_starts()
+    {
+        var data = Path.Combine(App.Folder, "data");
+        (string, string)[] values = [.. Required[..^1], ("DataDir", data)];
+        var host = App.Build(akka =>
+            akka.WithRaft<Tally>(Section("Raft", values)).WithRaft<Tally>(Section("Other", values)));
+
+        var refused = await host.StartAsync().ShouldThrowAsync<RaftSettingsException>();
+
+        refused.Errors.ShouldHaveSingleItem().ShouldBe("WithRaft<Tally> and WithRaft<Tally> start the same group, "
+            + "\"default\". Give the group that is new a name of its own, in Raft:GroupId or Other:GroupId.");
+        Directory.Exists(data).ShouldBeFalse();
+    }
+
     /// <summary>The port is taken, so an ActorSystem would fail with another error.</summary>
     [Theory, InlineData("Members", "nonsense"), InlineData("NodeId", "")]
     public async Task Invalid_settings_are_refused_before_a_port_is_opened(string key, string value)
