@@ -9,6 +9,9 @@ internal static class Outputs
 
     static string Packages => Path.GetFullPath("artifacts/packages");
 
+    /// <summary>Returns the path of a new solution with all projects that become packages.</summary>
+    public static string SolutionOfPackages() => Solution("packages", Projects("src", "*.csproj"));
+
     /// <summary>The project files one level below a folder, with forward slashes.</summary>
     public static IEnumerable<string> Projects(string folder, string pattern) => Directory.GetDirectories(folder)
         .SelectMany(project => Directory.GetFiles(project, pattern))
@@ -27,8 +30,8 @@ internal static class Outputs
     {
         Delete(Packages);
         Directory.CreateDirectory(Packages);
-        return shell.Dotnet(["pack", Solution("packages", Projects("src", "*.csproj")), "-c", "Release",
-            "-p:RunAnalyzers=false", $"-p:PackageOutputPath={Packages}"]);
+        return shell.Dotnet(["pack", SolutionOfPackages(), "-c", "Release", "-p:RunAnalyzers=false",
+            $"-p:PackageOutputPath={Packages}"]);
     }
 
     /// <summary>NuGet never reads an installed version again, so it would use its copy of an earlier build.</summary>

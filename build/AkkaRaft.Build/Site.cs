@@ -28,8 +28,8 @@ internal sealed class Site(Shell shell, Installer installer)
     }
 
     /// <summary>DocFX reads the compiled libraries, which is much faster than its own compilation of them.</summary>
-    public async Task<bool> BuildLibraries() => await shell.Run("dotnet",
-        Shell.QuickBuild(Outputs.Solution("packages", Outputs.Projects("src", "*.csproj"))), Console.Error) == 0;
+    public async Task<bool> BuildLibraries() =>
+        await shell.Run("dotnet", Shell.QuickBuild(Outputs.SolutionOfPackages()), Console.Error) == 0;
 
     /// <summary>Fails for a link to a page or a heading that does not exist.</summary>
     public async Task<bool> Build()
