@@ -82,9 +82,11 @@ public sealed class HeapGaugeTests
     [InlineData(8192, 0, 64, 768, 64)]
     [InlineData(2048, 0, 64, 256, 64)]
     [InlineData(384, 0, 64, 48, 24)]
+    [InlineData(384, 24, 64, 24, 12)]
+    [InlineData(8192, 24, 64, 24, 64)]
     [InlineData(384, 100, 64, 100, 64)]
     [InlineData(384, 0, 100, 1200, 100)]
-    public void Only_the_default_limit_of_the_log_follows_a_small_heap(
+    public void The_limits_of_the_log_follow_a_small_heap_unless_they_are_raised(
         long heap, long maxLog, long interval, long log, long buffer)
     {
         var options = ResourceWatch.FitToHeap(
@@ -93,9 +95,11 @@ public sealed class HeapGaugeTests
         ((long)options.LogLimit, options.SnapshotBytes).ShouldBe((log << 20, buffer << 20));
     }
 
-    [Theory, InlineData(0, 64), InlineData(8192, 64), InlineData(384, 4)]
-    public void Entries_that_a_follower_has_not_applied_get_their_share_of_a_small_log(long heap, long unapplied) =>
-        ResourceWatch.FitToHeap(new CoreOptions(), heap << 20).MaxUnappliedBytes.ShouldBe(unapplied << 20);
+    [Theory, InlineData(0, 0, 64), InlineData(8192, 0, 64), InlineData(384, 0, 4), InlineData(384, 24, 2)]
+    public void Entries_that_a_follower_has_not_applied_get_their_share_of_a_small_log(
+        long heap, long maxLog, long unapplied) =>
+        ResourceWatch.FitToHeap(new CoreOptions { MaxLogBytes = maxLog << 20 }, heap << 20).MaxUnappliedBytes
+            .ShouldBe(unapplied << 20);
 
     RaftResources Read(double seconds = 0.1)
     {

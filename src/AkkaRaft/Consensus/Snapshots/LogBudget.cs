@@ -70,6 +70,9 @@ internal sealed class LogBudget(NodeState node)
     /// <summary>The threshold varies, so that not all nodes take their snapshots at once.</summary>
     public bool IsSnapshotDue => node.BytesSinceSnapshot >= Share * (0.75 + (node.SnapshotShare / 4));
 
+    /// <summary>The part of a log's limit that is left for entries that are not yet applied.</summary>
+    public static double UnappliedShare(double limit) => limit / 12;
+
     /// <summary>How many bytes of the waiting entries the machine may get now. With 0, its wait begins.</summary>
     public long Room()
     {
@@ -101,7 +104,7 @@ internal sealed class LogBudget(NodeState node)
 
         node.BytesSinceSnapshot += fed - node.BytesFed;
         node.BytesFed = fed;
-        while (fed - _marks.Peek().Fed > _limit * 11 / 12)
+        while (fed - _marks.Peek().Fed > _limit - UnappliedShare(_limit))
         {
             _marks.Dequeue();
             MustCompactTo = _marks.Peek().Index;

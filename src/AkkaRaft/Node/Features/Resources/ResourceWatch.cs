@@ -13,18 +13,20 @@ internal sealed class ResourceWatch(NodeContext context) : INodeFeature
     /// <remarks>
     /// Commands that add nothing to the tables are never refused, but each of them adds to the log, on every node. So
     /// the log must fit into the quarter of the heap that a full group has left. It gets half of that; the rest is for
-    /// the rows that a running snapshot keeps, for requests, and for the garbage collector.
+    /// the rows that a running snapshot keeps, for requests, and for the garbage collector. Groups that share a
+    /// process divide that room with a lower limit, which the other defaults then follow.
     /// </remarks>
     public static CoreOptions FitToHeap(CoreOptions options, long heapLimit)
     {
-        var standard = new CoreOptions();
-        if (heapLimit == 0 || options.MaxLogBytes > 0 || options.LogLimit > standard.LogLimit
-            || heapLimit / 8 >= standard.LogLimit) return options;
+        var (standard, room) = (new CoreOptions().LogLimit, heapLimit / 8);
+        var log = options.MaxLogBytes > 0 ? options.MaxLogBytes : room;
+        var isRaised = options.MaxLogBytes > 0 ? log > room : options.LogLimit > standard;
+        if (heapLimit == 0 || room >= standard || isRaised) return options;
         return options with
         {
-            MaxLogBytes = heapLimit / 8, SnapshotBytes = Math.Min(options.SnapshotBytes, heapLimit / 16),
-            // Their share of the log (LogBudget). A follower that waits for its snapshot collects such entries.
-            MaxUnappliedBytes = Math.Min(options.MaxUnappliedBytes, heapLimit / 8.0 / 12),
+            MaxLogBytes = log, SnapshotBytes = Math.Min(options.SnapshotBytes, log / 2),
+            // A follower that waits for its snapshot collects such entries.
+            MaxUnappliedBytes = Math.Min(options.MaxUnappliedBytes, LogBudget.UnappliedShare(log)),
         };
     }
 
