@@ -102,6 +102,11 @@ internal sealed class NodeDeclaration
         if (_developmentFolder is { } folder)
             settings = SingleNode.ForDevelopment(settings, name ?? "any", address, folder);
         errors.AddRange(_remotingErrors);
+        // Only now, because the application may configure Akka.Remote after it has declared the node.
+        if (settings.Join && _remotingErrors.Count == 0 && RemotingDefaults.AdvertisesNoHost(system))
+            errors.Add($"{_options.PathOf(OptionKeys.Host)} is required: with {settings.PathOf(SettingKeys.Join)}, the "
+                + $"node cannot take its address from {settings.PathOf(SettingKeys.Members)}. Set it and "
+                + $"{_options.PathOf(OptionKeys.Port)} to the address at which the other members reach this node.");
         if (name is not null && _options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, name) is var given
             && given != name)
             errors.Add($"{_options.PathOf(OptionKeys.SystemName)} = {given}: AddAkka calls the system \"{name}\".");

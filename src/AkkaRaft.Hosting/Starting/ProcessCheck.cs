@@ -30,9 +30,7 @@ internal static class ProcessCheck
     static IEnumerable<string> AddressErrors(Config hocon, OptionSource options)
     {
         var host = hocon.GetString(OptionKeys.BindHost, "");
-        // Another transport may have its own kind of address.
-        if (string.IsNullOrWhiteSpace(host) || !hocon.GetString(SocketSettings.TransportKey, "")
-                .Contains(nameof(HostedTransport), StringComparison.Ordinal)) return [];
+        if (string.IsNullOrWhiteSpace(host) || !RemotingDefaults.IsOurTransport(hocon)) return [];
         try
         {
             // Port 0, because an ActorSystem that the application has created early already holds the real port.

@@ -74,6 +74,15 @@ internal static class RemotingDefaults
     /// <summary>The HOCON that the application has added until now.</summary>
     public static Config HoconOf(AkkaConfigurationBuilder akka) => akka.Configuration.GetOrElse(Config.Empty);
 
+    /// <summary>Whether our transport would give peers the wildcard address, at which nobody can reach it.</summary>
+    public static bool AdvertisesNoHost(Config system) => IsOurTransport(system)
+        && (system.GetString(OptionKeys.Host, "") is { Length: > 0 } host ? host
+            : system.GetString(OptionKeys.BindHost, "")) is "" or "0.0.0.0" or "::";
+
+    /// <summary>Another transport may have its own kind of address.</summary>
+    public static bool IsOurTransport(Config system) =>
+        system.GetString(SocketSettings.TransportKey, "").Contains(nameof(HostedTransport), StringComparison.Ordinal);
+
     static bool HasOwnRemoting(AkkaConfigurationBuilder akka) =>
         akka.ActorRefProvider.HasValue || HoconOf(akka).HasPath(Provider);
 

@@ -64,6 +64,20 @@ public sealed class OptionsTests : HostedTest
         ]);
     }
 
+    [Theory, InlineData("Port", "4051"), InlineData("BindHost", "0.0.0.0")]
+    public async Task A_node_that_joins_is_refused_without_an_address(string key, string value) =>
+        (await Refused("", [.. Joining, (key, value)]))
+        .ShouldHaveSingleItem().ShouldStartWith("Raft:Host is required: with Raft:Join, the node cannot");
+
+    [Fact]
+    public async Task A_node_that_joins_may_get_its_address_after_it_is_declared()
+    {
+        var host = await App.Start(akka => akka.WithRaft<Tally>(Section("Raft", Joining)).AddHocon(
+            $"akka.remote.dot-netty.tcp {{ hostname = 127.0.0.1, port = {FreePort.Next()} }}", HoconAddMode.Prepend));
+
+        (await host.Services.GetRequiredService<IRaft<Tally>>().GetGroup()).Settings.Join.ShouldBeTrue();
+    }
+
     [Fact]
     public async Task Two_nodes_of_one_group_are_refused_before_the_first_one_starts()
     {
@@ -208,6 +222,8 @@ public sealed class OptionsTests : HostedTest
 
     (string, string)[] Required =>
         [("NodeId", "1"), ("ClusterId", "story"), ("Members:0", $"1={_address}"), ("DataDir", App.Folder)];
+
+    (string, string)[] Joining => [("NodeId", "1"), ("ClusterId", "story"), ("Join", "true"), ("DataDir", App.Folder)];
 
     static IConfigurationSection Section(string name, params (string Key, string Value)[] values) =>
         new ConfigurationBuilder()
