@@ -44,7 +44,7 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
         IRaftFailure { Outcome: RaftOutcome.NotApplied } or OutcomeUnknownException { IsQuery: true } =>
             NotNow(ShortestWait),
         ResultUnavailableException { IsQuery: true } => new(StatusCodes.Status500InternalServerError,
-            "The answer does not fit into one message. Nothing was changed. Ask for less at a time."),
+            "The answer cannot be read, or does not fit into one message. Nothing was changed."),
         IRaftFailure { Outcome: RaftOutcome.Applied } => new(StatusCodes.Status500InternalServerError,
             "The request was applied, but its result is lost. Do not retry."),
         _ => new(StatusCodes.Status504GatewayTimeout,

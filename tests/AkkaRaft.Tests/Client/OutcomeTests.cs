@@ -282,6 +282,7 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
         Reply(1, 1, 7, Ok(ExpectProposals(1).Requests.Single(), 14, null));
 
         FailureOf<ResultUnavailableException>(wrong).Index.ShouldBe(new LogIndex(12));
+        FailureOf<ResultUnavailableException>(wrong).IsQuery.ShouldBeFalse();
         FailureOf<ResultUnavailableException>(missing).Outcome.ShouldBe(RaftOutcome.Applied);
         ResultOf(absent).ShouldBeNull();
     }

@@ -12,8 +12,9 @@ public sealed class LateTypesTests
         await any.Propose(new Park(new Vehicle()), Patience);
         foreach (var group in cluster.Groups.Values)
         {
-            await Should.ThrowAsync<ResultUnavailableException>(
+            var wrongType = await Should.ThrowAsync<ResultUnavailableException>(
                 () => group.Query<Truck>(new Parked(), timeout: Patience));
+            wrongType.IsQuery.ShouldBeTrue();
         }
 
         await Should.ThrowAsync<CommandFailedException>(() => any.Propose(new ParkTruck(), Patience));

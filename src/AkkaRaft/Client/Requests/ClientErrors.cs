@@ -74,13 +74,13 @@ internal static class ClientErrors
         + $"{answer.Value!.Manifest} cannot be read as {wanted}: {QuotedError.WithoutOutcome(cause.Message)} "
         + $"{NoRetry} If this process runs another build than that node, correct its type (docs/changing-types.md). "
         + "Otherwise register the result's type with PayloadTypes in this process.",
-        answer.Index, cause);
+        answer.Index, cause) { IsQuery = answer.IsQuery };
 
     public static ResultUnavailableException WrongType(StateAnswer answer, Type wanted, Type? actual) => new(
         $"It was done (index {answer.Index}, answered by node \"{answer.Answerer}\"), but its result is "
         + $"{actual?.ToString() ?? "null"}, not {wanted}. "
         + $"{NoRetry} Ask for the type that the state machine's handler returns.",
-        answer.Index);
+        answer.Index) { IsQuery = answer.IsQuery };
 
     public static RaftException TimedOut(CommandOrQuery operation, LeaderView view, RaftClientSettings settings)
     {

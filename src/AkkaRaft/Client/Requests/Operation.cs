@@ -87,6 +87,8 @@ internal readonly record struct StateAnswer(Payload? Value, LogIndex Index, Node
 
     /// <inheritdoc cref="ClientReply.Shared" />
     public object? Shared { get; init; }
+
+    public bool IsQuery { get; init; }
 }
 
 /// <summary>One transmission of a request, to the leader of a term.</summary>

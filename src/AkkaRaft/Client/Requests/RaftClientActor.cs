@@ -119,7 +119,8 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         var large = PayloadReference.In(reply.Value) is { } reference
             ? new LargeAnswer(operation, reference, from, _router.AddressOf(from))
             : null;
-        Answer(operation, new StateAnswer(reply.Value, reply.Index, from) { Large = large, Shared = reply.Shared });
+        Answer(operation, new StateAnswer(reply.Value, reply.Index, from)
+            { Large = large, Shared = reply.Shared, IsQuery = !operation.IsCommand });
     }
 
     // The flush queues behind the messages in the mailbox, so their operations share a batch.
