@@ -42,7 +42,10 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
             await node.Kill().WaitAsync(Patience);
             await load.MakesProgress();
             node.Start();
-            await node.WhenReady(Long);
+            // A kill now would make two nodes dial each other in the same instant, which can leave Akka.Remote's
+            // connection working in one direction only (docs/troubleshooting.md). Wine is slow enough to hit that.
+            foreach (var peer in cluster.Nodes.Where(peer => peer != node))
+                await node.Process!.Errors.WaitFor("a peer", line => line.Contains($"peer {peer.Id} found"), Long);
         }
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.Kill())).WaitAsync(Patience);
