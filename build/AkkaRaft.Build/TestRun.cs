@@ -162,6 +162,9 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
         // One of the sample's fifty seeds. The soak runs all, in ReleasedSamplesTests.
         if (name == "AccountTests" && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("AKKARAFT_SEED")))
             test = [.. test, "-e", "AKKARAFT_SEED=1"];
+        // These tests spend three quarters of their time waiting for real timeouts. xUnit would run one on each core.
+        if (project == TestSelection.LibraryTests && part == "slow")
+            test = [.. test, "--", $"xUnit.MaxParallelThreads={2 * Environment.ProcessorCount}"];
         // RunnerOutput reads the runner's English words. By default the runner waits 90 s for its test host to start.
         (string, string)[] variables = [("DOTNET_CLI_UI_LANGUAGE", "en"), ("VSTEST_CONNECTION_TIMEOUT", "900")];
         // Nodes live for seconds, and most of their code is compiled ahead. The rest is compiled once, as fast as
