@@ -288,6 +288,20 @@ public sealed class OutcomeTests(ITestOutputHelper output) : ClientTestKit(outpu
     }
 
     [Fact]
+    public void Unreadable_answer_says_that_it_is_of_a_query()
+    {
+        var client = NewClientOf(leader: 1, term: 7);
+        var query = client.Query<long>(new Get());
+        var reply = Ok(ExpectQueries(1).Requests.Single(), 12, 5L);
+
+        Reply(1, 1, 7, reply with { Value = new Payload(serializerId: 987654, "unknown", reply.Value!.Bytes) });
+
+        var failure = FailureOf<ResultUnavailableException>(query);
+        failure.Message.ShouldContain("cannot be read");
+        failure.IsQuery.ShouldBeTrue();
+    }
+
+    [Fact]
     public void Timeout_is_definitely_not_applied_before_a_leader_was_found_and_unknown_after_it_was_sent()
     {
         var client = NewClient();
