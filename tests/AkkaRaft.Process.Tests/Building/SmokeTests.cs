@@ -42,8 +42,9 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
             await node.Kill().WaitAsync(Patience);
             await load.MakesProgress();
             node.Start();
-            // A kill now would make two nodes dial each other in the same instant, which can leave Akka.Remote's
-            // connection working in one direction only (docs/troubleshooting.md). Wine is slow enough to hit that.
+            await node.WhenReady(Long);
+            // Under wine, a kill at this point has left a connection working in one direction only. The likely cause is
+            // that two nodes then dial each other in the same instant (docs/troubleshooting.md).
             foreach (var peer in cluster.Nodes.Where(peer => peer != node))
                 await node.Process!.Errors.WaitFor("a peer", line => line.Contains($"peer {peer.Id} found"), Long);
         }
