@@ -37,8 +37,10 @@ internal static class ProposeFlows
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(parallelism);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(parallelism, GroupProxy.Window);
         return Flow.Create<TCommand>()
-            .SelectAsync(1, async command => (Client: await client().NoContext(), Command: command))
-            .SelectAsync(parallelism, next => send(next.Client, next.Command));
+            .Via(new OrderedCalls<TCommand, (RaftClient Client, TCommand Command)>(1,
+                async command => (await client().NoContext(), command)))
+            .Via(new OrderedCalls<(RaftClient Client, TCommand Command), TOut>(parallelism,
+                next => send(next.Client, next.Command)));
     }
 
     static async Task<RaftResult<object?>> Send(RaftClient client, WithIndex command)
