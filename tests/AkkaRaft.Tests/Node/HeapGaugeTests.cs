@@ -36,6 +36,19 @@ public sealed class HeapGaugeTests
         Read().ShouldBe(new RaftResources(300, 1000, 0, 0));
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_negative_sample_of_the_runtime_is_neither_reported_nor_kept(bool isCollected)
+    {
+        _heap.Data = 100;
+        if (isCollected) _heap.EndCollection();
+
+        _heap.Miscount = -150;
+        Read().HeapBytes.ShouldBe(100);
+        _heap.Miscount = 0;
+
+        Read().HeapBytes.ShouldBe(100);
+    }
+
     [Fact]
     public void Close_to_the_limit_it_does_not_wait_for_a_background_collection()
     {
@@ -116,10 +129,13 @@ public sealed class HeapGaugeTests
 
         public long Garbage { get; set; }
 
+        /// <summary>The runtime's error in the bytes that are in use.</summary>
+        public long Miscount { get; set; }
+
         /// <summary>Whether each requested collection was to block.</summary>
         public List<bool> Requests { get; } = [];
 
-        public HeapSample Sample() => new(1000, Data + Garbage, Data + Garbage, _afterFull, _collections);
+        public HeapSample Sample() => new(1000, Data + Garbage + Miscount, Data + Garbage, _afterFull, _collections);
 
         public void Collect(bool blocks)
         {

@@ -64,6 +64,9 @@ internal sealed class HeapGauge(IHeap heap, TimeProvider time)
 
     HeapSample Adopt(HeapSample sample, TimeSpan now)
     {
+        // The runtime sometimes counts too few bytes, even fewer than none (dotnet/runtime#106712). The minimum below
+        // would keep that until the next full collection, and a status with a negative size cannot be sent.
+        if (sample.InUse < 0) sample = sample with { InUse = sample.AfterAny };
         var bytes = _reading.HeapBytes;
         if (sample.FullNumber != _fullNumber)
             (bytes, _fullNumber, _measuredAt, _nextRequest) = (sample.AfterFull, sample.FullNumber, now, now);
