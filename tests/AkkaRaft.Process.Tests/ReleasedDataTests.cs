@@ -40,10 +40,13 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             await using var third = Serve(folder, 3, "released", Members);
             await using var client = ClusterClient.Connect(string.Join(',', Members), "released");
             await HoldsAll(format, client);
-            foreach (var node in (string[])["1", "2", "3"])
+            foreach (var (id, node) in ((string, ChildProcess)[])[("1", first), ("2", second), ("3", third)])
             {
-                await Statuses.When(client, node, "to have the newest format",
+                var upgraded = Statuses.When(client, id, $"to have the newest format after start {start}",
                     status => status.Upgrade?.Format == Release.NewestFormat);
+                if (await Task.WhenAny(upgraded, node.Exited) != upgraded)
+                    Assert.Fail($"Node {id} has ended with exit code {await node.Exited} after start {start}.");
+                await upgraded;
             }
 
             await Task.WhenAll(End(first), End(second), End(third));
@@ -71,7 +74,8 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
 
     static ChildProcess Serve(string folder, int node, string cluster, params string[] members) => ChildProcess.Start(
         HashmapProgram.WithArguments(
-            ["server", $"{node}", .. members, "--data", Path.Combine(folder, $"node{node}"), "--cluster", cluster]));
+            ["server", $"{node}", .. members, "--data", Path.Combine(folder, $"node{node}"), "--cluster", cluster]),
+        new OutputLog(Path.Combine(folder, $"node{node}.log")));
 
     static async Task End(ChildProcess node)
     {

@@ -45,5 +45,11 @@ public abstract class ClusterTest(ITestOutputHelper output)
         foreach (var file in folder.EnumerateFiles().Where(f => f.Extension is ".log" or ".txt" or ".svg"))
             file.CopyTo(Path.Combine(artifacts.FullName, file.Name), overwrite: true);
         Report.WriteLine($"The nodes' logs are in {artifacts.FullName}.");
+        // Of a run on a build machine, often only the console's output remains.
+        foreach (var log in folder.EnumerateFiles("*.log").OrderBy(file => file.Name))
+        {
+            var end = File.ReadLines(Path.Combine(artifacts.FullName, log.Name)).TakeLast(10);
+            Report.WriteLine($"The end of {log.Name}:\n  {string.Join("\n  ", end)}");
+        }
     }
 }
