@@ -94,10 +94,13 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
         else if (await _build.Everything(selection))
         {
             await BuildSite(selection, hasLibraries: true);
+            var phases = PhasesOf([.. selection.Projects.Except([Simulation])]);
+            // The slow tests of the last phase mostly wait, so the simulation fits beside them. The quick ones do not.
+            var before = selection.Part == TestSelection.Quick ? 0 : phases.Length - 1;
+            foreach (var phase in phases[..before]) await RunInTwoLanes(selection, phase);
             var simulation = selection.Projects.Contains(Simulation)
                 ? RunProject(Simulation, selection) : Task.CompletedTask;
-            foreach (var phase in PhasesOf([.. selection.Projects.Except([Simulation])]))
-                await RunInTwoLanes(selection, phase);
+            foreach (var phase in phases[before..]) await RunInTwoLanes(selection, phase);
             if (selection.Part != TestSelection.Quick) await RunOneMutant();
             await simulation;
         }
