@@ -60,7 +60,7 @@ builder.Services.AddAkka("bank", akka => akka
     .AddHocon(settings["Hocon"] ?? "akka {}", HoconAddMode.Prepend));
 builder.Services.AddHostedService<JoinWhenReady>().AddHealthChecks();
 builder.Services.AddHostedService<Teller>().AddHostedService<BalanceProjection>();
-builder.Services.AddHostedService<Visitors>().AddHostedService<StoredEvents>();
+builder.Services.AddHostedService<Visitors>().AddHostedService<StoredEvents>().AddHostedService<UpMembers>();
 
 await builder.Build().RunAsync();
 return Environment.ExitCode;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using AkkaRaft.Samples.ClusterLauncher.Processes;
 
@@ -12,6 +13,7 @@ internal sealed class BankCluster(string folder, string hocon) : IAsyncDisposabl
 
     readonly int _firstPort = FreePorts.InARow(Nodes.Length);
     readonly Dictionary<int, ChildProcess> _running = [];
+    readonly ConcurrentDictionary<int, string> _upMembers = [];
     readonly Audit _audit = new();
     readonly Promises _promises = new();
 
@@ -25,12 +27,22 @@ internal sealed class BankCluster(string folder, string hocon) : IAsyncDisposabl
     {
         _audit.Read(node, line);
         _promises.Read(line);
+        if (line.Split(' ') is ["up", var members]) _upMembers[node] = members;
     });
 
+    /// <summary>Waits until each node sees all three as up in Akka.Cluster, and only then kills one.</summary>
+    /// <remarks>
+    /// A restarted node takes deposits as soon as the cluster's leader sees it as up. If the leader died before its
+    /// gossip had spread, the others would count only one of two members, and could down themselves as a minority.
+    /// </remarks>
+    /// <exception cref="InvalidOperationException">The audit or a node has failed, or it took too long.</exception>
     public async Task Kill(int node)
     {
+        await Until(() => Nodes.Select(one => _upMembers.GetValueOrDefault(one, "")).Distinct().ToList() is [var agreed]
+            && agreed.Split(',').Length == Nodes.Length ? null : "The nodes do not agree on three members.");
         _running.Remove(node, out var child);
         await child!.DisposeAsync();
+        _upMembers.TryRemove(node, out _);
     }
 
     /// <summary>Waits until each running node has made and projected new deposits into all accounts.</summary>
