@@ -52,8 +52,11 @@ internal static class Formats
     /// <summary>The same format, from which every leader maintains or drops the group's indexes.</summary>
     public const int Indexes = Integrity;
 
+    /// <summary>Release 0.7: rules by which default settings neither lose nor change data.</summary>
+    public const int SafeDefaults = 8;
+
     /// <summary>What this version of the library reads.</summary>
-    public const int Newest = Integrity;
+    public const int Newest = SafeDefaults;
 }
 
 /// <summary>
