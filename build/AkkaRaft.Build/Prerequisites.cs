@@ -45,7 +45,7 @@ public sealed class Prerequisites(string root)
         Needs.Linux => (OperatingSystem.IsLinux(), "Linux"),
         Needs.Shell => (!OperatingSystem.IsWindows() && Has("bash", "tar"), "a Unix system with bash and tar"),
         Needs.Git => (Has("git") && Path.Exists(Path.Combine(root, ".git")), "git, and a clone of the repository"),
-        Needs.History => (Check(Needs.Git).IsMet && HasFirstRelease(),
+        Needs.History => (Check(Needs.Git).IsMet && HasLastRelease(),
             "git, and a clone with the full history"),
         Needs.Mounts => (May(SysAdmin), "root on Linux, with CAP_SYS_ADMIN"),
         Needs.Networks => (May(SysAdmin) && May(NetAdmin), "root on Linux, with CAP_SYS_ADMIN and CAP_NET_ADMIN"),
@@ -80,9 +80,9 @@ public sealed class Prerequisites(string root)
         _ => throw new ArgumentOutOfRangeException(nameof(need), need, null),
     };
 
-    bool HasFirstRelease()
+    bool HasLastRelease()
     {
-        using var git = System.Diagnostics.Process.Start("git", ["-C", root, "cat-file", "-e", Releases.All[0].Commit]);
+        using var git = System.Diagnostics.Process.Start("git", ["-C", root, "cat-file", "-e", LastRelease.Commit]);
         git.WaitForExit();
         return git.ExitCode == 0;
     }

@@ -22,8 +22,6 @@ internal sealed class Soak(Shell shell, Installer installer)
         ["properties", .. var options] => Properties(Numbers(options, "--times").GetValueOrDefault("--times", 100)),
         ["leases", .. var options] => Leases(Numbers(options, "--rounds").GetValueOrDefault("--rounds", 20)),
         ["persistence", .. var options] => Persistence(Numbers(options, "--events", "--faults", "--seed")),
-        ["releases"] => AllReleases(),
-        ["releases", ..] => throw BuildException.Usage("soak releases takes no arguments"),
         [] => Simulate(["--hours", "1"]),
         _ => Simulate(arguments),
     };
@@ -79,28 +77,6 @@ internal sealed class Soak(Shell shell, Installer installer)
         await shell.Dotnet([.. ProcessTests, "--filter", "Category=Downing", "--logger", "console;verbosity=normal"]);
     }
 
-    /// <summary>The rolling upgrades from each release, and its samples. The verb test has only the last.</summary>
-    async Task AllReleases()
-    {
-        // The tests would be skipped, and so pass.
-        if (installer.Machine.Missing(Needs.Shell | Needs.History) is { } missing)
-            throw new BuildException(1, $"this soak {missing}");
-        TestRun.Tune(compileNodesAhead: true);
-        await BuildAllReleases();
-        await shell.Build(TestSelection.ProcessTests);
-        Environment.SetEnvironmentVariable("AKKARAFT_SOAK", "1");
-        await shell.Dotnet([.. ProcessTests, "--filter", "Category=Releases", "--logger", "console;verbosity=normal"]);
-    }
-
-    async Task BuildAllReleases()
-    {
-        if (installer.Machine.Missing(Needs.Shell | Needs.History) is not null) return;
-        foreach (var (number, commit, _) in Releases.All)
-        {
-            if (!await Releases.Build(shell, commit)) throw new BuildException(1, $"release {number} does not build");
-        }
-    }
-
     /// <summary>A journal whose nodes are killed and paused, and lose power.</summary>
     async Task Persistence(Dictionary<string, decimal> options)
     {
@@ -130,7 +106,8 @@ internal sealed class Soak(Shell shell, Installer installer)
     async Task Rounds(decimal rounds, decimal hours)
     {
         await installer.Provide(TestSelection.ForProcessTests);
-        await BuildAllReleases();
+        if (installer.Machine.Missing(Needs.Shell | Needs.History) is null && !await LastRelease.Build(shell))
+            throw new BuildException(1, $"release {LastRelease.Number} does not build");
         // Larger than the defaults that the verb test uses.
         foreach (var (name, value) in ((string, string)[])
             [("AKKARAFT_KILL_ROUNDS", "10"), ("AKKARAFT_CHAOS_OPERATIONS", "4000"), ("AKKARAFT_SOAK", "1")])

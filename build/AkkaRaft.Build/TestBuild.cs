@@ -35,8 +35,8 @@ internal sealed partial class TestBuild(Shell shell, TestProgress progress)
         await progress.Of($"build of {Path.GetFileNameWithoutExtension(project)}",
             () => shell.Run("dotnet", Shell.QuickBuild(project))) == 0;
 
-    public Task<bool> LastRelease() => progress.Of($"build of release {Releases.All[^1].Number}",
-        () => Releases.Build(shell, Releases.All[^1].Commit));
+    public Task<bool> ReleasedPrograms() =>
+        progress.Of($"build of release {LastRelease.Number}", () => LastRelease.Build(shell));
 
     static IEnumerable<string> ProjectsWithoutBenchmarks() => ProjectPath().Matches(File.ReadAllText(Solution))
         .Select(path => path.Groups[1].Value.Replace('\\', '/'))

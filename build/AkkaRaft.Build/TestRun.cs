@@ -82,7 +82,7 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
         // Compiling ahead pays off only for the whole suite.
         Tune(compileNodesAhead: selection.Name is null && selection.Projects.Contains(ProcessTests));
         if (selection.Needs.HasFlag(Needs.History) && installer.Machine.Missing(Needs.Shell | Needs.History) is null
-            && !await _build.LastRelease())
+            && !await _build.ReleasedPrograms())
             _results.Fail("the last release does not build");
 
         if (selection is { Part: "unit" } or { Name: not null })

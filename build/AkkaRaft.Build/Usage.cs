@@ -43,7 +43,6 @@ internal static class Usage
                                  repeat the process tests; logs of failed rounds stay in artifacts/soak
           soak process --operations N [--seed S]
                                  kill, pause and overload one real cluster under N operations, and check the history
-          soak releases          upgrade a cluster from each earlier release, and run that release's samples
           soak leases [--rounds N]
                                  kill two of five Akka.Cluster members in turn; three must stay up (default: 20)
           soak persistence [--events N] [--faults N] [--seed S]

@@ -6,7 +6,7 @@ namespace AkkaRaft.Coordination.Tests;
 public sealed class ReleasedCoordinationTests
 {
     [Theory, InlineData("0.3", false), InlineData("0.3", true), InlineData("0.4", false), InlineData("0.4", true)]
-    [InlineData("0.5", false), InlineData("0.5", true)]
+    [InlineData("0.5", false), InlineData("0.5", true), InlineData("0.6", false), InlineData("0.6", true)]
     public async Task Keys_leases_and_locks_open_intact(string release, bool isRestored)
     {
         await using var data = new ReleasedGroup(release, "coordination", isRestored);
@@ -18,7 +18,7 @@ public sealed class ReleasedCoordinationTests
         }
     }
 
-    [Theory, InlineData("0.3"), InlineData("0.4"), InlineData("0.5")]
+    [Theory, InlineData("0.3"), InlineData("0.4"), InlineData("0.5"), InlineData("0.6")]
     public async Task The_end_of_a_stored_lease_deletes_its_key_or_passes_its_lock_to_the_waiter(string release)
     {
         await using var data = new ReleasedGroup(release, "coordination", isRestored: false);

@@ -1,53 +1,51 @@
 namespace AkkaRaft.Process.Tests;
 
-/// <summary>An unchanged signature does not prove unchanged behaviour, so programs of each release are run.</summary>
-[Slow, Collection(Compiling.Alone), Trait("Category", "Releases")]
+/// <summary>An unchanged signature does not prove unchanged behaviour, so the last release's programs run.</summary>
+[Slow, Collection(Compiling.Alone)]
 public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHelper output)
     : ClusterTest(output), IClassFixture<ReleasedSamples>
 {
-    public static TheoryData<string> Since(string release) => ReleasedPrograms.Since(release);
-
     /// <summary>Only the soak runs all fifty seeds.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.1")]
-    public async Task The_simulations_of_an_account_pass(string release)
+    [FactWith(Needs.Shell | Needs.History)]
+    public async Task The_simulations_of_an_account_pass()
     {
-        var tests = await samples.Program(release, "AccountTests", "AkkaRaft.Samples.AccountTests");
+        var tests = await samples.Program("AccountTests", "AkkaRaft.Samples.AccountTests");
         var onlySeed = Soak.IsRunning ? "" : "1";
 
         (await Run("test", tests, "-e", $"AKKARAFT_SEED={onlySeed}")).ShouldMatch(@"Failed: +0, Passed: +2,");
     }
 
     /// <summary>Its nodes are processes of that release's <c>samples/Hashmap</c>.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.1")]
-    public async Task The_demo_loses_nothing(string release) =>
-        (await Run(await samples.Program(release, "ClusterLauncher", "launcher"), "demo")).ShouldContain("lost: 0");
+    [FactWith(Needs.Shell | Needs.History)]
+    public async Task The_demo_loses_nothing() =>
+        (await Run(await samples.Program("ClusterLauncher", "launcher"), "demo")).ShouldContain("lost: 0");
 
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.1")]
-    public Task The_register_takes_a_value(string release) => WithFolder(async folder =>
+    [FactWith(Needs.Shell | Needs.History)]
+    public Task The_register_takes_a_value() => WithFolder(async folder =>
     {
-        var register = await samples.Program(release, "Register", "register");
+        var register = await samples.Program("Register", "register");
         var only = $"1=127.0.0.1:{FreePorts.InARow(1)}";
         await using var node = ChildProcess.Start(new("dotnet", [register, "server", "1", only, "--data", folder]));
 
         (await Run(register, "cas", "null", "7", "--peers", only, "--timeout", "60s")).ShouldBe("true");
     });
 
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.3")]
-    public Task The_seats_are_sold(string release) =>
-        Answers(release, "Seats", "seats", "A1 ann", "A1 belongs to ann, leader 1");
+    [FactWith(Needs.Shell | Needs.History)]
+    public Task The_seats_are_sold() =>
+        Answers("Seats", "seats", "A1 ann", "A1 belongs to ann, leader 1");
 
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.2")]
-    public async Task The_counter_and_both_versions_of_the_stock_answer(string release)
+    [FactWith(Needs.Shell | Needs.History)]
+    public async Task The_counter_and_both_versions_of_the_stock_answer()
     {
-        await Answers(release, "Counter", "counter", "3", "total 3, leader 1");
-        await Answers(release, "Upgrade/Version1", "stock", "deliver 3", "deliver 3: 3 pieces");
-        await Answers(release, "Upgrade/Version2", "stock", "deliver 3", "deliver 3: 3 pieces");
+        await Answers("Counter", "counter", "3", "total 3, leader 1");
+        await Answers("Upgrade/Version1", "stock", "deliver 3", "deliver 3: 3 pieces");
+        await Answers("Upgrade/Version2", "stock", "deliver 3", "deliver 3: 3 pieces");
     }
 
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Since), "0.2")]
-    public Task The_order_service_takes_stock_and_shows_its_dashboard(string release) => WithFolder(async folder =>
+    [FactWith(Needs.Shell | Needs.History)]
+    public Task The_order_service_takes_stock_and_shows_its_dashboard() => WithFolder(async folder =>
     {
-        var orders = await samples.Program(release, "Orders", "orders");
+        var orders = await samples.Program("Orders", "orders");
         await using var service = ChildProcess.Start(new("dotnet",
         [
             orders, "--urls=http://127.0.0.1:0", "--Raft:ClusterId=orders",
@@ -62,10 +60,10 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         (await http.GetStringAsync("/raft")).ShouldContain("<title>");
     });
 
-    Task Answers(string release, string sample, string name, string line, string answer) =>
+    Task Answers(string sample, string name, string line, string answer) =>
         WithFolder(async folder =>
         {
-            var program = await samples.Program(release, sample, name);
+            var program = await samples.Program(sample, name);
             var port = FreePorts.InARow(1);
             await File.WriteAllTextAsync(Path.Combine(folder, $"{name}.conf"), $"""
                 include "{Path.ChangeExtension(program, "conf")}"

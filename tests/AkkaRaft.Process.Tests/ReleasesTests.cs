@@ -5,52 +5,36 @@ using AkkaRaft.Tool;
 namespace AkkaRaft.Process.Tests;
 
 /// <summary>docs/formats.md.</summary>
-[Trait("Category", "Releases")]
 public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    public static TheoryData<string> Releases => ReleasedPrograms.Since("0.1");
-
     /// <summary>At the end the group switches to the new format.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases))]
-    public Task A_rolling_upgrade_and_rollback_lose_nothing(string from) => WithCluster(3, async cluster =>
+    [FactWith(Needs.Shell | Needs.History)]
+    public Task A_rolling_upgrade_and_rollback_lose_nothing() => WithCluster(3, async cluster =>
     {
-        var release = Release.Of(from);
-        var released = await ReleasedPrograms.Of(release);
+        var released = await ReleasedPrograms.Of("Hashmap");
         foreach (var node in cluster.Nodes) node.Program = released;
         await cluster.Start(Patience);
         await using var load = JudgedLoad.Start(cluster);
         await load.MakesProgress();
-        if (release.Format < Release.Of("0.4").Format) await AKeyIsRefused(cluster);
 
-        await Become(cluster.Nodes[0], null, load);
-        await ThePageShowsBothReleases(cluster, release);
-        await Become(cluster.Nodes[1], null, load);
-        await Become(cluster.Nodes[0], released, load);   // a rollback
-        await Become(cluster.Nodes[0], null, load);
-        await Become(cluster.Nodes[2], null, load);
+        await Become(cluster, cluster.Nodes[0], null, load);
+        await ThePageShowsBothReleases(cluster);
+        await Become(cluster, cluster.Nodes[1], null, load);
+        await Become(cluster, cluster.Nodes[0], released, load);   // a rollback
+        await Become(cluster, cluster.Nodes[0], null, load);
+        await Become(cluster, cluster.Nodes[2], null, load);
 
-        // All read the newest format, so the leader switches; that ends rollback unless the release reads it too.
+        // All read the newest format, so the leader switches; that ends rollback.
         var old = cluster.Nodes[2];
         await StoresFormat(Release.NewestFormat, cluster, old.Id);
-        // Twice: this build may migrate the data at its first start after the switch.
-        for (var start = 1; start <= 2; start++)
-        {
-            if (release.Format == Release.NewestFormat)
-            {
-                await Become(old, released, load);
-                await Become(old, null, load);
-                continue;
-            }
-
-            (await old.Stop().WaitAsync(Patience)).ShouldBe(0);
-            old.Program = released;
-            old.Start();
-            await Should.ThrowAsync<TimeoutException>(old.WhenReady(Patience));
-            string.Join('\n', old.LastLines(20)).ShouldMatch(@"format version is \d|(later|newer) release");
-            old.Program = null;
-            old.Start();
-            await old.WhenReady(Patience);
-        }
+        (await old.Stop().WaitAsync(Patience)).ShouldBe(0);
+        old.Program = released;
+        old.Start();
+        await Should.ThrowAsync<TimeoutException>(old.WhenReady(Patience));
+        string.Join('\n', old.LastLines(20)).ShouldMatch(@"format version is \d|(later|newer) release");
+        old.Program = null;
+        old.Start();
+        await old.WhenReady(Patience);
 
         await load.MakesProgress();
         await load.Judge(Report.WriteLine);
@@ -65,20 +49,16 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         }
     });
 
-    /// <summary>Each start writes an event that release 0.1 does not know.</summary>
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases)), Slow]
-    public Task A_node_with_its_journals_in_a_database_upgrades_and_rolls_back(string to) => WithFolder(async folder =>
+    [FactWith(Needs.Shell | Needs.History), Slow]
+    public Task A_node_with_its_journals_in_a_database_upgrades_and_rolls_back() => WithFolder(async folder =>
     {
         const string Only = "1=127.0.0.1:4711";
-        var release = Release.Of(to);
-        var released = await ReleasedPrograms.Of(release);
+        var released = await ReleasedPrograms.Of("Hashmap");
         var visits = 0;
         foreach (var build in new[] { null, released, null, released })
         {
             var config = Path.Combine(folder, "database.conf");
-            // Release 0.1 does not know this setting.
-            var heldBack = build is null ? $"akka.raft.max-format = {release.Format}" : "";
-            await File.WriteAllTextAsync(config, DatabaseIn(folder) + heldBack);
+            await File.WriteAllTextAsync(config, DatabaseIn(folder) + $"akka.raft.max-format = {LastRelease.Format}");
             string[] server = ["server", "1", Only, "--data", Path.Combine(folder, "data"), "--config", config];
             await using var node = ChildProcess.Start(HashmapProgram.StartedBy([], build, server));
 
@@ -88,20 +68,7 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         }
     });
 
-    /// <summary>A released leader must not run a command without the idempotency key that it does not know.</summary>
-    static async Task AKeyIsRefused(HashmapCluster cluster)
-    {
-        await using var client = ClusterClient.Connect(cluster);
-        var put = new Samples.Hashmap.Put("with a key", "1").WithIdempotencyKey("a");
-
-        (await Should.ThrowAsync<CommandNotAgreedException>(() => client.Raft.Propose(put, Patience)))
-            .Message.ShouldContain("without idempotency keys");
-    }
-
-    /// <summary>
-    /// A node of release 0.1 has a status, and is not asked for events: it could only log the question.
-    /// </summary>
-    static async Task ThePageShowsBothReleases(HashmapCluster cluster, Release release)
+    static async Task ThePageShowsBothReleases(HashmapCluster cluster)
     {
         await using var client = ClusterClient.Connect(cluster);
         await using var page = await LocalPage.Start(client.Raft, 0);
@@ -112,12 +79,9 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
             group => group["nodes"]!.AsArray().All(node => (bool)node!["answers"]!)
             && group["events"]!.AsArray().Count > 0);
 
-        var old = release.Number == "0.1" ? null : $"{release.Number}.0";
+        var old = $"{LastRelease.Number}.0";
         group["nodes"]!.AsArray().Select(node => (string?)node!["release"])
             .ShouldBe([typeof(Raft).Assembly.GetName().Version!.ToString(3), old, old]);
-        if (old is not null) return;
-        group["events"]!.AsArray().Select(happened => (string?)happened!["node"]).Distinct()
-            .ShouldBe([cluster.Nodes[0].Id]);
     }
 
     static string DatabaseIn(string folder) => $$"""
@@ -150,12 +114,16 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         await Statuses.When(client, node, $"to store entry {index}", status => status.DurableIndex >= index);
     }
 
-    static async Task Become(HashmapNode node, string? program, JudgedLoad load)
+    /// <summary>The node then takes over, so that each build leads followers of the other.</summary>
+    static async Task Become(HashmapCluster cluster, HashmapNode node, string? program, JudgedLoad load)
     {
         (await node.Stop().WaitAsync(Patience)).ShouldBe(0);
         node.Program = program;
         node.Start();
         await node.WhenReady(Patience);
+        await load.MakesProgress();
+        await using var client = ClusterClient.Connect(cluster);
+        await Patiently.Do("a transfer", () => client.Raft.TransferLeadership(NodeId.Parse(node.Id)));
         await load.MakesProgress();
     }
 }

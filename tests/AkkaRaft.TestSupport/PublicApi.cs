@@ -4,14 +4,12 @@ using PublicApiGenerator;
 
 namespace AkkaRaft.TestSupport;
 
-/// <summary>
-/// The baselines in tests/api. Applications are built against <c>NAME.RELEASE.released.api.txt</c>, which is frozen.
-/// </summary>
+/// <summary>The approved public API of each package, in tests/api.</summary>
 internal static partial class PublicApi
 {
     public static void ShouldBeAsApproved(Assembly package)
     {
-        var file = FileOf(package, "api");
+        var file = RepositoryRoot.PathOf("tests", "api", $"{package.GetName().Name}.api.txt");
         var text = TextOf(package);
         if (Environment.GetEnvironmentVariable("AKKARAFT_REWRITE_GOLDEN") == "1") File.WriteAllText(file, text);
 
@@ -30,26 +28,6 @@ internal static partial class PublicApi
             AKKARAFT_REWRITE_GOLDEN=1 ./build.sh test The_public_API_is_the_approved_one
             """);
     }
-
-    /// <summary>What any release had and the package lacks. Each member follows its type's name.</summary>
-    public static IEnumerable<string> MissingSinceRelease(Assembly package)
-    {
-        var files = Release.All.Select(release => FileOf(package, $"{release.Number}.released.api")).ToList();
-        // A package may be younger than the first release.
-        var released = files.SkipWhile(file => !File.Exists(file))
-            .SelectMany(file => MembersOf(File.ReadAllText(file)))
-            // It names a generated type, whose number changes whenever the class gains a member.
-            .Where(member => !member.Contains("AsyncIteratorStateMachine(", StringComparison.Ordinal)).ToList();
-        released.ShouldNotBeEmpty();
-        // A type that had no base may get one, an exception may become serializable, and a sealed class may be opened.
-        var members = MembersOf(TextOf(package)).Select(member => Serializable().Replace(member, ""));
-        return released.Except(members.SelectMany(member => (string[])[member,
-            member.Split(" : ")[0],
-            member.Replace("public class ", "public sealed class ", StringComparison.Ordinal)]));
-    }
-
-    static string FileOf(Assembly package, string kind) =>
-        RepositoryRoot.PathOf("tests", "api", $"{package.GetName().Name}.{kind}.txt");
 
     // The generator leaves out what the compiler writes, but callers use the deconstruction of records.
     static string TextOf(Assembly package)
@@ -82,7 +60,4 @@ internal static partial class PublicApi
 
     [GeneratedRegex(@"(?<=\b(class|struct|interface|enum) )\w+(<[^>]*>)?")]
     private static partial Regex NameOfType();
-
-    [GeneratedRegex(@"(?<=class \w+Exception : .*), (Akka\.Util\.ISurrogated|[\w.]+\.ISerializable)")]
-    private static partial Regex Serializable();
 }

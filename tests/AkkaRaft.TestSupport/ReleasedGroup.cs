@@ -5,7 +5,7 @@ using Akka.Configuration;
 
 namespace AkkaRaft.TestSupport;
 
-/// <summary>A node on a copy of the data in tests/released/groups, with the settings of that release.</summary>
+/// <summary>A node on a copy of the data in tests/released/groups, with the settings of the last release.</summary>
 /// <param name="release">The release that wrote the data.</param>
 /// <param name="group">The group's name.</param>
 /// <param name="isRestored">Whether the data comes from the backup instead of the data folder.</param>
@@ -51,7 +51,7 @@ internal sealed class ReleasedGroup(string release, string group, bool isRestore
 
     // The data names the first address, but the node may listen elsewhere. It has no certificate for TLS.
     Config Configuration() => ConfigurationFactory.ParseString($$"""
-        {{Release.Of(release).Settings.Replace("akka.raft.tls", "unused", StringComparison.Ordinal)}}
+        {{Release.Settings.Replace("akka.raft.tls", "unused", StringComparison.Ordinal)}}
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{FreePort.Next()}}, applied-adapters = [] }
         akka.persistence.raft.request-timeout = 20s

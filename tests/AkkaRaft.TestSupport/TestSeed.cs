@@ -7,7 +7,7 @@ namespace AkkaRaft.TestSupport;
 internal static class TestSeed
 {
     /// <summary>A positive number derived from the last release's commit.</summary>
-    public static int Fixed { get; } = FromHash(Release.All[^1].Commit);
+    public static int Fixed { get; } = FromHash(Build.LastRelease.Commit);
 
     /// <summary>AKKARAFT_SEED if it is set; otherwise the fixed seed, or a fresh one in a soak.</summary>
     public static ulong OfProperties { get; } = Choose(Environment.GetEnvironmentVariable("AKKARAFT_SEED"),

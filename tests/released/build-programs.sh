@@ -25,9 +25,7 @@ publish() {
 if [ ! -d "$cache/$commit" ]; then
   echo "build-programs.sh: compiling commit $commit into $cache" >&2
   bash "$here/source.sh" "$commit" "$work/source"
-  samples=(Hashmap)
-  # No test upgrades the Tickets of a release that cannot archive its log.
-  [ ! -d "$work/source/src/AkkaRaft/Archive" ] || samples+=(Tickets)
+  samples=(Hashmap Tickets)
   {
     echo '<Solution>'
     for sample in "${samples[@]}"; do echo "<Project Path=\"samples/$sample/$sample.csproj\" />"; done

@@ -12,7 +12,7 @@ bash "$here/source.sh" "$commit" "$target"
 cd "$target"
 # The tool is no library that a program can refer to: samples that use its code keep their release's copy.
 find src -mindepth 1 -maxdepth 1 -type d ! -name AkkaRaft.Tool -exec rm -r {} +
-# Since 0.3 the samples import the analyzers from their source. Here they come with the package.
+# The samples import the analyzers from their source. Here they come with the package.
 mkdir src/AkkaRaft.Analyzers
 echo '<Project />' > src/AkkaRaft.Analyzers/FromSource.props
 # An application that upgrades takes the dependencies that the new packages ask for.

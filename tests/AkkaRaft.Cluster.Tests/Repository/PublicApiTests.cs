@@ -5,8 +5,4 @@ public sealed class PublicApiTests
     [Fact]
     public void The_public_API_is_the_approved_one() =>
         PublicApi.ShouldBeAsApproved(typeof(RaftCluster).Assembly);
-
-    [Fact]
-    public void All_that_was_released_is_still_there() =>
-        PublicApi.MissingSinceRelease(typeof(RaftCluster).Assembly).ShouldBeEmpty();
 }

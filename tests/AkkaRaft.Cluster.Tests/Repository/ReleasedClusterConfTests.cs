@@ -4,10 +4,10 @@ namespace AkkaRaft.Cluster.Tests.Repository;
 public sealed class ReleasedClusterConfTests
 {
     /// <summary>Unknown keys are refused.</summary>
-    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
-    public void Every_key_is_still_known(string release)
+    [Fact]
+    public void Every_key_is_still_known()
     {
-        var released = ConfigurationFactory.ParseString(Release.Of(release).Settings);
+        var released = ConfigurationFactory.ParseString(Release.Settings);
 
         released.HasPath("akka.raft.cluster.autopilot").ShouldBeTrue();
         RaftClusterSettings.Create(released).Errors().ShouldBeEmpty();

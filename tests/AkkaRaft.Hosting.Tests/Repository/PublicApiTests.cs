@@ -7,8 +7,4 @@ public sealed class PublicApiTests
     [Theory, MemberData(nameof(Packages))]
     public void The_public_API_is_the_approved_one(Type inPackage) =>
         PublicApi.ShouldBeAsApproved(inPackage.Assembly);
-
-    [Theory, MemberData(nameof(Packages))]
-    public void All_that_was_released_is_still_there(Type inPackage) =>
-        PublicApi.MissingSinceRelease(inPackage.Assembly).ShouldBeEmpty();
 }

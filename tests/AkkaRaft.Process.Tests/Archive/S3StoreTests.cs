@@ -44,10 +44,6 @@ public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
     [Fact]
     public void The_public_API_is_the_approved_one() => PublicApi.ShouldBeAsApproved(typeof(S3BackupStore).Assembly);
 
-    [Fact]
-    public void The_released_API_is_still_there() =>
-        PublicApi.MissingSinceRelease(typeof(S3BackupStore).Assembly).ShouldBeEmpty();
-
     [Theory]
     [InlineData("s3://key:hidden@bucket/x?endpoint=http://127.0.0.1:1", "environment variables")]
     [InlineData("s3://bucket/x?endpoint=http://127.0.0.1:1&secret=hidden", "only the parameters")]

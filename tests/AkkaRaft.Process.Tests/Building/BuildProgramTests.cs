@@ -32,7 +32,6 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     [InlineData("clean all", 2), InlineData("soak process --rounds", 2), InlineData("soak properties --times x", 2)]
     [InlineData("test unit A B", 2), InlineData("test Name~A", 2)]
     [InlineData("soak persistence --help", 0), InlineData("soak persistence --faults 0", 2)]
-    [InlineData("soak releases --help", 0), InlineData("soak releases 0.1", 2)]
     [InlineData("docs --help", 0), InlineData("docs all", 2)]
     public Task Help_and_mistakes_change_nothing(string line, int exitCode) => WithCheckout(async checkout =>
     {

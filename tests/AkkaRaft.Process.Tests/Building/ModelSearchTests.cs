@@ -17,8 +17,8 @@ public sealed class ModelSearchTests
         foreach (var model in RepositoryRoot.Files("tests/models", "*.pml"))
         {
             // Without history git fails too, and the model counts as changed.
-            var comparison = await Bash.Run(RepositoryRoot.Folder, $"git cat-file -e {Release.All[^1].Commit}:{model}; "
-                + $"git diff --quiet {Release.All[^1].Commit} -- {model} {CommonFiles}");
+            var comparison = await Bash.Run(RepositoryRoot.Folder, $"git cat-file -e {LastRelease.Commit}:{model}; "
+                + $"git diff --quiet {LastRelease.Commit} -- {model} {CommonFiles}");
             if (comparison.ExitCode != 0 || model == Smallest || Soak.IsRunning) await Search(model);
         }
     }

@@ -22,7 +22,6 @@ internal static class NodeWithClients
             return await Mistakes.MistakenNode.Run(node, peers, folder);
         if (args is [Transactional.PaymentsNode.Verb, .. var payments])
             return await Transactional.PaymentsNode.Run(payments[0], payments[1], payments[2], payments[3]);
-        if (args is [Transactional.NextTickets.Verb]) return await Transactional.NextTickets.Run();
         if (args is [Memory.Blobs.Verb, .. var blobs]) return await Memory.Blobs.Run(blobs);
         if (args is [Wallets.WalletNode.Verb, .. var wallets]) return await Wallets.WalletNode.Run(wallets);
         if (args is [Alerts.MonitoredNode.Verb, .. var monitored]) return await Alerts.MonitoredNode.Run(monitored);

@@ -10,13 +10,11 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
 {
     const string Issue = "akkaraft certs issue --force";
 
-    public static TheoryData<string> Releases => ReleasedPrograms.Since("0.3");
-
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases)), Trait("Category", "Releases")]
-    public Task A_TLS_cluster_of_an_earlier_release_reaches_enforce_without_a_failed_request(string release) =>
+    [FactWith(Needs.Shell | Needs.History)]
+    public Task A_TLS_cluster_of_the_last_release_reaches_enforce_without_a_failed_request() =>
         WithCluster(3, async cluster =>
     {
-        var (folder, released) = (cluster.DataFolder, await ReleasedPrograms.Of(Release.Of(release)));
+        var (folder, released) = (cluster.DataFolder, await ReleasedPrograms.Of("Hashmap"));
         using var authority = new TestAuthority(Directory.CreateDirectory(Path.Combine(folder, "tls")).FullName, "ca");
         await File.WriteAllTextAsync(Path.Combine(folder, "tls", "ca.key"), authority.KeyPem);
         foreach (var name in (string[])["node", "shop"]) authority.Issue(name);
@@ -145,7 +143,6 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
         {Issue} other --role client --group other
         """);
 
-    // Without a mode, it has only settings of release 0.3.
     static string Hocon(string folder, string name, string? mode) => $$"""
 
         akka.remote.adapters.raft-tls = "AkkaRaft.Tls.TlsAdapterProvider,AkkaRaft"

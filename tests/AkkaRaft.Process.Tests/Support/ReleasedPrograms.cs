@@ -1,29 +1,19 @@
-using System.Collections.Concurrent;
-
 namespace AkkaRaft.Process.Tests.Support;
 
-/// <summary>The programs of earlier releases. <c>./build.sh</c> has provided them before the tests start.</summary>
+/// <summary>The programs of the last release. <c>./build.sh</c> has provided them before the tests start.</summary>
 internal static class ReleasedPrograms
 {
-    static readonly ConcurrentDictionary<Release, Lazy<Task<string>>> s_folders = [];
-
-    /// <summary>Rows of a theory: the last release, or in a soak all from this one on.</summary>
-    public static TheoryData<string> Since(string first) =>
-    [
-        .. Release.All.Select(release => release.Number).SkipWhile(number => number != first)
-            .Where(number => Soak.IsRunning || number == Release.All[^1].Number),
-    ];
+    static readonly Lazy<Task<string>> s_folder = new(Provide);
 
     /// <summary>The path of a sample's assembly, with that release's library beside it.</summary>
-    public static async Task<string> Of(Release release, string sample = "Hashmap") => Path.Combine(
-        await s_folders.GetOrAdd(release, _ => new(() => Provide(release))).Value, sample,
-        $"{sample.ToLowerInvariant()}.dll");
+    public static async Task<string> Of(string sample) =>
+        Path.Combine(await s_folder.Value, sample, $"{sample.ToLowerInvariant()}.dll");
 
-    static async Task<string> Provide(Release release)
+    static async Task<string> Provide()
     {
-        await Bash.Succeeds(RepositoryRoot.Folder, $"bash tests/released/build-programs.sh {release.Commit}",
+        await Bash.Succeeds(RepositoryRoot.Folder, $"bash tests/released/build-programs.sh {LastRelease.Commit}",
             Compiling.MostMinutes);
-        var folder = RepositoryRoot.PathOf("artifacts", "released", release.Commit);
+        var folder = RepositoryRoot.PathOf("artifacts", "released", LastRelease.Commit);
         foreach (var program in Directory.GetDirectories(folder)) CompiledAhead.Into(program);
         return folder;
     }

@@ -10,16 +10,13 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
     // The acknowledged booking of each seat, from seat 1 on.
     readonly List<string> _bookings = [];
 
-    public static TheoryData<string> Releases => ReleasedPrograms.Since("0.4");
-
-    [TheoryWith(Needs.Shell | Needs.History), MemberData(nameof(Releases)), Trait("Category", "Releases")]
-    public Task An_upgrade_and_a_rollback_lose_nothing_and_their_archive_restores(string from) =>
-        WithFolder(async folder =>
+    [FactWith(Needs.Shell | Needs.History)]
+    public Task An_upgrade_and_a_rollback_lose_nothing_and_their_archive_restores() => WithFolder(async folder =>
     {
         var backup = Path.Combine(folder, "folded.backup");
         await using (var shop = new TicketShop(folder, "tickets", size: 3))
         {
-            await UpgradeTwice(shop, Release.Of(from), folder);
+            await UpgradeTwice(shop, folder);
             await shop.Fold(backup);
         }
 
@@ -45,16 +42,16 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         return Path.Combine(to, Path.GetFileName(released));
     }
 
-    async Task UpgradeTwice(TicketShop shop, Release release, string folder)
+    async Task UpgradeTwice(TicketShop shop, string folder)
     {
-        var released = await ReleasedPrograms.Of(release, "Tickets");
+        var released = await ReleasedPrograms.Of("Tickets");
         await Task.WhenAll(shop.Nodes.Select(node => shop.Deploy(node, released)));
         await shop.Send(HttpMethod.Put, "shows/hamlet?seats=2000");
         await Sell(shop);
         var first = await WhenArchived();
 
-        await Roll(release.Format, WithNewPackages(released, folder), $"--Raft:MaxFormat={release.Format}");
-        await Roll(release.Format, released);
+        await Roll(LastRelease.Format, WithNewPackages(released, folder), $"--Raft:MaxFormat={LastRelease.Format}");
+        await Roll(LastRelease.Format, released);
         await Roll(Release.NewestFormat, TicketShop.ThisBuild);
 
         (await WhenArchived()).First.ShouldBe(first.First, "the fold begins with the released build's backup");

@@ -10,10 +10,11 @@ public sealed class ReleasedMuseumTests
     const string ReleasedCurator = "Ann", TodaysCurator = "Bob";
     const int Exhibits = 10;
 
-    [Theory, InlineData("memory"), InlineData("disk")]
-    public async Task Indexes_expiry_and_each_stage_of_a_migration_open_intact(string store)
+    [Theory, InlineData("museum", "memory"), InlineData("museum", "disk")]
+    [InlineData("museum-0.6", "memory"), InlineData("museum-0.6", "disk")]
+    public async Task Indexes_expiry_and_each_stage_of_a_migration_open_intact(string folder, string store)
     {
-        using var museum = new ReleasedVenue(Name, store);
+        using var museum = new ReleasedVenue(Name, store, folder);
         if (museum.IsWriting) await Write(museum);
         await museum.Unpack();
 

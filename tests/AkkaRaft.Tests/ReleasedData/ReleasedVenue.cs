@@ -6,9 +6,10 @@ using AkkaRaft.Archive;
 namespace AkkaRaft.Tests.ReleasedData;
 
 /// <summary>The single node that opens, or once wrote, the data of the theatre, cinema or museum.</summary>
-/// <param name="name">The folder in tests/released, and the cluster that wrote it.</param>
+/// <param name="name">The cluster that wrote the data.</param>
 /// <param name="store">Where the node keeps its tables.</param>
-internal sealed class ReleasedVenue(string name, string store) : IDisposable
+/// <param name="folder">The folder in tests/released, unless it has the cluster's name.</param>
+internal sealed class ReleasedVenue(string name, string store, string? folder = null) : IDisposable
 {
     public const string Archive = "archive";
 
@@ -130,5 +131,6 @@ internal sealed class ReleasedVenue(string name, string store) : IDisposable
         }
     }
 
-    string Released(string extension) => RepositoryRoot.PathOf("tests", "released", name, $"{store}.{extension}");
+    string Released(string extension) =>
+        RepositoryRoot.PathOf("tests", "released", folder ?? name, $"{store}.{extension}");
 }

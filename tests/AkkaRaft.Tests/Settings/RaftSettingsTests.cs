@@ -200,7 +200,7 @@ public sealed class RaftSettingsTests
 
     [Theory]
     [InlineData("election-priority = 101", "it must be from 0 to 100.")]
-    [InlineData("max-format = 0", "it must be from 1 to 7, the newest that this release knows.")]
+    [InlineData("max-format = 0", "it must be from 1 to 8, the newest that this release knows.")]
     [InlineData("max-payload-size = 17MiB", "it must be from 0 to 16MiB.")]
     [InlineData("snapshot.trailing-bytes = -1B", "it must be at least 0.")]
     [InlineData("stop-timeout = 86401s", "it must be more than 0 and at most 86400s.")]

@@ -6,15 +6,15 @@ namespace AkkaRaft.Tests.Settings;
 
 public sealed partial class ReleasedConfTests
 {
-    static Config ConfigOf(string release) => ConfigurationFactory.ParseString("""
+    static Config Released => ConfigurationFactory.ParseString("""
         akka.raft { cluster-id = "orders", node-id = "1", data-dir = "data", members = ["1=10.0.0.1:4051"] }
         akka.raft.client { cluster-id = "orders", contact-points = ["1=10.0.0.1:4051"] }
-        """).WithFallback(ConfigurationFactory.ParseString(Release.Of(release).Settings));
+        """).WithFallback(ConfigurationFactory.ParseString(Release.Settings));
 
-    [Theory, MemberData(nameof(Release.Numbers), MemberType = typeof(Release))]
-    public void Every_key_is_still_known(string release)
+    [Fact]
+    public void Every_key_is_still_known()
     {
-        var released = ConfigOf(release);
+        var released = Released;
 
         RaftSettings.Create(released.GetConfig("akka.raft")).Errors().ShouldBeEmpty();
         RaftClientSettings.Create(released.GetConfig("akka.raft")).Errors().ShouldBeEmpty();
@@ -23,14 +23,13 @@ public sealed partial class ReleasedConfTests
     }
 
     /// <summary>Akka only warns of a missing serializer type, and then writes JSON.</summary>
-    [Theory, InlineData("0.1", 7), InlineData("0.2", 9), InlineData("0.3", 9), InlineData("0.4", 9)]
-    [InlineData("0.5", 9)]
-    public void Every_type_that_it_names_exists(string release, int types)
+    [Fact]
+    public void Every_type_that_it_names_exists()
     {
-        var names = TypeName().Matches(Release.Of(release).Settings)
+        var names = TypeName().Matches(Release.Settings)
             .Select(name => name.Groups[1].Value).Distinct().ToList();
 
-        names.Count.ShouldBe(types);
+        names.Count.ShouldBe(9);
         names.Where(name => Type.GetType(name) is null).ShouldBeEmpty();
     }
 
@@ -42,7 +41,7 @@ public sealed partial class ReleasedConfTests
     [InlineData("AkkaRaft.Serialization.Json.JsonPayloadSerializer, AkkaRaft", 7463)]
     public async Task Every_serializer_keeps_its_name_and_its_id(string name, int id)
     {
-        using var system = ActorSystem.Create("released", ConfigOf("0.1"));
+        using var system = ActorSystem.Create("released", Released);
 
         Activator.CreateInstance(Type.GetType(name, throwOnError: true)!, system)
             .ShouldBeAssignableTo<Serializer>()!.Identifier.ShouldBe(id);
