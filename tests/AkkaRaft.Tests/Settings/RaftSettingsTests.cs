@@ -44,7 +44,7 @@ public sealed class RaftSettingsTests
         settings.ClockDriftBound.ShouldBe(0.1);
         settings.ApplyMaxEntries.ShouldBe(4096);
         settings.MaxDeferredMessages.ShouldBe(256);
-        settings.MaxFormat.ShouldBe(7);
+        settings.MaxFormat.ShouldBe(8);
         settings.ScrubInterval.ShouldBe(TimeSpan.FromHours(1));
         settings.MaxBufferedRequests.ShouldBe(20_000);
         settings.MaxInflightAnswerBytes.ShouldBe(64 * 1024 * 1024);
