@@ -10,7 +10,10 @@ namespace AkkaRaft.Storage;
 /// </summary>
 /// <param name="IsClosing">The batch has no event and no deletion: nothing is lost with it.</param>
 /// <param name="Blankness">A score of its all-zero sectors as written (<see cref="BlanknessOf" />).</param>
-internal readonly record struct BatchNote(bool IsClosing, int Blankness)
+/// <param name="EndsBatch">
+/// A copy of the note ends the batch, so the batch's last byte is 0xFF. Release 0.6 neither writes nor reads this flag.
+/// </param>
+internal readonly record struct BatchNote(bool IsClosing, int Blankness, bool EndsBatch)
 {
     public const int SectorBytes = 512;
 
@@ -25,7 +28,7 @@ internal readonly record struct BatchNote(bool IsClosing, int Blankness)
 
     /// <summary>Parses a record as a note; null if it is not one.</summary>
     public static BatchNote? Of(WalRecord record) => record is { Group: 0, Rest: { Length: RestBytes } rest }
-        ? new BatchNote(rest[At] != 0, ~BinaryPrimitives.ReadInt32LittleEndian(rest[(At + 1)..]))
+        ? new BatchNote(rest[At] != 0, ~BinaryPrimitives.ReadInt32LittleEndian(rest[(At + 1)..]), rest[0] != 0)
         : null;
 
     /// <summary>
@@ -51,6 +54,7 @@ internal readonly record struct BatchNote(bool IsClosing, int Blankness)
     public void WriteTo(Span<byte> rest)
     {
         rest[..At].Clear();
+        rest[0] = EndsBatch ? (byte)1 : (byte)0;
         rest[At] = IsClosing ? (byte)1 : (byte)0;
         BinaryPrimitives.WriteInt32LittleEndian(rest[(At + 1)..], ~Blankness);
     }

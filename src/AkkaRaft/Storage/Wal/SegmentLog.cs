@@ -41,7 +41,6 @@ internal sealed class SegmentLog : IDisposable
 
     PendingBatch _pending = new();
     PendingBatch _writing = new();
-    ISet<(int Segment, int At)>? _failedWrites;
     WalSegment? _next;
     int _lastFile;
     long _number;
@@ -100,10 +99,8 @@ internal sealed class SegmentLog : IDisposable
     /// <param name="later">Runs the continuation of a disk operation, never concurrently with another call.</param>
     /// <param name="done">Gets the WAL, or the failure.</param>
     /// <param name="read">Replaces the plain <see cref="WalScan" />.</param>
-    /// <param name="failedWrites">Collects the offsets of batches whose write failed, for the next scan.</param>
     public static void Open(IDiskFolder folder, SegmentLogOptions options, Func<ulong> entropy, Action<Action> later,
-        Action<SegmentLog?, Exception?> done, Func<WalScan>? read = null,
-        ISet<(int Segment, int At)>? failedWrites = null)
+        Action<SegmentLog?, Exception?> done, Func<WalScan>? read = null)
     {
         WalScan found;
         try
@@ -118,7 +115,7 @@ internal sealed class SegmentLog : IDisposable
         }
 
         var walId = found.WalId != 0 ? found.WalId : Math.Max(1, entropy());
-        var log = new SegmentLog(folder, found, walId, options, later) { _failedWrites = failedWrites };
+        var log = new SegmentLog(folder, found, walId, options, later);
         try
         {
             // First, because on a full disk the new segment needs their space. They have no batches.
@@ -355,7 +352,6 @@ internal sealed class SegmentLog : IDisposable
         }
         catch (Exception failure) when (IsOfDisk(failure))
         {
-            _failedWrites?.Add((Current.Number, Current.End));
             result = new SyncResult(failure);
         }
 

@@ -15,7 +15,7 @@ internal sealed class WalBatch
     /// <summary>The size of an event's head: sequence, serializer id, lengths of manifest and writer.</summary>
     public const int EventHeadBytes = 15;
 
-    /// <summary>The size of a <see cref="BatchNote"/>. One follows the head, and one may end the batch.</summary>
+    /// <summary>The size of a <see cref="BatchNote"/>. One follows the head, and one ends the batch.</summary>
     public const int NoteBytes = RecordBytes + sizeof(ulong) + 1 + BatchNote.RestBytes;
 
     const int EmptyBytes = HeadBytes + NoteBytes;
@@ -86,16 +86,13 @@ internal sealed class WalBatch
     /// <summary>Returns the bytes to write. A closing batch has no event and no deletion.</summary>
     public ReadOnlySpan<byte> Finish(long number, ulong log, bool isClosing)
     {
-        var note = new BatchNote(isClosing, Blankness);
-        if (note != default)
-        {
-            // A second copy of the note, so that one flipped bit cannot hide it. It also puts several set bits into the
-            // last sector: the loss of a last sector with a single set bit would look like corruption.
-            Take(NoteBytes);
-            Put(note, Length - NoteBytes);
-            Put(note = note with { Blankness = Blankness }, Length - NoteBytes);
-        }
-
+        // A second copy of the note, so that one flipped bit cannot hide it. It also ends the batch with several set
+        // bits, which neither a lost sector nor a write that stopped early leaves there. The copy changes the score.
+        var note = new BatchNote(isClosing, 0, EndsBatch: true);
+        Take(NoteBytes);
+        Put(note, Length - NoteBytes);
+        note = note with { Blankness = Blankness };
+        Put(note, Length - NoteBytes);
         Put(note, HeadBytes);
         BinaryPrimitives.WriteInt32LittleEndian(_bytes.AsSpan(4), Length);
         BinaryPrimitives.WriteInt64LittleEndian(_bytes.AsSpan(8), number);

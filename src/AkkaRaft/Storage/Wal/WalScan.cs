@@ -32,7 +32,6 @@ internal sealed class WalScan
 
     readonly List<(EventStream Stream, EventLocation Location)> _lastEvents = [];
 
-    IReadOnlySet<(int Segment, int At)>? _failedWrites;
     byte[] _bytes = [];
     int _lastStored;
     bool _isFirstBatchUnreadable;
@@ -82,18 +81,14 @@ internal sealed class WalScan
     /// <summary>Where the WAL ends although more was stored; null if there is no sign of that.</summary>
     public string? LostEnd { get; private set; }
 
-    /// <summary>
-    /// Scans all segments. <paramref name="forget"/> removes the groups that are abandoned.
-    /// <paramref name="failedWrites"/> has the batches that this process failed to write.
-    /// </summary>
+    /// <summary>Scans all segments. <paramref name="forget"/> removes the groups that are abandoned.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     /// <exception cref="RaftInvariantException">A file is of another log.</exception>
     /// <exception cref="JournalRefusedException">A newer release wrote a file.</exception>
-    public static WalScan Read(IDiskFolder folder, Action<WalContents>? forget = null,
-        IReadOnlySet<(int Segment, int At)>? failedWrites = null)
+    public static WalScan Read(IDiskFolder folder, Action<WalContents>? forget = null)
     {
-        var scan = new WalScan(folder) { _failedWrites = failedWrites };
+        var scan = new WalScan(folder);
         try
         {
             var numbers = folder.List().Select(SegmentLayout.NumberOf).OfType<int>().Order().ToList();
@@ -245,9 +240,6 @@ internal sealed class WalScan
     void ReadTail(WalSegment segment, ReadOnlySpan<byte> bytes, int at, int? length)
     {
         var state = WalTail.Of(bytes[at..], length);
-        // A short write followed by an error can end inside a sector, which no crash does. None of it was acknowledged,
-        // and nothing was written after it. But after a read error the batch may be intact, and would reappear.
-        if (ReadError is null && _failedWrites?.Contains((segment.Number, at)) == true) state = TailState.Torn;
         var tail = bytes[at..Math.Min(bytes.Length, _unreadable[^1].To)];
         LostEnd ??= _unaccounted;
         if (state == TailState.Torn)

@@ -25,9 +25,6 @@ internal sealed class WalStore(IDiskFolder folder, SegmentLogOptions options, Fu
 
     readonly ConcurrentQueue<WalGroup> _leaving = [];
 
-    // The batches whose writes have failed since the WAL was last opened successfully.
-    readonly HashSet<(int Segment, int At)> _failedWrites = [];
-
     // The first read error while the WAL is being opened. A refusal to open that it may have caused is not final.
     IOException? _readError;
     IDisposable? _lock;
@@ -142,8 +139,7 @@ internal sealed class WalStore(IDiskFolder folder, SegmentLogOptions options, Fu
         DiskWait.Begin();
         try
         {
-            SegmentLog.Open(folder, options, entropy, later, (log, failure) => Opened(log, failure, done), Read,
-                _failedWrites);
+            SegmentLog.Open(folder, options, entropy, later, (log, failure) => Opened(log, failure, done), Read);
         }
         finally
         {
@@ -162,7 +158,6 @@ internal sealed class WalStore(IDiskFolder folder, SegmentLogOptions options, Fu
         }
         else if (log is not null)
         {
-            _failedWrites.Clear();
             Forget(log.Contents);
         }
 
@@ -181,7 +176,7 @@ internal sealed class WalStore(IDiskFolder folder, SegmentLogOptions options, Fu
     /// </summary>
     WalScan Read()
     {
-        var found = WalScan.Read(folder, Forget, _failedWrites);
+        var found = WalScan.Read(folder, Forget);
         _readError = found.ReadError;
         var refusal = Refusal(found);
         var now = Time.GetElapsedTime(0);
@@ -254,8 +249,6 @@ internal sealed class WalStore(IDiskFolder folder, SegmentLogOptions options, Fu
     {
         Log?.Dispose();
         Log = null;
-        // Another process may write to the folder from now on.
-        _failedWrites.Clear();
         _lock?.Dispose();
         _lock = null;
     }

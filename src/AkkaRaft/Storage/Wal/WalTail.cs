@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace AkkaRaft.Storage;
 
 internal enum TailState
@@ -15,8 +17,9 @@ internal enum TailState
 /// <summary>
 /// Classifies what follows the last intact batch of a WAL file. A file starts as zeros, a disk writes a sector entirely
 /// or not at all, and a batch begins only when the previous one is synced. So a crash leaves at most one incomplete
-/// batch, which has a sector of zeros in place of written bytes. Anything else is corruption of a batch that may have
-/// been acknowledged.
+/// batch, which has a sector of zeros in place of written bytes. A write that fails, as on a full disk, may also stop
+/// at any byte, and nothing is written after it. Anything else is corruption of a batch that may have been
+/// acknowledged.
 /// </summary>
 internal static class WalTail
 {
@@ -29,6 +32,7 @@ internal static class WalTail
             return TailState.Corrupt;
 
         var batch = tail[..bytes];
+        if (StopsEarly(batch)) return TailState.Torn;
         var (blankness, isClosing, hasHole, checkedTo) = (0, false, false, 0);
         for (var at = WalBatch.HeadBytes; at < bytes;)
         {
@@ -63,9 +67,27 @@ internal static class WalTail
         return false;
     }
 
+    /// <summary>Whether the batch is intact up to some byte, and has only zeros from there to its end.</summary>
+    static bool StopsEarly(ReadOnlySpan<byte> batch)
+    {
+        var written = batch.LastIndexOfAnyExcept((byte)0) + 1;
+        if (written == batch.Length) return false;
+        if (!WalRecord.TryRead(batch[WalBatch.HeadBytes..], out var first))
+            return written < WalBatch.HeadBytes + WalBatch.NoteBytes;
+        // A batch of an earlier release may have been written with zeros at its end.
+        if (BatchNote.Of(first) is not { EndsBatch: true }) return false;
+
+        var at = WalBatch.HeadBytes;
+        while (WalRecord.TryRead(batch[at..], out var record)) at += record.Bytes.Length;
+        if (written - at < sizeof(int)) return true;
+        var recordBytes = BinaryPrimitives.ReadInt32LittleEndian(batch[at..]);
+        return recordBytes > written - at && recordBytes <= batch.Length - at;
+    }
+
     static TailState WithoutHead(ReadOnlySpan<byte> tail)
     {
-        if (BlanknessOfFirst(tail) > 0) return TailState.Torn;
+        if (BlanknessOfFirst(tail) > 0 || tail.LastIndexOfAnyExcept((byte)0) < WalBatch.HeadBytes)
+            return TailState.Torn;
         var at = WalBatch.HeadBytes;
         while (at < tail.Length && WalRecord.TryRead(tail[at..], out var record)) at += record.Bytes.Length;
         return at > WalBatch.HeadBytes && !tail[at..].ContainsAnyExcept((byte)0)

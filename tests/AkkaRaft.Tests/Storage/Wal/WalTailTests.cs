@@ -71,6 +71,67 @@ public sealed class WalTailTests : IDisposable
         }
     }
 
+    /// <summary>As on a full disk. The next process has only the bytes to tell.</summary>
+    [Theory, MemberData(nameof(Payloads), DisableDiscoveryEnumeration = true)]
+    public void A_write_that_stops_at_any_byte_is_torn(string payload)
+    {
+        foreach (var text in (string[])[payload, "t"])
+        {
+            var (tail, length) = BatchOf(text);
+            for (var stored = length - 1; stored > 0; stored--)
+            {
+                tail[stored] = 0;
+                Judge(tail).ShouldBe(TailState.Torn, $"{stored} of {length}");
+            }
+        }
+    }
+
+    [Fact]
+    public void A_log_whose_last_write_has_stopped_inside_a_sector_opens_without_a_loss()
+    {
+        using (var log = new DrivenLog(new DiskFolder(_folder.Path)))
+        {
+            log.Write(1, "log", "acknowledged");
+            log.Write(1, "log", new string('t', 200));
+        }
+
+        Change(bytes => bytes.AsSpan((3 * SegmentLayout.Block) + 100).Clear());
+
+        using var next = new DrivenLog(new DiskFolder(_folder.Path));
+
+        (next[1, "log"].Highest, next[1, "log"].Corruption).ShouldBe((1, null));
+    }
+
+    [Fact]
+    public void Noise_that_ends_with_a_zero_is_not_a_write_that_has_stopped()
+    {
+        var (tail, length) = BatchOf(new string('t', 200));
+
+        tail.AsSpan(100, length - 101).Fill(0xaa);
+        tail[length - 1] = 0;
+
+        Judge(tail).ShouldBe(TailState.Corrupt);
+    }
+
+    /// <summary>Up to release 0.6, a batch could end with an event whose payload ends with zeros.</summary>
+    [Fact]
+    public void No_flipped_bit_makes_a_batch_without_a_final_note_look_torn()
+    {
+        var (tail, length) = BatchOf("text\0\0\0");
+        length -= WalBatch.NoteBytes;
+        tail.AsSpan(length).Clear();
+        var note = tail.AsSpan(WalBatch.HeadBytes, WalBatch.NoteBytes);
+        default(BatchNote).WriteTo(note[^BatchNote.RestBytes..]);
+        WalRecord.Seal(note);
+
+        for (var bit = 8 * WalBatch.HeadBytes; bit < 8 * length; bit++)
+        {
+            tail[bit / 8] ^= (byte)(1 << (bit % 8));
+            WalTail.Of(tail, length).ShouldBe(TailState.Corrupt, $"{bit}");
+            tail[bit / 8] ^= (byte)(1 << (bit % 8));
+        }
+    }
+
     [Fact]
     public void Noise_in_the_last_block_does_not_make_zeros_before_it_a_torn_write()
     {
