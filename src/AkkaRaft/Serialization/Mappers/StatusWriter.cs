@@ -122,13 +122,14 @@ internal static partial class StatusWriter
 
     static Proto.ActionStatus Write(RaftActionStatus actions) => MessageWriter.Write(actions);
     static long Write(DateTimeOffset time) => time.ToUnixTimeMilliseconds();
-    static long Write(TimeSpan duration) => WireChecks.Count(duration.Ticks / TimeSpan.TicksPerMicrosecond);
+    static long Write(TimeSpan duration) => Count(duration.Ticks / TimeSpan.TicksPerMicrosecond);
 
-    // Applies to every member of type long.
-    static long Count(long count) => WireChecks.Count(count);
+    // Applies to every member of type long. Readers refuse a negative count, and a node whose status does not arrive
+    // looks unreachable.
+    static long Count(long count) => Math.Max(0, count);
 
     [UserMapping(Default = false)]
-    static int SmallCount(int count) => (int)WireChecks.Count(count);
+    static int SmallCount(int count) => Math.Max(0, count);
 
     [UserMapping(Default = false)]
     static long EventNumber(long number) => WireChecks.Sequence(number, "number");
