@@ -14,7 +14,8 @@ internal static class S3Call
         using var silence = new S3Silence(time, cancellation);
         try
         {
-            return await call(silence).NoContext();
+            // A client of the application has no S3HttpClients, and may ignore the token while it reads an answer.
+            return await call(silence).WaitAsync(silence.Token).NoContext();
         }
         catch (Exception failure) when (!cancellation.IsCancellationRequested)
         {

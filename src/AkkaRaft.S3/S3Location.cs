@@ -39,7 +39,7 @@ internal sealed record S3Location(string Bucket, string Prefix, Uri? Endpoint, s
         {
             // This would limit a whole upload, however steadily it goes. S3Silence ends the calls that hang.
             Timeout = ClientConfig.MaxTimeout,
-            ConnectTimeout = TimeSpan.FromSeconds(5),
+            HttpClientFactory = new S3HttpClients(),
             // The callers retry too, and report a failure meanwhile.
             MaxErrorRetry = 2,
             // Many compatible servers reject the SDK's newer checksums. Each upload has a Content-MD5 instead.

@@ -17,6 +17,12 @@ internal sealed class S3Upload(
 
     const int MaxParts = 10_000;
 
+    /// <summary>
+    /// S3 may send only spaces for minutes while it joins the parts. A client of the application hides them, so they
+    /// cannot be told from silence.
+    /// </summary>
+    static readonly TimeSpan LongestCompletion = TimeSpan.FromMinutes(30);
+
     readonly MemoryStream _part = new();
     readonly List<PartETag> _parts = [];
     string? _uploadId;
@@ -58,8 +64,12 @@ internal sealed class S3Upload(
         }
 
         await SendPart().NoContext();
-        await Call(silence => client.CompleteMultipartUploadAsync(new CompleteMultipartUploadRequest
-            { BucketName = bucket, Key = key, UploadId = _uploadId, PartETags = _parts }, silence.Token)).NoContext();
+        await Call(silence =>
+        {
+            if (client.Config?.HttpClientFactory is not S3HttpClients) silence.Restart(LongestCompletion);
+            return client.CompleteMultipartUploadAsync(new CompleteMultipartUploadRequest
+                { BucketName = bucket, Key = key, UploadId = _uploadId, PartETags = _parts }, silence.Token);
+        }).NoContext();
         _uploadId = null;
     }
 
