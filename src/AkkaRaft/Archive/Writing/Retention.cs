@@ -27,8 +27,7 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
         var backups = all.FindAll(backup => backup.Time <= horizon);
         try
         {
-            if (plan.ArchiveBytes == 0)
-                await Delete(Unprotected(backups).SkipLast(plan.Keep), cancellation).NoContext();
+            if (plan.ArchiveBytes == 0) await Delete(Expired(Unprotected(backups)), cancellation).NoContext();
             else if (chain is not null) await PruneArchive(all, backups, chain, cancellation).NoContext();
         }
         catch (Exception failure) when (!cancellation.IsCancellationRequested)
@@ -52,7 +51,8 @@ internal sealed class Retention(BackupPlan plan, GroupId group, ILoggingAdapter 
     static IEnumerable<BackupName> Unprotected(List<BackupName> backups) =>
         backups.Skip(Fuller(backups) is >= 0 and var fuller ? fuller + 2 : 0);
 
-    // A backup that a new chain needed does not count, or a few outages would shorten the archive to hours.
+    // Keep counts the schedule's periods, and not files. Otherwise the backups of a copy of the cluster, or those that
+    // new chains needed, would push out days of scheduled ones.
     IEnumerable<BackupName> Expired(IEnumerable<BackupName> backups) =>
         backups.GroupBy(backup => plan.After(backup.Time)).SkipLast(plan.Keep).SelectMany(period => period);
 
