@@ -40,7 +40,8 @@ internal static class ActionCommands
             await foreach (var line in lines(client, timeout))
             {
                 isEmpty = false;
-                Console.WriteLine(result.GetValue(json) ? line.Json.ToJsonString(ReplicaCommands.Readable) : line.Text);
+                Console.WriteLine(PrintedText.Line(
+                    result.GetValue(json) ? line.Json.ToJsonString(ReplicaCommands.Readable) : line.Text));
             }
 
             if (isEmpty) StderrLogger.Say("There are none.");

@@ -24,8 +24,8 @@ internal static class HoldsCommand
             if (diagnosis.Explanations.Count == 0)
                 return ExitCodes.Report(ExitCodes.NotApplied, StatusCommands.WhyNobodyAnswers(options.Read(result)));
             foreach (var hold in diagnosis.Holds)
-                Console.WriteLine(
-                    result.GetValue(json) ? StatusJson.Of(hold).ToJsonString(ReplicaCommands.Readable) : $"{hold}");
+                Console.WriteLine(PrintedText.Line(
+                    result.GetValue(json) ? StatusJson.Of(hold).ToJsonString(ReplicaCommands.Readable) : $"{hold}"));
             foreach (var silent in diagnosis.Silent)
                 StderrLogger.Say($"Node {silent.Node} did not answer, so its build may be held too.");
             if (diagnosis.Holds.Count > 0) return ExitCodes.DataSaysNo;

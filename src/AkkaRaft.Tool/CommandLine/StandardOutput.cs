@@ -26,7 +26,7 @@ public static partial class StandardOutput
     /// <summary>Opens stdout. The stream throws <see cref="IOException"/> when the reader has gone.</summary>
     public static Stream Open() => OperatingSystem.IsLinux() ? new Output() : Console.OpenStandardOutput();
 
-    /// <summary>Writes a line.</summary>
+    /// <summary>Writes a line. Control characters other than tabs and line breaks become escapes.</summary>
     /// <param name="line">Without its line break.</param>
     /// <param name="code">The exit code for success.</param>
     /// <returns><paramref name="code"/>, or <see cref="ExitCodes.Failure"/> with a message on stderr.</returns>
@@ -35,7 +35,7 @@ public static partial class StandardOutput
         try
         {
             using var writer = new StreamWriter(Open());
-            writer.WriteLine(line);
+            writer.WriteLine(PrintedText.Lines(line));
             writer.Flush();
             return code;
         }

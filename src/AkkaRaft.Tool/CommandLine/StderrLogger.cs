@@ -49,10 +49,10 @@ public sealed class StderrLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
         lock (Gate) Console.Error.WriteLine(OneLine(line));
     }
 
-    /// <summary>The text without line breaks.</summary>
+    /// <summary>The text without line breaks, and with escapes for other control characters.</summary>
     public static string OneLine(string text) =>
-        string.Join(' ', text.Split((char[])['\r', '\n'],
-            StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
+        PrintedText.Lines(string.Join(' ', text.Split((char[])['\r', '\n'],
+            StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)));
 
     /// <summary>The messages of an exception and its causes, without repetitions.</summary>
     public static string Causes(Exception problem)

@@ -18,9 +18,14 @@ internal static class KeyReads
             if (await keys.Get(name) is not { } entry)
                 return ExitCodes.Report(ExitCodes.DataSaysNo, $"There is no key {KeyText.Quoted(name)}.");
             if (asJson) return StandardOutput.WriteLine(KeyText.Entry(entry, keyOnly: false, asJson), ExitCodes.Done);
+            if (!Console.IsOutputRedirected)
+            {
+                var text = Encoding.UTF8.GetString(entry.Value.Span);
+                return StandardOutput.WriteLine(text.EndsWith('\n') ? text[..^1] : text, ExitCodes.Done);
+            }
+
             await using var output = StandardOutput.Open();
             await output.WriteAsync(entry.Value);
-            if (!Console.IsOutputRedirected && entry.Value.Span is not [.., (byte)'\n']) KeyText.Write([""]);
             return ExitCodes.Done;
         });
     }

@@ -48,7 +48,8 @@ internal static class KeyText
     public static void Write(IEnumerable<string> lines)
     {
         using var output = StandardOutput.Open();
-        output.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + Environment.NewLine))));
+        var text = string.Concat(lines.Select(line => PrintedText.Lines(line) + Environment.NewLine));
+        output.Write(Encoding.UTF8.GetBytes(text));
     }
 
     static JsonObject Json(string key, KeyEntry? entry)
@@ -65,7 +66,7 @@ internal static class KeyText
 
     // Quotes text with control characters, and text that would look like one of the two escaped forms.
     static string Field(string text) =>
-        text.Any(char.IsControl) || text.StartsWith('"') || text.StartsWith(Base64, StringComparison.Ordinal)
+        !PrintedText.IsPlain(text) || text.StartsWith('"') || text.StartsWith(Base64, StringComparison.Ordinal)
             ? JsonSerializer.Serialize(text, ReplicaCommands.Readable)
             : text;
 }

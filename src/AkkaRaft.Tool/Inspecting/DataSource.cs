@@ -36,7 +36,7 @@ internal sealed class DataSource(OperatorProgram app)
         var hasLines = false;
         await foreach (var line in lines)
         {
-            await output.WriteLineAsync(line);
+            await output.WriteLineAsync(PrintedText.Line(line));
             hasLines = true;
         }
 

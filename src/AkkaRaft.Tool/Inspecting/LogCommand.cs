@@ -145,8 +145,9 @@ internal sealed class LogCommand(OperatorProgram app)
             if (filter is not null && !(entry.IsTransaction && TransactionLines.HasWrite(entry.Json, filter))) continue;
             if ((original ?? ResentCommands.KeyedOriginalOf(entry)) is not null) notes.Add(UseOriginal);
             else if (ResentCommands.IsSkipped(entry)) notes.Add(NoOriginal);
-            await output.WriteLineAsync(result.GetValue(_source.Json) ? StoredText.JsonOf(entry, original)
-                : StoredText.TextOf(entry, result.GetValue(_writes), filter, original));
+            await output.WriteLineAsync(PrintedText.Lines(result.GetValue(_source.Json)
+                ? StoredText.JsonOf(entry, original)
+                : StoredText.TextOf(entry, result.GetValue(_writes), filter, original)));
             count++;
         }
 

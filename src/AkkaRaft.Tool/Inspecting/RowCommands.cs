@@ -98,8 +98,8 @@ internal sealed class RowCommands(OperatorProgram app)
 
             var shown = await DataSource.Print(async output =>
             {
-                await output.WriteLineAsync(edit.HasKey ? $"{edit.Table}  {preview.Key}" : edit.Table);
-                foreach (var line in lines) await output.WriteLineAsync(line);
+                foreach (var line in lines.Prepend(edit.HasKey ? $"{edit.Table}  {preview.Key}" : edit.Table))
+                    await output.WriteLineAsync(PrintedText.Line(line));
                 return true;
             });
             if (shown != ExitCodes.Done) return ExitCodes.Report(shown, "Nothing was changed.");

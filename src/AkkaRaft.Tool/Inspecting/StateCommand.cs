@@ -132,7 +132,7 @@ internal sealed class StateCommand(OperatorProgram app)
             }
 
             await output.WriteLineAsync(
-                result.GetValue(_source.Json) ? StoredText.JsonOf(row) : StoredText.TextOf(row));
+                PrintedText.Line(result.GetValue(_source.Json) ? StoredText.JsonOf(row) : StoredText.TextOf(row)));
             (count, last) = (count + 1, position);
         }
 

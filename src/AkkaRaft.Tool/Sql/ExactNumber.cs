@@ -17,6 +17,8 @@ internal readonly struct ExactNumber(BigInteger digits, int scale)
 
     public int Scale => scale;
 
+    public ExactNumber Negated => new(-digits, scale);
+
     /// <summary>Whether a number without an exponent has at most <see cref="SafeDigits"/> significant digits.</summary>
     public static bool IsShort(ReadOnlySpan<byte> text)
     {

@@ -15,10 +15,11 @@ internal sealed unsafe partial class ExactSum
     long _negativeInfinities;
 
     /// <param name="database">The connection.</param>
-    /// <param name="longSums">The handle of a <see cref="LongSums"/>, which must outlive the connection.</param>
+    /// <param name="longNumbers">The handle of a <see cref="LongNumbers"/>, which must outlive the connection.</param>
     /// <returns>SQLite's result code.</returns>
-    public static int AddTo(sqlite3 database, GCHandle longSums) => CreateWindowFunction(database.DangerousGetHandle(),
-        "sum", 1, raw.SQLITE_UTF8, GCHandle.ToIntPtr(longSums), &OnStep, &OnFinal, &OnValue, &OnInverse, 0);
+    public static int AddTo(sqlite3 database, GCHandle longNumbers) =>
+        CreateWindowFunction(database.DangerousGetHandle(), "sum", 1, raw.SQLITE_UTF8, GCHandle.ToIntPtr(longNumbers),
+            &OnStep, &OnFinal, &OnValue, &OnInverse, 0);
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     static void OnStep(nint context, int count, nint* values) => Of(context)?.Add(context, values[0], 1);
@@ -46,7 +47,7 @@ internal sealed unsafe partial class ExactSum
         return (ExactSum?)GCHandle.FromIntPtr(*handle).Target;
     }
 
-    static LongSums LongSumsOf(nint context) => (LongSums)GCHandle.FromIntPtr(UserData(context)).Target!;
+    static LongNumbers LongNumbersOf(nint context) => (LongNumbers)GCHandle.FromIntPtr(UserData(context)).Target!;
 
     void Add(nint context, nint value, int sign)
     {
@@ -64,7 +65,7 @@ internal sealed unsafe partial class ExactSum
         var number = exact is null ? ValueDouble(value) : 0;
         if (double.IsPositiveInfinity(number)) _positiveInfinities += sign;
         else if (double.IsNegativeInfinity(number)) _negativeInfinities += sign;
-        else _total = _total.Add(exact ?? LongSumsOf(context).Find(number) ?? ExactNumber.Of(number), sign);
+        else _total = _total.Add(exact ?? LongNumbersOf(context).Find(number) ?? ExactNumber.Of(number), sign);
     }
 
     // The result is null unless it is set.
@@ -75,7 +76,7 @@ internal sealed unsafe partial class ExactSum
             ResultDouble(context, _positiveInfinities > 0 ? double.PositiveInfinity : double.NegativeInfinity);
         else if (_fractions == 0 && long.TryParse(_total.ToString(), CultureInfo.InvariantCulture, out var integer))
             ResultInt64(context, integer);
-        else ResultDouble(context, LongSumsOf(context).NumberFor(_total));
+        else ResultDouble(context, LongNumbersOf(context).NumberFor(_total));
     }
 
     [LibraryImport(SqlDatabase.Library, EntryPoint = "sqlite3_create_window_function",

@@ -64,20 +64,29 @@ internal sealed class NestedJson : IDisposable
                 _json.WriteEndArray();
                 break;
             case JsonValueKind.String when shape.IsEnum:
-                _json.WriteStringValue(shape.EnumName(value.GetString()!));
+            case JsonValueKind.Number when shape.IsFlags:
+                _json.WriteStringValue(shape.EnumName(value.ToString()));
+                break;
+            case JsonValueKind.Number when shape.IsFractional:
+                WriteFraction(value.GetRawText());
                 break;
             case JsonValueKind.String when shape.IsTime && value.TryGetDateTimeOffset(out _):
                 _json.WriteStringValue(SqlTimes.TextOf(value.GetString()!));
                 break;
             case JsonValueKind.String when shape.IsDuration
                 && TimeSpan.TryParse(value.GetString(), CultureInfo.InvariantCulture, out var duration):
-                _json.WriteNumberValue(SqlTimes.SecondsOf(duration));
+                if (_json.CurrentDepth == 0) _json.WriteNumberValue(SqlTimes.SecondsOf(duration));
+                else WriteFraction(SqlTimes.SecondsOf(duration).ToString(CultureInfo.InvariantCulture));
                 break;
             default:
                 _json.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
                 break;
         }
     }
+
+    // Outside a column, only its point tells SQLite that 10.0 / 4 is not a division of integers.
+    void WriteFraction(string number) =>
+        _json.WriteRawValue(number.AsSpan().ContainsAny(".eE") ? number : $"{number}.0", skipInputValidation: true);
 
     // A wrapper names a subclass with its assembly, or else a converter, a comparer or a kind of collection.
     void Unwrap(JsonProperty wrapper, RecordedShape shape, string? subclass)
@@ -140,7 +149,8 @@ internal sealed class NestedJson : IDisposable
 
     string NameOf(JsonElement key, RecordedShape shape)
     {
-        if (key.ValueKind is not (JsonValueKind.Array or JsonValueKind.Object) && !shape.IsEnum) return key.ToString();
+        if (key.ValueKind is not (JsonValueKind.Array or JsonValueKind.Object) && !shape.IsEnum && !shape.IsTime)
+            return key.ToString();
         using var inner = new NestedJson();
         return JsonElement.Parse(inner.Render(JsonMarshal.GetRawUtf8Value(key).ToArray(), shape, _missing)).ToString();
     }

@@ -7,15 +7,17 @@ namespace AkkaRaft.Tool;
 internal sealed class RecordedShape
 {
     readonly Dictionary<string, StoredType> _types;
+    readonly Dictionary<string, FlagSet> _flags;
     readonly Dictionary<string, RecordedShape> _shapes;
     readonly StoredType? _stored;
     readonly TypeText _text;
     readonly Dictionary<string, string> _enumNames = [];
     readonly Dictionary<string, Layout> _layouts = [];
 
-    RecordedShape(string text, Dictionary<string, StoredType> types, Dictionary<string, RecordedShape> shapes)
+    RecordedShape(string text, Dictionary<string, StoredType> types, Dictionary<string, FlagSet> flags,
+        Dictionary<string, RecordedShape> shapes)
     {
-        (Declared, _types, _shapes) = (text, types, shapes);
+        (Declared, _types, _flags, _shapes) = (text, types, flags, shapes);
         text = text.TrimEnd('?');
         for (var left = types.Count; left > 0 && types.GetValueOrDefault(text)?.StoredAs is { } converted; left--)
             text = converted.TrimEnd('?');
@@ -32,6 +34,14 @@ internal sealed class RecordedShape
     public string Name { get; }
 
     public bool IsEnum => _stored is { IsEnum: true };
+
+    public bool IsFlags => _flags.ContainsKey(Name);
+
+    /// <summary>The enums with flags in the whole table.</summary>
+    public IEnumerable<FlagSet> FlagSets => _flags.Values;
+
+    /// <summary>Whether it is a number that may have a fraction. A whole value is stored without one.</summary>
+    public bool IsFractional => Name is nameof(Decimal) or nameof(Double) or nameof(Single) or nameof(Half);
 
     public bool IsTime => Name is nameof(DateTime) or nameof(DateTimeOffset);
 
@@ -53,7 +63,10 @@ internal sealed class RecordedShape
 
     /// <summary>The shape of a table's rows.</summary>
     public static RecordedShape OfRows(SchemaSection? section) =>
-        section is { HasOwnSerializer: false, RowType: { } row } ? new(row, section.ReadTypes(), []) : new("", [], []);
+        section is { HasOwnSerializer: false, RowType: { } row }
+            ? new(row, section.ReadTypes(),
+                FlagsLine.In(section).ToDictionary(one => one.Type, one => new FlagSet(one.Members)), [])
+            : new("", [], [], []);
 
     /// <summary>Whether a member is the only one of a strongly typed id, which then stands for its value.</summary>
     public static bool IsIdMember(string name) => AreSpellings(name, "Value") || AreSpellings(name, "Id");
@@ -100,9 +113,13 @@ internal sealed class RecordedShape
         .SelectMany(type => type.EnumMembers).Any(names => names.Skip(1).Contains(name));
 
     /// <summary>The current name of a stored enum value such as <c>Gray|Grey</c> or <c>Read,Write</c>.</summary>
-    public string EnumName(string stored) => _enumNames.TryGetValue(stored, out var known) ? known
-        : _enumNames[stored] = string.Join(',', stored.Split(',').Select(flag => flag.Split('|')).Select(names =>
+    public string EnumName(string stored)
+    {
+        if (_enumNames.TryGetValue(stored, out var known)) return known;
+        var current = string.Join(',', stored.Split(',').Select(flag => flag.Split('|')).Select(names =>
             (_stored!.EnumMembers.FirstOrDefault(member => member.Intersect(names).Any()) ?? names)[0]));
+        return _enumNames[stored] = _flags.GetValueOrDefault(Name)?.OneByOne(current) ?? current;
+    }
 
     /// <summary>How an object with this list of stored members is shown.</summary>
     public Layout LayoutOf(string names)
@@ -122,7 +139,7 @@ internal sealed class RecordedShape
         one.AsSpan().TrimStart('_').Equals(other.AsSpan().TrimStart('_'), StringComparison.OrdinalIgnoreCase);
 
     RecordedShape Of(string text) =>
-        _shapes.TryGetValue(text, out var known) ? known : _shapes[text] = new(text, _types, _shapes);
+        _shapes.TryGetValue(text, out var known) ? known : _shapes[text] = new(text, _types, _flags, _shapes);
 
     /// <param name="Stored">The current name of each stored member; null for a removed one.</param>
     /// <param name="Missing">The members of the schema that the object lacks.</param>

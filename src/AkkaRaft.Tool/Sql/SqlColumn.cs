@@ -7,28 +7,22 @@ internal enum SqlContent
     None = 0,
     Integer = 1,
 
-    /// <summary>An integer of 64 bits that a floating-point number may not hold.</summary>
+    /// <summary>An integer that a floating-point number may not hold.</summary>
     LargeInteger = 2,
-
-    /// <summary>A decimal of at most <see cref="ExactNumber.SafeDigits"/> digits.</summary>
     Decimal = 4,
-
-    /// <summary>Any other decimal, or an integer beyond 64 bits.</summary>
-    LongDecimal = 8,
-    Float = 16,
-    Boolean = 32,
-    Text = 64,
-    Time = 128,
-    Json = 256,
-    Bytes = 512,
-    Numbers = Integer | LargeInteger | Decimal | LongDecimal | Float,
+    Float = 8,
+    Boolean = 16,
+    Text = 32,
+    Time = 64,
+    Json = 128,
+    Bytes = 256,
+    Numbers = Integer | LargeInteger | Decimal | Float,
 }
 
 /// <summary>A column, and how SQLite stores it.</summary>
 /// <remarks>
-/// SQLite has no decimals. Text with a collation compares exactly, but only as a bare column: the result of
-/// <c>max</c> or <c>coalesce</c> is plain text, which is greater than every number. A floating-point number is a number
-/// everywhere, and identifies a decimal of up to 15 digits exactly. So a column is text only if a value needs that.
+/// SQLite has no decimals. A floating-point number identifies a decimal of up to 15 digits exactly, and stands in for a
+/// longer one (<see cref="LongNumbers"/>).
 /// </remarks>
 /// <param name="names">Its name, followed by former ones.</param>
 /// <param name="declared">Its type for the list of columns; empty if only the values tell.</param>
@@ -47,7 +41,7 @@ internal sealed class SqlColumn(string[] names, string declared, string stored)
     public SqlContent Seen { get; set; } = stored switch
     {
         nameof(Double) or nameof(Single) or nameof(Half) => SqlContent.Float,
-        nameof(Decimal) => SqlContent.Decimal,
+        nameof(Decimal) or nameof(TimeSpan) => SqlContent.Decimal,
         nameof(String) => SqlContent.Text,
         _ => SqlContent.None,
     };
@@ -72,14 +66,13 @@ internal sealed class SqlColumn(string[] names, string declared, string stored)
         },
         SqlContent.None => SqlContent.None,
         <= (SqlContent.Integer | SqlContent.LargeInteger) => SqlContent.Integer,
-        _ when (Seen & (SqlContent.LongDecimal | SqlContent.LargeInteger)) != 0 => SqlContent.LongDecimal,
         _ => (Seen & SqlContent.Float) != 0 ? SqlContent.Float : SqlContent.Decimal,
     };
 
     public string TypeName => declared.Length > 0 ? declared : Kind switch
     {
         SqlContent.None => "any",
-        SqlContent.Decimal or SqlContent.LongDecimal or SqlContent.Float => "number",
+        SqlContent.Decimal or SqlContent.Float => "number",
         var kind => $"{kind}".ToLowerInvariant(),
     };
 
@@ -87,8 +80,7 @@ internal sealed class SqlColumn(string[] names, string declared, string stored)
     {
         SqlContent.Integer or SqlContent.Boolean => "INTEGER",
         SqlContent.Decimal or SqlContent.Float => "REAL",
-        SqlContent.LongDecimal => $"TEXT COLLATE {SqlCollations.Decimal}",
-        SqlContent.Time => $"TEXT COLLATE {SqlCollations.Time}",
+        SqlContent.Time => $"TEXT COLLATE {SqlCollation.Name}",
         SqlContent.Text when stored == nameof(Guid) => "TEXT COLLATE NOCASE",
         SqlContent.Text or SqlContent.Json => "TEXT",
         _ => "BLOB",

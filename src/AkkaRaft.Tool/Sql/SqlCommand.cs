@@ -110,7 +110,7 @@ internal sealed class SqlCommand(OperatorProgram app)
         else
         {
             using var query = new SqlQuery(database, tables, text);
-            await query.Load(data, progress);
+            await query.Start(data, progress);
             count = Counted(query.Print(output, progress), "row");
             warnings.AddRange(query.Warnings);
         }

@@ -19,7 +19,7 @@ internal sealed class SqlDatabase : IDisposable
 
     readonly sqlite3 _handle;
 
-    GCHandle _longSums;
+    GCHandle _longNumbers;
 
     public SqlDatabase()
     {
@@ -27,14 +27,18 @@ internal sealed class SqlDatabase : IDisposable
         Check(sqlite3_open_v2("", out _handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, null));
         // ATTACH and VACUUM INTO are the statements that open other files, and both need a further database.
         sqlite3_limit(_handle, SQLITE_LIMIT_ATTACHED, 0);
-        _longSums = GCHandle.Alloc(LongSums);
-        Check(ExactSum.AddTo(_handle, _longSums));
-        Check(SqlCollations.AddTo(_handle));
+        _longNumbers = GCHandle.Alloc(LongNumbers);
+        Check(ExactSum.AddTo(_handle, _longNumbers));
+        Check(SqlCollation.AddTo(_handle));
+        Check(sqlite3_create_function(_handle, "has_flag", 2, null, (context, _, values) => HasFlag(context, values)));
         // The transaction never ends: nothing needs to be durable.
         Execute("pragma page_size = 16384; pragma journal_mode = off; pragma cache_size = -32768; begin");
     }
 
-    public LongSums LongSums { get; } = new();
+    public LongNumbers LongNumbers { get; } = new();
+
+    /// <summary>The enums that <c>has_flag</c> knows.</summary>
+    public List<FlagSet> FlagSets { get; } = [];
 
     /// <summary>Creates the table, or replaces it by an empty one with the current types of its columns.</summary>
     public void Create(SqlTable table) => Execute($"drop table if exists {SqlNames.Quoted(table.SqlName)}; create "
@@ -97,6 +101,14 @@ internal sealed class SqlDatabase : IDisposable
         }
     }
 
+    /// <summary>Prepares a query that has passed <see cref="PrepareQuery"/>.</summary>
+    public sqlite3_stmt Prepare(QueryText query)
+    {
+        Check(sqlite3_prepare_v2(_handle, query.Sql, out var statement));
+        foreach (var (at, number) in query.Parameters.Index()) Check(sqlite3_bind_double(statement, at + 1, number));
+        return statement;
+    }
+
     /// <returns>Whether the step returned a row.</returns>
     public bool Step(sqlite3_stmt statement) => Check(sqlite3_step(statement)) == SQLITE_ROW;
 
@@ -111,12 +123,20 @@ internal sealed class SqlDatabase : IDisposable
     public void Dispose()
     {
         _handle.Dispose();
-        if (_longSums.IsAllocated) _longSums.Free();
+        if (_longNumbers.IsAllocated) _longNumbers.Free();
     }
 
     string LastError => sqlite3_errmsg(_handle).utf8_to_string();
 
     void Execute(string sql) => Check(sqlite3_exec(_handle, sql));
+
+    // The result is null unless it is set.
+    void HasFlag(sqlite3_context context, sqlite3_value[] values)
+    {
+        if (sqlite3_value_text(values[0]).utf8_to_string() is { } value
+            && sqlite3_value_text(values[1]).utf8_to_string() is { } flag)
+            sqlite3_result_int(context, FlagSet.Test(FlagSets, value, flag) ? 1 : 0);
+    }
 
     bool IsBlank(string? rest)
     {

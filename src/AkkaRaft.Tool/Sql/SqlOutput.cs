@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text.RegularExpressions;
 
 namespace AkkaRaft.Tool;
 
@@ -22,7 +23,7 @@ internal enum SqlValueKind
 internal readonly record struct SqlValue(SqlValueKind Kind, string Text);
 
 /// <summary>Prints rows as they come, so that a result of any size fits in memory.</summary>
-internal sealed class SqlOutput(TextWriter output, SqlFormat format)
+internal sealed partial class SqlOutput(TextWriter output, SqlFormat format)
 {
     /// <summary>The rows that determine the widths of a table's columns.</summary>
     const int MeasuredRows = 1000;
@@ -30,7 +31,6 @@ internal sealed class SqlOutput(TextWriter output, SqlFormat format)
     /// <summary>A longer value is printed whole, but does not widen its column.</summary>
     const int MaxWidth = 80;
 
-    // Spreadsheets of some languages split at semicolons or tabs, and a formula could begin there.
     static readonly SearchValues<char> NeedQuotes = SearchValues.Create("\",;\t\r\n");
 
     public void Write(string[] names, IEnumerable<SqlValue[]> rows)
@@ -43,22 +43,25 @@ internal sealed class SqlOutput(TextWriter output, SqlFormat format)
 
     static string CsvOf(SqlValue value)
     {
-        var text = value.Kind == SqlValueKind.Text && IsFormula(value.Text) ? $"'{value.Text}" : value.Text;
+        var isNumber = value.Kind == SqlValueKind.Number
+            || (value.Text is ['-', _, ..] && value.Text.Skip(1).All(one => char.IsAsciiDigit(one) || one == '.'));
+        var text = isNumber ? value.Text : FormulaStart().Replace(PrintedText.Lines(value.Text), "'");
         // The quotes tell an empty text from null.
         return text.AsSpan().ContainsAny(NeedQuotes) || value is { Kind: SqlValueKind.Text, Text: "" }
             ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
             : text;
     }
 
-    // Some spreadsheets also accept the full-width forms of the signs. A negative number is not a formula.
-    static bool IsFormula(string text) => text is ['\t' or '\r' or '\n', ..]
-        || (text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@' or '\uff1d' or '\uff0b' or '\uff0d' or '\uff20', ..]
-            && !(text is ['-', _, ..] && text.Skip(1).All(letter => char.IsAsciiDigit(letter) || letter == '.')));
-
     // A control character would break the table, or command the terminal.
     static string CellOf(SqlValue value) => value.Kind == SqlValueKind.Null ? "null"
-        : value.Text.Any(char.IsControl) ? StoredText.Quoted(value.Text)
-        : value.Text;
+        : PrintedText.Line(value.Kind == SqlValueKind.Text && !PrintedText.IsPlain(value.Text)
+            ? StoredText.Quoted(value.Text)
+            : value.Text);
+
+    // A spreadsheet that splits at semicolons or tabs ignores the quotes of all cells but the first. So a formula can
+    // also begin after one of those, or after a line break. Some accept the full-width forms of the signs too.
+    [GeneratedRegex("""^(?=[\t\r\n])|(?<=^|[;\t\n])(?=(?:[^\S\t\r\n]|")*[-=+@\uff1d\uff0b\uff0d\uff20])""")]
+    private static partial Regex FormulaStart();
 
     void WriteJson(string[] names, IEnumerable<SqlValue[]> rows)
     {
@@ -66,12 +69,13 @@ internal sealed class SqlOutput(TextWriter output, SqlFormat format)
         var members = Array.ConvertAll(names, name => StoredText.Quoted(taken.Add(name)));
         foreach (var row in rows)
         {
-            output.WriteLine("{" + string.Join(',', row.Select((value, at) => $"{members[at]}:" + value.Kind switch
+            var line = string.Join(',', row.Select((value, at) => $"{members[at]}:" + value.Kind switch
             {
                 SqlValueKind.Null => "null",
                 SqlValueKind.Text => StoredText.Quoted(value.Text),
                 _ => value.Text,
-            })) + "}");
+            }));
+            output.WriteLine(PrintedText.Line($"{{{line}}}"));
         }
     }
 

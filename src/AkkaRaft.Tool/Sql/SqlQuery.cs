@@ -13,8 +13,10 @@ internal sealed class SqlQuery : IDisposable
     readonly string _text;
     readonly Dictionary<string, SqlTable> _tables;
     readonly Dictionary<SqlTable, HashSet<SqlColumn>> _reads = [];
+    readonly HashSet<SqlTable> _withStandIns = [];
 
     sqlite3_stmt? _statement;
+    bool _hasRow;
 
     /// <exception cref="InvalidQueryException">The query does not fit the tables, or does more than read.</exception>
     public SqlQuery(SqlDatabase database, List<SqlTable> tables, string text)
@@ -38,54 +40,41 @@ internal sealed class SqlQuery : IDisposable
         static string Unquoted(string sql) => string.Concat(sql.Split('"', '`', '\''));
     }
 
-    public IEnumerable<string> Warnings => _reads.SelectMany(read => read.Key.WarningsFor(read.Value).Concat(
-        from column in read.Value
-        where column.Kind == SqlContent.LongDecimal
-            && HasWord("min|max|coalesce|ifnull|nullif|iif|if|case|lag|lead|[a-z]+_value|union")
-        select $"{read.Key.SqlName}.{column.SqlName} has numbers of over {ExactNumber.SafeDigits} digits, so max, "
-            + "coalesce, case and the like return them as text. To compare or sort such a result, add 0 to it, as in "
-            + $"max({column.SqlName}) + 0."));
+    public IEnumerable<string> Warnings => _reads.SelectMany(read => read.Key.WarningsFor(read.Value));
 
     IEnumerable<SqlColumn> Columns => _reads.Values.SelectMany(columns => columns);
 
-    public async Task Load(RaftStoredData data, SqlProgress progress)
+    /// <summary>Loads the tables, and runs the query up to its first row.</summary>
+    public async Task Start(RaftStoredData data, SqlProgress progress)
     {
-        var pending = _reads.Keys.Where(table => table.Rows > 0).ToDictionary(table => table.Name);
-        // A table whose values have changed the type of a column stays pending. The next pass knows all its values.
-        while (pending.Count > 0)
-        {
-            await data.ReadTables(async saved =>
-            {
-                if (!pending.TryGetValue(saved.Name, out var table)) await Skip(saved, progress);
-                else if (await Load(table, saved, progress)) pending.Remove(saved.Name);
-                return pending.Count > 0;
-            });
-        }
+        _database.FlagSets.AddRange(_reads.Keys.SelectMany(table => table.FlagSets));
+        await Load(_reads.Keys.Where(table => table.Rows > 0), data, progress);
+        // The query's own long numbers take part in the order.
+        _ = new QueryText(_text, _database.LongNumbers);
+        if (_database.LongNumbers.Reorder()) await Load(_withStandIns, data, progress);
+        Run(progress);
+        // A query that sorts its sums has computed them all before its first row.
+        if (!_database.LongNumbers.Reorder()) return;
+        _statement!.Dispose();
+        await Load(_withStandIns, data, progress);
+        Run(progress);
     }
 
     /// <returns>The number of rows.</returns>
     public long Print(SqlOutput output, SqlProgress progress)
     {
-        progress.Show(() => "running the query");
-        var statement = _statement = _database.PrepareQuery(
-            LongLiterals.Quote(_text, Columns.Where(column => column.Kind == SqlContent.LongDecimal)), (_, _) => { });
-        var hasRow = _database.Step(statement);
-        // A query that sorts its sums has computed them all before its first row.
-        if (_database.LongSums.Reorder())
-        {
-            sqlite3_reset(statement);
-            hasRow = _database.Step(statement);
-        }
-
+        var (statement, hasRow) = (_statement!, _hasRow);
+        // The names of the columns are those of the query as it was typed.
+        using var typed = _database.PrepareQuery(_text, (_, _) => { });
         var positions = Enumerable.Range(0, sqlite3_column_count(statement)).ToArray();
         // SQLite names the origin of only one arm of a union.
         var origins = Array.ConvertAll(positions, at => HasWord("union") ? null : OriginOf(statement, at));
-        var scale = Columns.Where(column => column.Kind is SqlContent.Decimal or SqlContent.LongDecimal)
+        var scale = Columns.Where(column => column.Kind == SqlContent.Decimal)
             .Select(column => column.Scale).DefaultIfEmpty().Min();
         var rows = 0L;
         // On a terminal, the rows themselves show the progress.
         progress.Show(Console.IsOutputRedirected ? () => $"running the query: {rows} rows so far" : null);
-        output.Write(Array.ConvertAll(positions, at => sqlite3_column_name(statement, at).utf8_to_string()), Rows());
+        output.Write(Array.ConvertAll(positions, at => sqlite3_column_name(typed, at).utf8_to_string()), Rows());
         return rows;
 
         IEnumerable<SqlValue[]> Rows()
@@ -105,6 +94,28 @@ internal sealed class SqlQuery : IDisposable
         var rows = 0L;
         progress.Show(() => $"skipping {saved.Name}: {rows} rows");
         await foreach (var _ in saved.Rows) rows++;
+    }
+
+    void Run(SqlProgress progress)
+    {
+        progress.Show(() => "running the query");
+        _statement = _database.Prepare(new QueryText(_text, _database.LongNumbers));
+        _hasRow = _database.Step(_statement);
+    }
+
+    async Task Load(IEnumerable<SqlTable> tables, RaftStoredData data, SqlProgress progress)
+    {
+        var pending = tables.ToDictionary(table => table.Name);
+        // A table whose values have changed the type of a column stays pending. The next pass knows all its values.
+        while (pending.Count > 0)
+        {
+            await data.ReadTables(async saved =>
+            {
+                if (!pending.TryGetValue(saved.Name, out var table)) await Skip(saved, progress);
+                else if (await Load(table, saved, progress)) pending.Remove(saved.Name);
+                return pending.Count > 0;
+            });
+        }
     }
 
     async Task<bool> Load(SqlTable table, SavedTable saved, SqlProgress progress)
@@ -127,6 +138,7 @@ internal sealed class SqlQuery : IDisposable
             rows++;
         }
 
+        if (loader.HasStandIns) _withStandIns.Add(table);
         return loader.IsInserting;
     }
 
@@ -153,12 +165,8 @@ internal sealed class SqlQuery : IDisposable
                 return new(SqlValueKind.Text, Convert.ToBase64String(sqlite3_column_blob(statement, at)));
             default:
                 // As bytes, because the text may contain a zero.
-                return new(origin?.Kind switch
-                {
-                    SqlContent.LongDecimal => SqlValueKind.Number,
-                    SqlContent.Json => SqlValueKind.Json,
-                    _ => SqlValueKind.Text,
-                }, Encoding.UTF8.GetString(sqlite3_column_blob(statement, at)));
+                return new(origin?.Kind == SqlContent.Json ? SqlValueKind.Json : SqlValueKind.Text,
+                    Encoding.UTF8.GetString(sqlite3_column_blob(statement, at)));
         }
     }
 
@@ -166,15 +174,17 @@ internal sealed class SqlQuery : IDisposable
     // those that all decimals of the query have, unless that would claim more digits than floating point has.
     SqlValue NumberOf(double number, SqlColumn? origin, int scale)
     {
-        var sum = origin is null ? _database.LongSums.Find(number) : null;
-        if (sum is null && (origin?.Kind == SqlContent.Float || Math.Abs(number) is > 1e30 or (> 0 and < 1e-30)))
+        var exact = origin is { IsFloat: true } ? null : _database.LongNumbers.Find(number);
+        if (exact is null && (origin?.Kind == SqlContent.Float || Math.Abs(number) is > 1e30 or (> 0 and < 1e-30)))
             return new(double.IsFinite(number) ? SqlValueKind.Number : SqlValueKind.Text,
                 number.ToString(CultureInfo.InvariantCulture));
 
-        var text = (sum ?? ExactNumber.Of(number)).ToString();
+        var text = (exact ?? ExactNumber.Of(number)).ToString();
         var point = text.IndexOf('.', StringComparison.Ordinal);
-        var zeros = (origin?.Scale ?? scale) - (point < 0 ? 0 : text.Length - point - 1);
-        var isExact = sum is not null || origin is not null
+        var places = origin?.Scale ?? scale;
+        // One result of a division must not give all other values of its column dozens of zeros.
+        var zeros = places > ExactNumber.SafeDigits ? 0 : places - (point < 0 ? 0 : text.Length - point - 1);
+        var isExact = exact is not null || origin is not null
             || text.Count(char.IsAsciiDigit) + zeros <= ExactNumber.SafeDigits;
         return new(SqlValueKind.Number,
             zeros > 0 && isExact ? $"{text}{(point < 0 ? "." : "")}{new string('0', zeros)}" : text);

@@ -42,13 +42,19 @@ internal sealed class SqlRowLoader : IDisposable
     /// <summary>False once a value has changed its column's type. The table must then be loaded again.</summary>
     public bool IsInserting => _insert is not null;
 
+    /// <summary>Whether the table must be loaded again if the <see cref="LongNumbers"/> are reordered.</summary>
+    public bool HasStandIns { get; private set; }
+
     public void Add(Row row)
     {
         var key = row.Key;
         for (var at = 0; at < _keys.Length && !key.IsEmpty; at++)
         {
             var part = KeyEncoding.Read(ref key);
-            if (_keys[at] is { } slot) PutKey(slot, part, _table.Keys[at].IsChar, _table.Keys[at].Enum);
+            if (_keys[at] is not { } slot) continue;
+            if (_table.Keys[at].Flags is { } flags && part is not null)
+                PutText(slot, flags.OneByOne(Convert.ToString(part, CultureInfo.InvariantCulture)!));
+            else PutKey(slot, part, _table.Keys[at].IsChar, _table.Keys[at].Enum);
         }
 
         if (row.Form != Row.NoValue) AddValue(row);
@@ -115,7 +121,7 @@ internal sealed class SqlRowLoader : IDisposable
     void Put(Slot slot, ref Utf8JsonReader reader, ReadOnlyMemory<byte> row, RecordedShape shape)
     {
         if (reader.TokenType is JsonTokenType.StartArray or JsonTokenType.StartObject
-            || shape.IsTime || shape.IsDuration)
+            || shape.IsTime || shape.IsDuration || (shape.IsFlags && reader.TokenType == JsonTokenType.Number))
         {
             var start = (int)reader.TokenStartIndex;
             reader.Skip();
@@ -191,25 +197,26 @@ internal sealed class SqlRowLoader : IDisposable
         }
 
         var number = double.Parse(text, CultureInfo.InvariantCulture);
-        var hasExponent = text.ContainsAny("eE"u8);
-        if (!hasExponent && text.IndexOf((byte)'.') is >= 0 and var point)
-            slot.Column.Scale = Math.Max(slot.Column.Scale, text.Length - point - 1);
+        var (hasExponent, point) = (text.ContainsAny("eE"u8), text.IndexOf((byte)'.'));
+        if (!hasExponent && point >= 0) slot.Column.Scale = Math.Max(slot.Column.Scale, text.Length - point - 1);
+        var exact = !hasExponent && ExactNumber.IsShort(text) ? null : ExactNumber.Parse(text);
 
         // Without a schema, a longer number that floating point holds exactly is probably a double.
-        var content = !hasExponent && ExactNumber.IsShort(text) ? SqlContent.Decimal
-            : !slot.Column.IsDecimal && double.IsFinite(number) && (hasExponent || text.Contains((byte)'.'))
-                && ExactNumber.Parse(text)?.CompareTo(ExactNumber.Of(number)) == 0 ? SqlContent.Float
-            : SqlContent.LongDecimal;
+        var content = !hasExponent && point < 0 ? SqlContent.LargeInteger
+            : !slot.Column.IsDecimal && double.IsFinite(number) && exact?.CompareTo(ExactNumber.Of(number)) == 0
+                ? SqlContent.Float
+            : SqlContent.Decimal;
         if (!Accepts(slot, content)) return;
-        if (slot.Kind == SqlContent.LongDecimal || content == SqlContent.LongDecimal) Bind(slot, text);
+        if (exact is { } all && content != SqlContent.Float) Bind(slot, all);
         else Check(sqlite3_bind_double(_insert, slot.Parameter, number));
     }
 
     void PutInteger(Slot slot, long number)
     {
         var isSafe = number is >= -LargestSafeInteger and <= LargestSafeInteger;
-        if (Accepts(slot, isSafe ? SqlContent.Integer : SqlContent.LargeInteger))
-            Check(sqlite3_bind_int64(_insert, slot.Parameter, number));
+        if (!Accepts(slot, isSafe ? SqlContent.Integer : SqlContent.LargeInteger)) return;
+        if (!isSafe && slot.Kind is SqlContent.Decimal or SqlContent.Float) Bind(slot, new ExactNumber(number, 0));
+        else Check(sqlite3_bind_int64(_insert, slot.Parameter, number));
     }
 
     // SQLite stores NaN as null.
@@ -227,13 +234,19 @@ internal sealed class SqlRowLoader : IDisposable
 
     void PutText(Slot slot, ReadOnlySpan<byte> text)
     {
-        if (Accepts(slot, SqlCollations.LooksLikeTime(text) ? SqlContent.Time : SqlContent.Text)) Bind(slot, text);
+        if (Accepts(slot, SqlCollation.LooksLikeTime(text) ? SqlContent.Time : SqlContent.Text)) Bind(slot, text);
     }
 
     // An empty span has no address, which SQLite takes for null.
     void Bind(Slot slot, ReadOnlySpan<byte> text) => Check(text.IsEmpty
         ? sqlite3_bind_text(_insert, slot.Parameter, "")
         : sqlite3_bind_text(_insert, slot.Parameter, text));
+
+    void Bind(Slot slot, ExactNumber number)
+    {
+        HasStandIns = true;
+        Check(sqlite3_bind_double(_insert, slot.Parameter, _database!.LongNumbers.NumberFor(number)));
+    }
 
     void Check(int code) => _database!.Check(code);
 

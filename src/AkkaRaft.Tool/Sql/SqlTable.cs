@@ -44,8 +44,10 @@ internal sealed class SqlTable(string name, string keyShape, ImmutableArray<stri
 
     public List<SqlColumn> Columns { get; } = [];
 
-    /// <summary>For each part of the key: its column, and the names of its enum's numbers.</summary>
-    public List<(SqlColumn Column, bool IsChar, Dictionary<string, string> Enum)> Keys { get; } = [];
+    /// <summary>For each part of the key: its column, the names of its enum's numbers, and its flags.</summary>
+    public List<(SqlColumn Column, bool IsChar, Dictionary<string, string> Enum, FlagSet? Flags)> Keys { get; } = [];
+
+    public List<FlagSet> FlagSets { get; } = [];
 
     /// <summary>Null unless the rows may have several types.</summary>
     public SqlColumn? TypeColumn { get; private set; }
@@ -83,6 +85,7 @@ internal sealed class SqlTable(string name, string keyShape, ImmutableArray<stri
     {
         SqlName = sqlName;
         var root = RecordedShape.OfRows(section);
+        FlagSets.AddRange(root.FlagSets);
         AddKeys(root, recordedKeys);
         foreach (var (names, shape) in root.Subtypes.Prepend(root).SelectMany(type => type.Members))
         {
@@ -166,7 +169,7 @@ internal sealed class SqlTable(string name, string keyShape, ImmutableArray<stri
             var type = part.Split(' ')[0];
             var column = new SqlColumn([parts.Length == 1 ? "key" : $"key{at + 1}"],
                 names.Count > 0 ? "enum" : part, type);
-            Keys.Add((column, type == nameof(Char), names));
+            Keys.Add((column, type == nameof(Char), names, FlagSets.Find(flags => flags.Matches(names))));
         }
     }
 

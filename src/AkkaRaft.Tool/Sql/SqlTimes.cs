@@ -1,8 +1,8 @@
 namespace AkkaRaft.Tool;
 
 /// <summary>
-/// Gives times and durations a form that SQLite orders correctly by itself. A collation would apply only to a bare
-/// column, and not to the result of <c>max</c>, <c>coalesce</c> or <c>->></c>.
+/// Gives times and durations a form that SQLite orders correctly by itself, because sorting applies no collation
+/// to the result of <c>max</c>, <c>coalesce</c> or <c>->></c>.
 /// </summary>
 internal static class SqlTimes
 {

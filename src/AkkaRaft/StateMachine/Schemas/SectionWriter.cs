@@ -51,6 +51,7 @@ internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec)
             : [StoredType.Converted + TypeText.Of(converter.Stored)];
         block.AddRange(lines.Order(StringComparer.Ordinal).Select(line => SchemaSection.Indent + line));
         if (converter is not null) Add(converter.Stored, table);
+        if (type.IsDefined(typeof(FlagsAttribute), inherit: false)) block.Add(FlagsLine.Of(type));
     }
 
     IEnumerable<string> NamesOf(Type type) => TypeText.NamesOf(type, _contracts.Changes);

@@ -36,7 +36,47 @@ public sealed class SqlQueryTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
         "4.000000000000000006")]
     [InlineData("select sum(value) from late", "299.3333333333333333333333333333")]
     [InlineData("select sum(value) from [stock \"a\".b]", "9223372036854775808")]
+    [InlineData("select value from hashes order by value",
+        "7|9223372036854775807|9223372036854775808|9223372036854775809|18446744073709551615")]
+    [InlineData("select key from hashes where value in (9223372036854775807, 9223372036854775809)", "0|2")]
     public Task Long_numbers_keep_all_digits(string query, string rows) => Expect(query, rows);
+
+    [Theory]
+    [InlineData("select Amount / 4 = 2.25 from wallets where Owner = 'e'", "1")]
+    [InlineData("select Owner from (select Owner, max(Amount) m from wallets group by 1) where m > 50", "z")]
+    [InlineData("select Owner from wallets where coalesce(Amount, 0) = 1.000000000000000002", "b")]
+    [InlineData("select max(Amount), -max(Amount) from wallets where Owner < 'e'",
+        "1.000000000000000003,-1.000000000000000003")]
+    [InlineData("select distinct (Last ->> 'Fee') / 4, (Last ->> 'Weight') / 4, (Last ->> 'Took') / 4 from shipments",
+        "2.5,2.5,2.5")]
+    [InlineData("select min(Took) / 86400 from trips", "9.5")]
+    public Task A_decimal_is_neither_text_nor_an_integer_in_any_expression(string query, string rows) =>
+        Expect(query, rows);
+
+    [Theory]
+    [InlineData("At", "{0} >= '2030-01-31T16:00:00Z'", "4|5")]
+    [InlineData("At", "'2030-01-31T14:00+01:00' = {0}", "1")]
+    [InlineData("At", "{0} <= datetime('2030-01-31 13:00')", "0|1")]
+    [InlineData("At", "{0} not between '2030-01-31T13:00Z' and '2030-01-31T16:00Z'", "0|5")]
+    [InlineData("At", "({0}, key1) > ('2030-01-31T16:00Z', 3)", "4|5")]
+    [InlineData("At", "case {0} when '2030-01-31T13:00Z' then 1 end", "1")]
+    [InlineData("Van", "{0} = '0B9F6C1E-52A7-4D0C-9C55-3F1F5D0A7E11' and 'a' = 'A' collate nocase", "0")]
+    [InlineData("Van", "{0} in ('0B9F6C1E-52A7-4D0C-9C55-3F1F5D0A7E11', 'a')", "0")]
+    [InlineData("Van", "{0} in (select upper(Token) from notes)", "0")]
+    public async Task A_condition_finds_the_same_rows_in_a_column_and_in_a_nested_value(string member,
+        string condition, string rows)
+    {
+        foreach (var place in new[] { member, $"Last ->> '{member}'", $"json_extract(Last, '$.{member}')" })
+            await Expect($"select key1 from shipments where {condition.Replace("{0}", place)} order by 1", rows);
+    }
+
+    [Theory]
+    [InlineData("select key1 from shipments where has_flag(Extras, 'Gift')", "0|2|4")]
+    [InlineData("select key1 from shipments where has_flag(Last ->> 'Extras', 'Express')", "2|3")]
+    [InlineData("select key1 from shipments where has_flag(key2, 'Premium')", "3")]
+    [InlineData("select Extras from shipments where key1 > 2", "\"Insured,Express\"|\"Gift,16\"|None")]
+    [InlineData("select count(*) from shipments where key2 = Extras and Extras = Last ->> 'Extras'", "6")]
+    public Task Flags_are_shown_one_by_one_and_tested_exactly(string query, string rows) => Expect(query, rows);
 
     [Theory]
     [InlineData("select ShipTo ->> 'Zip' from orders where BuyerId = 7", "0150|00118")]
@@ -72,7 +112,7 @@ public sealed class SqlQueryTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
         lines.ShouldContain("orders,4,Total,Decimal");
         lines.Where(line => line.StartsWith("empty,", StringComparison.Ordinal))
             .ShouldBe(["empty,0,key1,String", "empty,0,key2,Int32", "empty,0,City,String", "empty,0,Zip,String"]);
-        errors.ShouldBe([$"11 tables at index {RaftBackup.Verify(shop.File).LastEntry.Index}"]);
+        errors.ShouldBe([$"13 tables at index {RaftBackup.Verify(shop.File).LastEntry.Index}"]);
     }
 
     [Fact]
@@ -89,7 +129,9 @@ public sealed class SqlQueryTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
 
     [Theory]
     [InlineData("select Text, Text is null from notes where key <> 2", "'=1+1,0|\"\",0|,1")]
-    [InlineData("select '+1', '-2+3', '@a', ' =a', char(9) || 'a', 'a;=1'", "'+1,'-2+3,'@a,' =a,\"'\ta\",\"a;=1\"")]
+    [InlineData("select '+1', '-2+3', '@a', ' =a', char(9) || 'a', 'a;=1'", "'+1,'-2+3,'@a,' =a,\"'\ta\",\"a;'=1\"")]
+    [InlineData("select 'a; \"+1', 'a' || char(9) || '@b', 'a;b-c'", "\"a;' \"\"+1\",\"a\t'@b\",\"a;b-c\"")]
+    [InlineData("select 'a' || char(10) || '=1', char(27, 8238)", "\"a|'=1\",\\u001B\\u202E")]
     [InlineData("select -1, -2.5, '-3', 'a\"b'", "-1,-2.5,-3,\"a\"\"b\"")]
     public Task A_cell_of_the_csv_is_never_a_formula(string query, string rows) => Expect(query, rows);
 
@@ -114,15 +156,6 @@ public sealed class SqlQueryTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
             () => SqlShopBackup.Ask(shop.File, query.Replace("COPY", copy)))).Message.ShouldContain(reason);
 
         File.Exists(copy).ShouldBeFalse();
-    }
-
-    [Fact]
-    public async Task A_function_that_returns_a_long_decimal_as_text_gets_a_warning()
-    {
-        var (lines, errors) = await SqlShopBackup.Ask(shop.File, "select max(Amount) from wallets where Owner < 'e'");
-
-        lines[1].ShouldBe("1.000000000000000003");
-        errors[0].ShouldStartWith("warning: wallets.Amount has numbers of over 15 digits");
     }
 
     [Fact]

@@ -29,6 +29,21 @@ public sealed record Card(decimal Amount, string Last4) : Payment(Amount);
 
 public sealed record Cash(decimal Amount) : Payment(Amount);
 
+[Flags]
+public enum Extras
+{
+    None = 0,
+    Gift = 1,
+    GiftWrap = 2,
+    Express = 4,
+    Insured = 8,
+    Premium = Express | Insured,
+}
+
+public sealed record Scan(DateTimeOffset At, Guid Van, decimal Fee, double Weight, TimeSpan Took, Extras Extras);
+
+public sealed record Shipment(DateTimeOffset At, Guid Van, Extras Extras, Scan Last);
+
 public sealed record Fill;
 
 /// <summary>A table for each kind of data that <c>akkaraft sql</c> must show.</summary>
@@ -44,6 +59,8 @@ public sealed class SqlShop : TransactionalStateMachine
         var stock = Table<(Status, DateOnly, BuyerId, char), long>("stock \"a\".b");
         var (upper, lower) = (Table<string, string>("Names"), Table<string, byte[]>("names"));
         var trips = Table<(DateTimeOffset, TimeSpan), Trip>("trips");
+        var shipments = Table<(int, Extras), Shipment>("shipments");
+        var hashes = Table<int, ulong>("hashes");
         var visits = Cell<int>("sqlite_visits");
         Table<(string, int), Address>("empty");
         Command((Fill _) =>
@@ -61,6 +78,18 @@ public sealed class SqlShop : TransactionalStateMachine
             notes[4] = null;
             foreach (var (took, stop) in new[] { (TimeSpan.FromDays(9.5), 1), (TimeSpan.FromDays(12), 3) })
                 trips[(notes[stop]!.At, took)] = new(took, [notes[stop]!.At], noon.DateTime);
+
+            Extras[] extras =
+                [Extras.Gift, Extras.GiftWrap, Extras.Gift | Extras.Express, Extras.Premium, (Extras)17, Extras.None];
+            foreach (var (id, flags) in extras.Index())
+            {
+                var last = new Scan(noon.AddHours(id), id == 0 ? Token : Guid.Empty, 10m, 10, TimeSpan.FromSeconds(10),
+                    flags);
+                shipments[(id, flags)] = new(last.At, last.Van, flags, last);
+            }
+
+            ulong[] large = [(1UL << 63) + 1, 1UL << 63, long.MaxValue, ulong.MaxValue, 7];
+            foreach (var (id, hash) in large.Index()) hashes[id] = hash;
 
             (string, decimal)[] amounts =
             [
