@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using AkkaRaft.Settings;
 
 namespace AkkaRaft.Tool;
 
@@ -51,7 +52,8 @@ public static class ConfigFile
     }
 
     /// <summary>Selects DotNetty if the file enables Akka.Remote's own TLS, which needs that transport.</summary>
-    internal static Config OwnTls(Config file) => file.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false)
+    internal static Config OwnTls(Config file) =>
+        SettingSpelling.IsOn(file, "akka.remote.dot-netty.tcp.enable-ssl")
         ? ConfigurationFactory.ParseString($"{TransportKey} = \"{AkkasTransport}\"")
         : Config.Empty;
 

@@ -20,12 +20,12 @@ public sealed record RaftMember(NodeId Id, string Address)
             throw new FormatException(
                 $"\"{text}\" is not a member. A member is id=host:port, such as 1=10.0.0.1:4051.");
 
-        var address = text[(equals + 1)..];
+        var address = text[(equals + 1)..].Trim();
         if (!IsAddress(address))
             throw new FormatException(
                 $"\"{address}\" is not an address of a member. An address is host:port with a port "
                 + "from 1 to 65535, such as 10.0.0.1:4051.");
-        return new RaftMember(NodeId.Parse(text[..equals]), address);
+        return new RaftMember(NodeId.Parse(text[..equals].Trim()), address);
     }
 
     /// <summary><c>id=host:port</c>.</summary>

@@ -43,7 +43,7 @@ internal sealed class SettingsReader(
     /// <summary>Reads a time; "off" gives <see cref="Timeout.InfiniteTimeSpan"/>, and "auto" gives null.</summary>
     public TimeSpan? Delay(string key) =>
         Read<TimeSpan?>(key, "auto, off or a time, such as 5s or 1m", (config, k) =>
-            config.GetString(k, "")?.ToUpperInvariant() switch
+            SettingSpelling.TextAt(config, k) switch
             {
                 "AUTO" => null,
                 "OFF" => Timeout.InfiniteTimeSpan,
@@ -60,30 +60,24 @@ internal sealed class SettingsReader(
     }
 
     public int Count(string key) => Read(key, "an integer, such as 1000", (config, k) =>
-        int.Parse(config.GetString(k, ""), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
+        int.Parse(SettingSpelling.TextAt(config, k), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
 
     /// <summary>Reads a count; "unlimited" gives <see cref="int.MaxValue"/>.</summary>
-    public int Limit(string key) =>
-        Read(key, "an integer, such as 5, or unlimited",
-            (config, k) => config.GetString(k, "") is var text && text == "unlimited"
-        ? int.MaxValue
-        : int.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
+    public int Limit(string key) => Read(key, "an integer, such as 5, or unlimited", (config, k) =>
+        SettingSpelling.TextAt(config, k) is var text && text == "UNLIMITED"
+            ? int.MaxValue
+            : int.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
 
     public double Fraction(string key) => Read(key, "a number, such as 0.1", (config, k) =>
-        double.Parse(config.GetString(k, ""), NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint,
+        double.Parse(SettingSpelling.TextAt(config, k), NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint,
             CultureInfo.InvariantCulture));
 
-    public int Bytes(string key) =>
-        checked((int)Read(key, "a size of less than 2GiB, such as 64KiB or 1MiB", (config, k) =>
-        config.GetByteSize(k) is { } size and >= int.MinValue and <= int.MaxValue
-        ? size
-        : throw new FormatException()));
+    public int Bytes(string key) => Read(key, "a size of less than 2GiB, such as 64KiB or 1MiB",
+        (config, k) => checked((int)SettingSpelling.Size(config, k)));
 
-    public long LongBytes(string key) =>
-        Read(key, "a size, such as 64KiB or 32MiB",
-            (config, k) => config.GetByteSize(k) ?? throw new FormatException());
+    public long LongBytes(string key) => Read(key, "a size, such as 64KiB or 32MiB", SettingSpelling.Size);
 
-    public bool Switch(string key) => Read(key, "on or off", (config, k) => config.GetBoolean(k, false));
+    public bool Switch(string key) => Read(key, "on or off", SettingSpelling.IsOn);
 
     // Akka's parser turns an empty list into an empty value. An environment variable holds a list as text.
     public ImmutableArray<string> Texts(string key) =>
@@ -198,7 +192,7 @@ internal sealed class SettingsReader(
 
     TimeSpan TimeIn(Config config, string key, bool allowInfinite)
     {
-        var time = config.GetTimeSpan(key, null, allowInfinite);
+        var time = SettingSpelling.Time(config, key, allowInfinite);
         if (config == own && WithoutUnit(pathOf(key), config.GetString(key)) is { } warning) _warnings[key] = warning;
         return time;
     }

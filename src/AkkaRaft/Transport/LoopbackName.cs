@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Settings;
+using AkkaRaft.Settings;
 
 namespace AkkaRaft.Transport;
 
@@ -23,7 +24,7 @@ internal sealed class LoopbackName(Config config, Func<string, AddressFamily, IP
     {
         var host = config.GetString($"{Tcp}.hostname", "");
         if (Uri.CheckHostName(host) != UriHostNameType.Dns || OpenPortWarning.IsLoopback(host)) return null;
-        var isV6 = config.GetBoolean($"{Tcp}.dns-use-ipv6", false);
+        var isV6 = SettingSpelling.IsOn(config, $"{Tcp}.dns-use-ipv6");
         try
         {
             var addresses = lookUp(host, isV6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork);

@@ -26,7 +26,7 @@ internal static class OpenPortWarning
         if (!config.HasPath(HostKey) || IsMutual(config)) return null;
         var host = config.GetString(HostKey, "");
         var isLocal = isLoopbackName || IsLoopback(host);
-        return config.GetBoolean(SslKey, false) ? WarningOfSsl(config, isLocal)
+        return SettingSpelling.IsOn(config, SslKey) ? WarningOfSsl(config, isLocal)
             : isLocal ? null
             : $"{HostKey} = {SettingText.Of(host)}: other machines can reach this node's port, without TLS; {Means} "
             + $"{Remedy}, listen at 127.0.0.1, or let only the nodes and their clients reach the port.";

@@ -69,7 +69,8 @@ internal static class RemotingChecks
     public static IEnumerable<string> FrameErrors(Config config, params IReadOnlyList<(string Key, int Bytes)> limits)
     {
         // Transports other than DotNetty have different keys.
-        if (config.GetByteSize(FrameSizeKey) is not { } frame) yield break;
+        if (!config.HasPath(FrameSizeKey)) yield break;
+        var frame = SettingSpelling.Size(config, FrameSizeKey);
         foreach (var (key, bytes) in limits)
         {
             if ((long)bytes + FrameOverhead > frame)

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using AkkaRaft.Settings;
 
 namespace AkkaRaft.Transport;
 
@@ -19,7 +20,7 @@ internal static class UnusedTlsWarning
             .. Keys.Where(key => !string.IsNullOrEmpty(config.GetString(key, ""))),
         ];
         if (given.Length == 0 || OpenPortWarning.IsMutual(config)
-            || config.GetBoolean($"{SocketSettings.Section}.{SocketSettings.SslKey}", false)) return null;
+            || SettingSpelling.IsOn(config, $"{SocketSettings.Section}.{SocketSettings.SslKey}")) return null;
         return $"{string.Join(", ", given)} {(given.Length == 1 ? "is" : "are")} set, but TLS is off: this process's "
             + $"port and connections are not encrypted, because {SocketSettings.Section}.applied-adapters does not "
             + "name raft-tls. Include hocon/tls.conf on all nodes and clients alike (docs/security.md), or remove "

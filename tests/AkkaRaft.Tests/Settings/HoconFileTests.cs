@@ -37,6 +37,10 @@ public sealed class HoconFileTests : IDisposable
     public void Lines_end_as_they_do_anywhere(string end) =>
         Read(Encoding.UTF8.GetBytes($"# first{end}a = 1 # one{end}b = 2{end}")).GetInt("b").ShouldBe(2);
 
+    [Theory, InlineData("say \"hi\""), InlineData("name = \"\""), InlineData("\""), InlineData("")]
+    public void A_text_in_triple_quotes_may_end_with_quotes(string text) =>
+        HoconFile.Parse($"a = \"\"\"{text}\"\"\"\nb = 1").GetString("a").ShouldBe(text);
+
     [Fact]
     public void Another_encoding_is_named()
     {

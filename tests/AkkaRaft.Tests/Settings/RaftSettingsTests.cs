@@ -139,7 +139,7 @@ public sealed class RaftSettingsTests
             tick-interval = 5ms
             election-timeout-min = 700ms
             election-timeout-max = 800ms
-            max-command-size = 64kiloBytes
+            max-command-size = 64kilos
             append-max-bytes = -3
             append-max-entries = 1.5
             max-pending-reads = 0
@@ -153,7 +153,7 @@ public sealed class RaftSettingsTests
         ShouldReport(errors, "akka.raft.heartbeat-interval", "soon");
         ShouldReport(errors, "akka.raft.tick-interval", "5ms", "10ms");
         ShouldReport(errors, "akka.raft.election-timeout-max", "800ms", "akka.raft.election-timeout-min", "700ms");
-        ShouldReport(errors, "akka.raft.max-command-size", "64kiloBytes");
+        ShouldReport(errors, "akka.raft.max-command-size", "64kilos");
         ShouldReport(errors, "akka.raft.append-max-bytes", "-3B");
         ShouldReport(errors, "akka.raft.append-max-entries", "1.5");
         ShouldReport(errors, "akka.raft.max-pending-reads", "0");
@@ -240,6 +240,34 @@ public sealed class RaftSettingsTests
         error.ShouldStartWith("akka.raft.members = ");
         error.ShouldContain(expected);
     }
+
+    [Theory]
+    [InlineData("lease-reads = on", "lease-reads = On")]
+    [InlineData("lease-reads = on", "lease-reads = True")]
+    [InlineData("lease-reads = on", "lease-reads = yes")]
+    [InlineData("lease-reads = off", "lease-reads = NO")]
+    [InlineData("stop-timeout = 7s", "stop-timeout = 7S")]
+    [InlineData("stop-timeout = 7s", "stop-timeout = 7 Seconds")]
+    [InlineData("max-payload-size = 2MiB", "max-payload-size = 2 mib")]
+    [InlineData("max-payload-size = 2MB", "max-payload-size = 2mb")]
+    [InlineData("max-payload-size = 900kB", "max-payload-size = 900KB")]
+    [InlineData("journal.max-restarts = unlimited", "journal.max-restarts = Unlimited")]
+    [InlineData("max-pending-reads = 7", "max-pending-reads = \" 7 \"")]
+    [InlineData("members = [\"2=a:1\"]", "members = [\" 2 = a:1 \"]")]
+    public void An_unambiguous_spelling_gives_the_settings_of_the_clean_one(string clean, string typed)
+    {
+        var (expected, read) = (From($"{Complete}\n{clean}"), From($"{Complete}\n{typed}"));
+
+        read.Errors().ShouldBeEmpty();
+        (read.LeaseReads, read.StopTimeout, read.MaxPayloadSize, read.JournalMaxRestarts, read.MaxPendingReads)
+            .ShouldBe((expected.LeaseReads, expected.StopTimeout, expected.MaxPayloadSize,
+                expected.JournalMaxRestarts, expected.MaxPendingReads));
+        read.Members.ShouldBe(expected.Members);
+    }
+
+    [Fact]
+    public void A_capital_M_is_no_unit_of_time_because_it_may_mean_months() =>
+        From($"{Complete}\nfeed.max-age = 6M").Errors().ShouldHaveSingleItem().ShouldContain("it must be a time");
 
     /// <summary>Older, larger groups still open their data.</summary>
     [Fact]

@@ -59,7 +59,7 @@ public sealed class TlsStartTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("check-client-host = yes", "akka.raft.tls.check-client-host = yes: it must be on or off.")]
+    [InlineData("check-client-host = ja", "akka.raft.tls.check-client-host = ja: it must be on or off.")]
     [InlineData("handshake-timeout = soon",
         "akka.raft.tls.handshake-timeout = soon: it must be a time, such as 100ms, 5s or 1m.")]
     [InlineData("warn-before-expiry = ${?DAYS}", "akka.raft.tls.warn-before-expiry = ${?DAYS}: ")]

@@ -76,7 +76,13 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
     {
         input.MayBeConverted |= reader.TokenType == JsonTokenType.Number;
         if (reader.TokenType == JsonTokenType.Number)
-            return (T)Enum.ToObject(typeof(T), _number.ReadObject(ref reader, input)!);
+        {
+            var numbered = (T)Enum.ToObject(typeof(T), _number.ReadObject(ref reader, input)!);
+            // An enum without members is a strongly typed number.
+            return !input.IsShownForm || _members.Length == 0 || NameOf(numbered) is not null ? numbered
+                : throw NotAMember($"with the number {numbered}");
+        }
+
         if (reader.TokenType != JsonTokenType.String) throw new TypeMismatchException(ref reader, typeof(T));
         var text = reader.GetString()!;
         if (_isFlags && text.Length == 0 && input.IsState) return default;
@@ -121,13 +127,21 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
     // A person may write flags as C# does. But a bar separates the names of one member, of which only one would count.
     string FromPerson(string text)
     {
-        text = text.Replace(" ", "", StringComparison.Ordinal);
+        text = string.Join(Separator, text.Replace(" ", "", StringComparison.Ordinal).Split(Separator).Select(Spelled));
         return Array.TrueForAll(text.Split(Separator), names => names.Split(Former).Where(_values.ContainsKey)
             .DistinctBy(name => _values[name]).Count() <= 1)
             ? text
             : throw new SerializationException($"\"{text}\" joins different members of \"{typeof(T)}\" with a bar. "
                 + "Separate flags with commas");
     }
+
+    string Spelled(string names) => names.Split(Former).Any(_values.ContainsKey) ? names
+        : _values.Keys.Where(name => name.Equals(names, StringComparison.OrdinalIgnoreCase)).ToList() is [var only]
+            ? only
+            : throw NotAMember($"\"{names}\"");
+
+    SerializationException NotAMember(string typed) => new($"the enum \"{typeof(T)}\" has no member {typed}. Its "
+        + $"members are {string.Join(", ", _members.Select(member => member.Name))}");
 
     T MemberNamed(string names)
     {

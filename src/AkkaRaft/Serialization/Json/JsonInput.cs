@@ -52,7 +52,10 @@ internal sealed class JsonInput
     public bool IsState { get; private set; }
 
     /// <summary>Whether objects are {"A":1}, as <see cref="PayloadText"/> shows them, and not [["A"],1].</summary>
-    public bool IsShownForm { get; private init; }
+    public bool IsShownForm => Edited is not null;
+
+    /// <summary>The unknown members of the row that an operator edits; null for any other JSON.</summary>
+    public EditedMembers? Edited { get; private init; }
 
     /// <summary>Resolves references to shared objects; null if the payload has none.</summary>
     public IdentityReader? Identities { get; private set; }
@@ -86,10 +89,12 @@ internal sealed class JsonInput
     }
 
     /// <inheritdoc cref="IPayloadCodec.ReadShown" />
-    public static object? ReadShown(string json, Type type, PayloadTypes types)
+    public static object? ReadShown(string json, Type type, PayloadTypes types, EditedMembers edited)
     {
-        var reader = ReaderOf(Encoding.UTF8.GetBytes(json));
-        var input = new JsonInput { Types = types, RunsCallbacks = true, IsShownForm = true };
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json), new JsonReaderOptions
+            { MaxDepth = MaxJsonDepth, CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
+        reader.Read();
+        var input = new JsonInput { Types = types, RunsCallbacks = true, Edited = edited };
         var value = reader.TokenType == JsonTokenType.Null ? null
             : JsonForms.Of(types.Contracts).Exact(type).ReadObject(ref reader, input);
         return reader.Read() ? throw new SerializationException("there is text after the value") : value;

@@ -191,12 +191,22 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         input.Enter();
         var names = contract.Members.Select(member => member.Name).ToList();
         var (values, given) = (new object?[names.Count], new bool[names.Count]);
+        Dictionary<string, JsonElement> unknown = [];
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             var name = reader.GetString()!;
             // An old row is shown with the names that it was stored with.
             var index = names.IndexOf(name) is >= 0 and var current ? current
                 : contract.Members.ToList().FindIndex(member => member.FormerNames.Contains(name));
+            if (index < 0 && input.Edited!.Has(typeof(T), name))
+            {
+                reader.Read();
+                unknown[name] = JsonElement.ParseValue(ref reader);
+                continue;
+            }
+
+            if (index < 0 && names.FindAll(one => one.Equals(name, StringComparison.OrdinalIgnoreCase)) is [var only])
+                index = names.IndexOf(only);
             if (index < 0)
                 throw new SerializationException(
                     $"{typeof(T)} has no member \"{name}\". Its members are {string.Join(", ", names)}");
@@ -220,6 +230,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
             throw new SerializationException(
                 $"it lacks these members of {typeof(T)}: {string.Join(", ", missing)}. Give all members");
         var made = (T)contract.Make(values, given, _callbacks?.Deserializing);
+        if (unknown.Count > 0) input.Edited!.Carry(made!, unknown);
         return SerializationCallbacks.Run(_callbacks?.Deserialized, made);
     }
 

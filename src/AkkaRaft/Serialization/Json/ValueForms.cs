@@ -54,7 +54,8 @@ internal sealed class DateTimeForm : JsonForm<DateTime>
     }
 
     public override DateTime Read(ref Utf8JsonReader reader, JsonInput input) =>
-        reader.TokenType == JsonTokenType.String && reader.TryGetDateTime(out var value)
+        input.IsShownForm ? TypedTimes.ReadTime(ref reader)
+        : reader.TokenType == JsonTokenType.String && reader.TryGetDateTime(out var value)
         && value.Kind != DateTimeKind.Local
             ? value
             : throw new TypeMismatchException(ref reader, typeof(DateTime));
@@ -79,7 +80,8 @@ internal sealed class DateTimeOffsetForm : JsonForm<DateTimeOffset>
 
     // Without an offset .NET would assume the node's time zone.
     public override DateTimeOffset Read(ref Utf8JsonReader reader, JsonInput input) =>
-        reader.TokenType == JsonTokenType.String && reader.TryGetDateTimeOffset(out var value)
+        input.IsShownForm ? TypedTimes.ReadInstant(ref reader)
+        : reader.TokenType == JsonTokenType.String && reader.TryGetDateTimeOffset(out var value)
         && reader.ValueSpan.Length > DateLength
         && reader.ValueSpan is [.., (byte)'Z'] or [.., (byte)'+' or (byte)'-', _, _, (byte)':', _, _]
             ? value
@@ -101,7 +103,8 @@ internal sealed class TextForm<T>(Func<T, string> write, TextForm<T>.Parsing par
     public override void Write(JsonOutput output, T value) => output.Writer.WriteStringValue(write(value));
 
     public override T Read(ref Utf8JsonReader reader, JsonInput input) =>
-        reader.TokenType == JsonTokenType.String && parse(reader.GetString()!, out var value)
+        input.IsShownForm && typeof(T) == typeof(TimeSpan) ? (T)(object)TypedTimes.ReadDuration(ref reader)
+        : reader.TokenType == JsonTokenType.String && parse(reader.GetString()!, out var value)
             ? value
             : throw new TypeMismatchException(ref reader, typeof(T));
 

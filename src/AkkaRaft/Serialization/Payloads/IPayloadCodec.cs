@@ -130,9 +130,11 @@ internal interface IPayloadCodec
 
     /// <summary>
     /// Reads JSON that an operator has written, in the form of <see cref="PayloadText"/>, as exactly this type. Each
-    /// object must have exactly the members of its type. It throws whatever the reader or the type's own code throws.
+    /// object must have all members of its type, and no others than those of the edited row. It throws whatever the
+    /// reader or the type's own code throws.
     /// </summary>
-    object? ReadShown(string json, Type type) => throw new NotSupportedException("This codec has no JSON.");
+    object? ReadShown(string json, Type type, EditedMembers edited) =>
+        throw new NotSupportedException("This codec has no JSON.");
 
     /// <summary>Like <see cref="InspectStored"/>, and adds each object of a row to the list.</summary>
     DecodedPayload InspectObjects(Payload payload, List<DecodedObject> objects) => InspectStored(payload);

@@ -122,7 +122,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public DecodedPayload InspectRow(Payload payload, Type declared) => _process.InspectRow(payload, declared);
 
-    public object? ReadShown(string json, Type type) => _process.ReadShown(json, type);
+    public object? ReadShown(string json, Type type, EditedMembers edited) => _process.ReadShown(json, type, edited);
 
     public DecodedPayload InspectObjects(Payload payload, List<DecodedObject> objects) =>
         _process.InspectObjects(payload, objects);

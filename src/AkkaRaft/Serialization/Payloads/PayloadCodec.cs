@@ -257,7 +257,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public DecodedPayload InspectRow(Payload payload, Type declared) =>
         RenamedRows.TryRead(payload, declared, types) ?? Inspect(payload).AsStored();
 
-    public object? ReadShown(string json, Type type) => JsonInput.ReadShown(json, type, types);
+    public object? ReadShown(string json, Type type, EditedMembers edited) =>
+        JsonInput.ReadShown(json, type, types, edited);
 
     public DecodedPayload InspectObjects(Payload payload, List<DecodedObject> objects) =>
         Inspect(payload, isState: false, objects).AsStored();

@@ -112,6 +112,8 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
             Take(3);
             var end = text.IndexOf("\"\"\"", _at, StringComparison.Ordinal);
             if (end < 0) throw Error(begins, "\"\"\" begins a text there that never ends");
+            // The last three of a run of quotes end the text.
+            while (end + 3 < text.Length && text[end + 3] == '"') end++;
             var literal = text[_at..end];
             Take(literal.Length + 3);
             return literal;

@@ -198,7 +198,7 @@ internal sealed class CommandEvaluator(
 
     object? Edit(object edit)
     {
-        new RowEditor(_tables, start.Codec, state).Apply((Proto.RowEdit)edit);
+        new RowEditor(_tables, start.Codec, state).Apply((Proto.RowEdit)edit, _transaction.Kept);
         return null;
     }
 

@@ -91,6 +91,16 @@ internal sealed class KeptMembers
         return read;
     }
 
+    /// <summary>Takes the members of an operator's edit, which reads no row as a command does.</summary>
+    public void Adopt(EditedMembers edited)
+    {
+        foreach (var (value, extra) in edited.Carried)
+        {
+            (_decoded ??= []).Add(value, extra);
+            _rows ??= [];
+        }
+    }
+
     /// <returns>Null if the command has met no unknown member.</returns>
     public Rewrite? BeginWrite(IPayloadCodec codec, StoredTable table, ReadOnlySpan<byte> key, object value)
     {

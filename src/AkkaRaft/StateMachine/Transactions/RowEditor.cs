@@ -33,7 +33,7 @@ internal sealed class RowEditor(TableStore store, IPayloadCodec codec, Replicate
 
     /// <summary>Writes the edit in the running transaction.</summary>
     /// <inheritdoc cref="Preview" path="/exception" />
-    public void Apply(Proto.RowEdit edit)
+    public void Apply(Proto.RowEdit edit, KeptMembers kept)
     {
         var (table, key, row) = Find(edit);
         if (FingerprintOf(table, row) != edit.Fingerprint)
@@ -42,9 +42,15 @@ internal sealed class RowEditor(TableStore store, IPayloadCodec codec, Replicate
         try
         {
             // A removal decodes nothing. It finds the row's index entries through its reverse row.
-            if (!edit.HasJson) store.Remove(table, key);
-            else if (Decode(edit.Json, table, key, row).Value is var value && !HasRawValues(table))
-                store.Put(table, key, value, tracks: false);
+            if (!edit.HasJson)
+            {
+                store.Remove(table, key);
+                return;
+            }
+
+            var (value, _, edited) = Decode(edit.Json, table, key, row);
+            kept.Adopt(edited);
+            if (!HasRawValues(table)) store.Put(table, key, value, tracks: false);
             else store.Put(table, key, new ReadOnlyMemory<byte>((byte[])value!), tracks: false);
         }
         catch (InvalidOperationException rejected) when (Misuse.Is(rejected))
@@ -94,21 +100,28 @@ internal sealed class RowEditor(TableStore store, IPayloadCodec codec, Replicate
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Converters, callbacks and selectors may throw anything.")]
-    (object? Value, Payload? Stored) Decode(string json, StoredTable table, byte[] key, Row row)
+    (object? Value, Payload? Stored, EditedMembers Edited) Decode(string json, StoredTable table, byte[] key, Row row)
     {
-        var type = TypeOfValue(table, row);
+        var old = row.Exists && table.ValueType is not null ? store.TryRead(table, row) : default;
+        var type = TypeOfValue(table, old);
         try
         {
             // The shape admits more than the type does, such as 300 for a byte. No handler could read such a key.
             if (table.KeyType is { } keys && !keys.Encode(keys.Decode(key)).SequenceEqual(key))
                 throw Refusal($"{KeyText.Of(key)} is not a key of the type {keys.Type}.");
-            if (codec.ReadShown(json, type) is not { } value)
-                return !table.IsTracked && ContractMember.CanBeNull(table.ValueType!) ? (null, null)
+            var edited = new EditedMembers(old.Value is null ? [] : ObjectsOf(table.ValueOf(row)));
+            if (codec.ReadShown(json, type, edited) is not { } value)
+                return !table.IsTracked && ContractMember.CanBeNull(table.ValueType!) ? (null, null, edited)
                     : throw Refusal($"\"{table.Name}\" cannot store null. Remove the row instead.");
             if (table.IsTracked && table.KeyType!.Encode(table.KeyOf!(value)) is var own && !own.SequenceEqual(key))
                 throw Refusal($"The value has the key {KeyText.Of(own)}, and the row has {KeyText.Of(key)}. To give "
                     + "a row another key, remove it, and put it under the new key.");
-            return (value, codec.EncodeStored(value, state.Format, borrows: false));
+            edited.CarryToRow(value);
+            var stored = codec.EncodeStored(value, state.Format, borrows: false, edited.Carried.GetValueOrDefault);
+            if (old.Unknown?.Intersect(edited.LostIn(ObjectsOf(stored))).ToList() is [var (owner, member), ..])
+                throw Refusal($"The row would lose the member \"{member}\" of {owner}, which the leader's build lacks. "
+                    + "Give that member as state shows it. In a struct, only a leader whose build has it can keep it.");
+            return (value, stored, edited);
         }
         catch (Exception cause) when (cause is not (RequestRefusedException or RaftInvariantException)
             && !ProcessFaults.IsOutOfMemory(cause))
@@ -118,18 +131,28 @@ internal sealed class RowEditor(TableStore store, IPayloadCodec codec, Replicate
         }
     }
 
+    List<DecodedObject> ObjectsOf(Payload? value)
+    {
+        List<DecodedObject> objects = [];
+        try
+        {
+            if (RowValues.IsSerialized(value)) codec.InspectObjects(value, objects);
+        }
+        catch (PayloadUnreadableException)
+        {
+            // A row of a renamed class is read under its table's type, and then has no unknown members.
+            return [];
+        }
+
+        return objects;
+    }
+
     // JSON does not name the class of the row itself, so a row of a subclass keeps the class that it has.
-    Type TypeOfValue(StoredTable table, Row row)
+    Type TypeOfValue(StoredTable table, RowTrial old)
     {
         var declared = table.ValueType ?? throw Refusal($"The leader's build does not declare \"{table.Name}\", so "
             + "it can only remove its rows. Transfer the leadership to a node whose build declares it.");
         if (HasRawValues(table)) return typeof(byte[]);
-        var old = row.Exists ? store.TryRead(table, row) : default;
-        // A command keeps such members with the objects that it has read. An edit replaces all objects.
-        if (old.Unknown is [var (owner, member), ..])
-            throw Refusal($"The row has the member \"{member}\" of {owner}, which the leader's build lacks, and would "
-                + "lose. Transfer the leadership to a node whose build has it. To drop the member, remove the row, "
-                + "and then put it.");
         var type = old.Value?.GetType() ?? CollectionNames.DefaultFor(declared);
         if (type is null || type == typeof(object))
             throw Refusal($"The rows of \"{table.Name}\" have subclasses of {declared}, and there is no readable row "

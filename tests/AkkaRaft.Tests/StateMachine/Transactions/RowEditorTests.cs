@@ -53,7 +53,6 @@ public sealed class RowEditorTests : CodecTest
 
     [Theory]
     [InlineData("tracked", "1", """{"Id":1,"Nmae":"x","Home":null}""", "no member \"Nmae\". Its members are Id, Name")]
-    [InlineData("tracked", "1", """{"Id":1,"name":"x","Home":null}""", "no member \"name\"")]
     [InlineData("tracked", "1", """{"Id":1,"Name":"x","Home":{"Town":"y"}}""", "no member \"Town\"")]
     [InlineData("tracked", "1", """{"Id":1,"Name":"x"}""", "Person: Home. Give all members")]
     [InlineData("tracked", "1", """{"Id":1,"Name":"x","Name":"y","Home":null}""", "\"Name\" is there twice")]
@@ -151,17 +150,59 @@ public sealed class RowEditorTests : CodecTest
             .Message.ShouldContain("It has 1 part.");
     }
 
-    [Fact]
-    public void A_row_with_a_member_of_another_build_can_only_be_removed()
+    [Theory]
+    [InlineData("""{"Id":1,"Name":"bea","Home":{"City":"Rome","Zip":{"A":2}},"Nick":"annie"}""", "cannot change")]
+    [InlineData("""{"Id":1,"Name":"bea","Home":{"City":"Rome"}}""", "would lose the member \"Zip\"")]
+    [InlineData("""{"Id":1,"Name":"bea","Home":{"City":"Rome","Zip":{"A":1}},"Nik":"annie"}""", "no member \"Nik\"")]
+    [InlineData("""{"Id":1,"Name":"bea","Home":{"City":"Rome","Zip":{"A":1}},"Nick":"annie"}""", null)]
+    [InlineData("""{"Id":1,"Name":"bea","Home":{"Zip":{ "A": 1 },"City":"Rome"}}""", null)]
+    public void An_edit_keeps_the_members_of_another_build(string json, string? reason)
     {
+        const string Newer = """[["Id,Name,Home,Nick"],1,"ann",[["City,Zip"],"Oslo",[["A"],1]],"annie"]""";
         var stored = StoredIn(_people)!;
-        var newer = """[["Id,Name,Home,Nick"],1,"ann",null,"annie"]"""u8.ToArray();
-        Store(new Payload(stored.SerializerId, stored.Manifest, newer));
+        Store(new Payload(stored.SerializerId, stored.Manifest, System.Text.Encoding.UTF8.GetBytes(Newer)));
+        var edit = Edit("tracked", "1", json);
+        if (reason is not null)
+        {
+            Should.Throw<RequestRefusedException>(() => Preview(Leader, edit)).Message.ShouldContain(reason);
+            return;
+        }
 
-        Should.Throw<RequestRefusedException>(() => Preview(Leader, Edit("tracked", "1", Ann)))
-            .Message.ShouldContain("has the member \"Nick\"");
-        Apply(Leader, Edit("tracked", "1", null)).ShouldBeNull();
-        _people.Tracked.Count.ShouldBe(0);
+        var shown = Preview(Leader, edit).After.Json;
+        Apply(Leader, edit).ShouldBeNull();
+
+        shown.ShouldBe("""{"Id":1,"Name":"bea","Home":{"City":"Rome","Zip":{"A":1}},"Nick":"annie"}""");
+        PayloadText.Of(StoredIn(_people), raw: false).ShouldBe(shown);
+    }
+
+    [Theory]
+    [InlineData("\"2030-01-31T12:00:00Z\"", "\"2030-01-31 12:00:00+00:00\"", null)]
+    [InlineData("\"2030-02-01T09:30:00.5Z\"", "\"2030-02-01 09:30:00.5+00:00\"", null)]
+    [InlineData("\"2030-02-01T09:30:00.5Z\"", "\"2030-02-01T10:30:00.5+01:00\"", null)]
+    [InlineData("\"2030-03-01T08:00:00\"", "\"2030-03-01 08:00:00\"", null)]
+    [InlineData("\"00:01:30\"", "90.0", null)]
+    [InlineData("\"Cross\"", "\"cross\"", null)]
+    [InlineData("\"Cross\"", "1", null)]
+    [InlineData("\"Mood\"", "\"mood\"", null)]
+    [InlineData("\"Gift\"", "\"GIFT\"", null)]
+    [InlineData("}", ", /* checked */ } // by Ann", null)]
+    [InlineData("\"Cross\"", "7", "has no member with the number 7")]
+    [InlineData("\"Gift\"", "5", "has no member with the number 5")]
+    [InlineData("\"Cross\"", "\"Angry\"", "Its members are Calm, Cross")]
+    [InlineData("\"2030-01-31T12:00:00Z\"", "\"2030-01-31 12:00:00\"", "in the member \"At\"")]
+    [InlineData("\"2030-01-31T12:00:00Z\"", "\"01/02/2030 12:00:00+00:00\"", "in the member \"At\"")]
+    public void An_unambiguous_spelling_gives_the_row_of_the_clean_one(string clean, string typed, string? reason)
+    {
+        var json = """
+            {"Id":1,"At":"2030-01-31T12:00:00Z","Paid":"2030-02-01T09:30:00.5Z","Planned":"2030-03-01T08:00:00",
+            "Took":"00:01:30","Mood":"Cross","Extras":"Gift"}
+            """.ReplaceLineEndings("");
+        var build = new BareBuild<Visit>(ActorSystem, visit => visit.Id);
+
+        var failure = Commit(build.Leader, Edit("tracked", "1", json.Replace(clean, typed)));
+
+        if (reason is null) PayloadText.Of(StoredIn(build), raw: false).ShouldBe(json, failure?.Message);
+        else failure.ShouldNotBeNull().Message.ShouldContain(reason);
     }
 
     [Theory, InlineData(null), InlineData(Ann)]
@@ -244,6 +285,9 @@ public sealed class RowEditorTests : CodecTest
     public readonly record struct Spot(int X);
 
     public sealed record Parcel(int Id, [Formerly("Options")] Extras Extras);
+
+    public sealed record Visit(int Id, DateTimeOffset At, DateTime Paid, DateTime Planned, TimeSpan Took, Mood Mood,
+        Extras Extras);
 
     public sealed record Nothing;
 
