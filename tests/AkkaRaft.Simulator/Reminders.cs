@@ -79,18 +79,13 @@ public class Reminders : TableStateMachine
             .Select(row => (Noted)Actions.Codec!.Decode(ActionRows.PayloadOf(ActionRows.ChangeIn(row).Change_)))
             .FirstOrDefault();
         var account = $"timers {string.Join(' ', timers)}; messages {string.Join(' ', messages)}; {last}";
-        // A handler that throws consumes its timer or message, and its row remains.
-        var set = _timers.Where(row => !MayThrowAt(row.Value.Token) || timers.Contains(row.Key));
-        var open = _open.Where(row => !MayThrowAt(row.Key) || messages.Contains(row.Value));
-        return _wrong.Value == "" && timers.SequenceEqual(set.Select(row => row.Key))
-            && messages.Order().SequenceEqual(open.Select(row => row.Value).Order())
+        return _wrong.Value == "" && timers.SequenceEqual(_timers.Keys)
+            && messages.Order().SequenceEqual(_open.Values.Order())
             && (last is null || last.Number == _published.Value)
             ? account
             : throw new InvalidOperationException($"{_wrong.Value} At index {Replicated.Applied} there are {account}, "
                 + $"for timers {string.Join(' ', _timers.Keys)}; {_open.Count} messages; change {_published.Value}");
     }
-
-    protected virtual bool MayThrowAt(long token) => false;
 
     /// <summary>Ends the handler of a timer or of a delivery's result.</summary>
     protected virtual void AfterAction(long token)

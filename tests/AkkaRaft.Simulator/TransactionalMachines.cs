@@ -66,12 +66,10 @@ public sealed class TransactionalReminders : Reminders
 
     protected override DateTimeOffset Now => Replicated.IsTransactional ? NodeTime.GetUtcNow() : base.Now;
 
-    protected override bool MayThrowAt(long token) => Replicated.IsTransactional && token > 0 && token % 5 == 0;
-
     protected override void AfterAction(long token)
     {
         if (!Replicated.IsTransactional) return;
         if (_variation.Random.Chance(0.05 * _variation.Setting)) Cancel($"t{_variation.Random.Between(1, 5)}");
-        if (MayThrowAt(token) && _variation.Random.Chance(0.5)) throw new InvalidOperationException("unlucky");
+        if (token % 5 == 0 && _variation.Random.Chance(0.5)) throw new InvalidOperationException("unlucky");
     }
 }

@@ -33,6 +33,7 @@ internal static class ClusterInvariants
             new OneCluster(),
             new TimersFireOnce(committed),
             new OutboxDelivers(committed),
+            new FailedActionsAreKept(),
             new HeldAfterRecovery(committed),
             new FeedHasNoGap(),
             new EvaluationChangesNothing(),

@@ -57,6 +57,9 @@ internal sealed record EvaluatedTransaction
 
     public bool HasFailed { get; init; }
 
+    /// <summary>Whether the failure is a refusal.</summary>
+    public bool IsRefused { get; init; }
+
     public bool IsSkipped { get; init; }
 
     /// <summary>The index of the earlier command with the same idempotency key, whose result it repeats.</summary>
@@ -81,6 +84,7 @@ internal sealed record EvaluatedTransaction
             Cause = read.Cause is { } cause ? NoteFormat.Read(cause) : null,
             Result = read.Result is { } result ? EntryFormat.Read(result, "result") : null,
             HasFailed = read.Failure is not null,
+            IsRefused = read.Failure?.Type == typeof(RequestRefusedException).FullName,
             IsSkipped = read.IsSkipped,
             Repeats = read.Repeats > 0 ? new LogIndex(read.Repeats) : null,
             HasEffects = read.Writes.Any(write => write.Kind is Proto.WriteKind.Send or Proto.WriteKind.Publish

@@ -161,7 +161,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     /// Moves both clocks forward, fires each timer at its time, and removes expired rows. Zero does what is due.
     /// </summary>
     /// <param name="time">Not negative.</param>
-    /// <exception cref="CommandFailedException">A timer's handler has thrown; the time stops there.</exception>
+    /// <exception cref="CommandFailedException">A timer's handler has thrown; the time stops there. As in a group, the
+    /// timer fires again later.</exception>
     public void AdvanceTime(TimeSpan time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
@@ -198,7 +199,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     /// </summary>
     /// <param name="handler">Returns a command or null. If it throws, the message has used up its attempts.</param>
     /// <returns>How many messages it was given.</returns>
-    /// <exception cref="CommandFailedException">The handler of a result has thrown.</exception>
+    /// <exception cref="CommandFailedException">The handler of a result has thrown. The message is kept.</exception>
     /// <exception cref="InvalidOperationException">A result is not a command, or is too large.</exception>
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1031", Justification = "It is a failed delivery.")]
     public int Deliver<TMessage>(Func<TMessage, object?> handler)

@@ -13,7 +13,8 @@ public sealed class HandlerLimitTests
     [Theory]
     [InlineData(3, 1, "command", 5, 10), InlineData(3, 1, "command", 30, 30), InlineData(3, 1, "command", Forever, 60)]
     [InlineData(3, 1, "query", 2, 2), InlineData(3, 1, "query", 30, 10), InlineData(3, 2, "query", 30, 30)]
-    [InlineData(3, 2, "query", Forever, 60), InlineData(1, 1, "command", 5, 60), InlineData(3, 1, "timer", Forever, 60)]
+    [InlineData(3, 2, "query", Forever, 60), InlineData(1, 1, "command", 5, 60), InlineData(3, 1, "timer", Forever, 10)]
+    [InlineData(1, 1, "timer", Forever, 60)]
     public void A_run_is_stopped_at_its_limit_and_no_leadership_moves(int nodes, int node, string kind, int timeout,
         int limit)
     {

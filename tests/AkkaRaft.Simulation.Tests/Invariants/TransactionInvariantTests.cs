@@ -156,6 +156,20 @@ public sealed class TransactionInvariantTests
         TakesEffectTwice(new DeliveryEnded(new ActionOrdinal(1, 0), null, null)).ShouldBreak("was applied at 2");
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_failure_that_consumes_a_timer_or_a_result_is_reported(bool isTimer)
+    {
+        MachineNote cause = isTimer ? new TimerFired("t", new LogIndex(1), 0)
+            : new DeliveryEnded(new ActionOrdinal(1, 0), null, null);
+        Begin(_ => new FailedActionsAreKept());
+        Commit(new() { Cause = cause, HasFailed = true, IsRefused = true });
+        _world.ShouldHold();
+
+        Commit(new() { Cause = cause, HasFailed = true });
+
+        _world.ShouldBreak("although its handler has failed");
+    }
+
     World TakesEffectTwice(MachineNote cause)
     {
         foreach (var entry in (CommandEntry[])[Commit(new() { Cause = cause }), Commit(new() { Cause = cause })])

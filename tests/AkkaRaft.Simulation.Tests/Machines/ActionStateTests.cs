@@ -52,7 +52,7 @@ public sealed class ActionStateTests
     }
 
     [Fact, Slow]
-    public void A_timer_or_a_result_whose_handler_throws_is_consumed()
+    public void A_timer_or_a_result_whose_handler_throws_is_kept()
     {
         using var tester = new MachineTester<Actor>();
         tester.Apply(new Do("throw later"));
@@ -60,8 +60,8 @@ public sealed class ActionStateTests
         Should.Throw<CommandFailedException>(() => tester.AdvanceTime(Minute));
         Should.Throw<CommandFailedException>(() => tester.Deliver((Do message) => message));
 
-        tester.Timers().ShouldBeEmpty();
-        tester.Outbox<Do>().ShouldBeEmpty();
+        tester.Timers().ShouldBe(["later"]);
+        tester.Machine.Replicated.View.Outbox.Failed.ShouldBe(1);
     }
 
     [Theory]

@@ -135,12 +135,13 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void The_exception_of_a_timer_stays_a_failure_because_no_caller_would_see_it()
+    public void The_declared_exception_of_a_timer_is_a_refusal()
     {
         using var tester = new MachineTester<Thrower>(() => new Thrower(() => new TakenException()));
         tester.Apply(new WriteLater());
 
-        Record.Exception(() => tester.AdvanceTime(1.Seconds())).ShouldBeOfType<CommandFailedException>();
+        Should.Throw<RequestRefusedException>(() => tester.AdvanceTime(1.Seconds()));
+        tester.Timers().ShouldBeEmpty();
     }
 
     [Theory]

@@ -34,8 +34,8 @@ public sealed record RaftHold(RaftHoldKind Kind, string Subject, string Reason, 
     {
         if (actions.HeldTimers > 0)
             yield return new(RaftHoldKind.Timers, $"{actions.HeldTimers} timers",
-                "They may have fired before a restore or recovery, or their handler could not run.",
-                $"{AfterRestore} timers. If the leader's log names a handler, first deploy a build that can run it.");
+                "They may have fired before a restore or recovery, or their handler has failed or could not run.",
+                $"{AfterRestore} timers. If the leader's log names a handler, first fix the cause of its failure.");
         if (actions.HeldMessages > 0)
             yield return new(RaftHoldKind.Outbox, $"{actions.HeldMessages} messages",
                 "They may have been delivered before a restore or recovery.", $"{AfterRestore} outbox.");

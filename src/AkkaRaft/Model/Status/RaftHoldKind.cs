@@ -3,7 +3,7 @@ namespace AkkaRaft;
 /// <summary>What a <see cref="RaftHold"/> keeps from running. <c>akkaraft holds release</c> ends one kind.</summary>
 public enum RaftHoldKind
 {
-    /// <summary>Timers, after a restore or because their handler could not run.</summary>
+    /// <summary>Timers, after a restore or because their handler has failed or could not run.</summary>
     Timers,
 
     /// <summary>Outbox messages, after a restore or because they have used up their attempts.</summary>

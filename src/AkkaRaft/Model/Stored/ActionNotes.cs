@@ -46,6 +46,12 @@ internal sealed record TimerFired(string Name, LogIndex SetAt, long Due) : Machi
 /// </summary>
 internal sealed record DeliveryEnded(ActionOrdinal Message, Payload? Result, string? Error) : MachineNote
 {
+    /// <summary>
+    /// Whether the message counts as failed if the result's handler throws. Only a transactional leader reads this, so
+    /// it is not stored.
+    /// </summary>
+    public bool IsLastAttempt { get; init; }
+
     public override int Size => (Result?.Size ?? 0) + Encoding.UTF8.GetByteCount(Error ?? "") + 40;
 }
 

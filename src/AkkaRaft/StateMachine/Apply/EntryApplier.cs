@@ -118,7 +118,7 @@ internal sealed class EntryApplier(
                 break;
             // Only a deterministic group appends the following. A transaction contains its firing or delivery.
             case TimerFired or DeliveryEnded:
-                commands.ApplyAction(entry, hasFailed: committed.Recorded is not null, output);
+                commands.ApplyAction(entry, committed.Recorded, output);
                 break;
             case FailureRecord record:
                 commands.Apply(record, entry.Index, output.Commands);

@@ -13,7 +13,13 @@ namespace AkkaRaft.StateMachine;
 internal sealed class CommandApplier(
     MachineDefinition machine, ApplyScope scope, ReplicatedState state, IPayloadCodec codec, ActionScope actions)
 {
+    /// <summary>Replicas compare a message's error, and the text of an exception may differ between them.</summary>
+    const string ResultFailed = "The message was delivered, but the handler of its result threw. See the leader's log.";
+
     readonly RecentWrites _writes = new();
+
+    // Whether each timer or result that has thrown here was refused, until the leader's record of it is applied.
+    readonly Dictionary<LogIndex, bool> _awaitingRecord = [];
 
     public INodeObserver? Observer { get; init; }
 
@@ -26,7 +32,11 @@ internal sealed class CommandApplier(
 
     public CommandReport NewReport() => new(_writes);
 
-    public void OnRestored(LogIndex last) => _writes.Forget(last);
+    public void OnRestored(LogIndex last)
+    {
+        _writes.Forget(last);
+        _awaitingRecord.Clear();
+    }
 
     /// <summary>
     /// Applies a command exactly once (thesis 6.3): the session table, equal on every node, decides whether the handler
@@ -59,17 +69,31 @@ internal sealed class CommandApplier(
     /// Applies a timer's firing or an outbox delivery's outcome. Each runs at most one handler, so its failure is
     /// recorded and skipped like a command's.
     /// </summary>
-    public void ApplyAction(NoteEntry note, bool hasFailed, ApplyOutput output)
+    /// <param name="note">The firing or the outcome.</param>
+    /// <param name="recorded">The failure that the log records for it, if any.</param>
+    /// <param name="output">The output of the batch.</param>
+    public void ApplyAction(NoteEntry note, CommandFailure? recorded, ApplyOutput output)
     {
         _writes.Record(note.Index, hasWritten: false);
         switch (note.Note)
         {
-            case TimerFired fired when state.Timers.Fire(fired, note.Moment.Clock) is { } command && !hasFailed:
-                Run(As(command), Decode(As(command), command), output);
+            case TimerFired fired when state.Timers.Find(fired) is { } timer:
+                // First, because the handler may set the timer again.
+                var command = state.Timers.Fire(fired, note.Moment.Clock)!;
+                if (RunAction(As(command), recorded, output) is not { } failure) break;
+                TimerRetries.PostponeOrHold(timer, note.Index, note.Moment,
+                    mayRetry: failure.Effect != FailureEffect.Partial);
+                state.Timers.Set(Encoding.UTF8.GetBytes(fired.Name), timer);
                 break;
-            case DeliveryEnded ended when state.Outbox.End(ended) is { } stored && !hasFailed:
-                if (ended.Result is { } result) Run(As(result), Decode(As(result), result), output);
-                if (ended.Error is not { } error) break;
+            case DeliveryEnded ended when state.Outbox.Find(ended) is { } delivered:
+                var stored = state.Outbox.End(ended)!;
+                if (ended.Result is { } result && RunAction(As(result), recorded, output) is not null)
+                {
+                    (delivered.State, delivered.Error) = (Proto.ActionState.Failed, ResultFailed);
+                    state.Outbox.Set(ended.Message.Key, delivered);
+                }
+
+                if (ended.Error is not { } error || recorded is not null) break;
                 var message = Decode(As(stored), stored);
                 if (machine.Actions.FailureHandlerOf(message) is not { } onFailure) break;
                 Run(As(stored), message, output, _ =>
@@ -83,6 +107,19 @@ internal sealed class CommandApplier(
         CommandEntry As(Payload command) => new(note.Id, note.Time, command) { Moment = note.Moment };
     }
 
+    /// <returns>The failure for which the timer or the message must be kept; null if it is consumed.</returns>
+    CommandFailure? RunAction(CommandEntry entry, CommandFailure? recorded, ApplyOutput output)
+    {
+        var failure = recorded ?? Run(entry, Decode(entry, entry.Command), output) as CommandFailure;
+        if (entry.Moment.Format < Formats.SafeDefaults) return null;
+        // Even a handler that writes nothing leaves another state here than on a replica where it threw.
+        if (failure is null) _writes.Record(entry.Index, hasWritten: true);
+        else if (failure.Effect == FailureEffect.Unrecorded) _awaitingRecord[entry.Index] = IsRefusal(failure);
+        return failure is null || IsRefusal(failure) ? null : failure;
+    }
+
+    static bool IsRefusal(CommandFailure failure) => failure.Type == typeof(RequestRefusedException).FullName;
+
     /// <exception cref="ReplayRequiredException">A command that has failed on its leader has written here.</exception>
     public void Apply(FailureRecord record, LogIndex at, CommandReport report)
     {
@@ -91,7 +128,9 @@ internal sealed class CommandApplier(
             // This node may run another build, and may have run the command before the record was committed. If the
             // handler changed nothing, the state is correct, and only the result in the session must be replaced.
             var hasWritten = _writes.HasWritten(failed.Index, at);
-            if (hasWritten == true) throw new ReplayRequiredException(failed.Index);
+            if (hasWritten == true
+                || (_awaitingRecord.Remove(failed.Index, out var refused) && refused != IsRefusal(failed.Failure)))
+                throw new ReplayRequiredException(failed.Index);
             report.IsInDoubt |= hasWritten is null;
             state.Sessions.Fail(failed);
         }

@@ -40,7 +40,7 @@ internal sealed class OutboxSection : IStateSection
     public Proto.OutboxMessage? Find(DeliveryEnded ended) => _rows.Find(ended.Message.Key) is { Exists: true } row
         && ActionRows.MessageIn(row) is { State: Proto.ActionState.Pending } message ? message : null;
 
-    /// <summary>Consumes a delivery's outcome. This is never rolled back.</summary>
+    /// <summary>Consumes a delivery's outcome.</summary>
     /// <returns>The message; null if another outcome or an operator came first.</returns>
     public Payload? End(DeliveryEnded ended)
     {

@@ -58,11 +58,13 @@ internal sealed class TimerSection : IStateSection
         && ActionRows.TimerIn(row) is { State: Proto.ActionState.Pending } timer
         && timer.SetAt == fired.SetAt.Value && timer.Due == fired.Due ? timer : null;
 
-    /// <summary>Consumes one firing. This is never rolled back, or a handler that throws would loop.</summary>
+    /// <summary>Consumes one firing. For a handler that fails, see <see cref="TimerRetries"/>.</summary>
     /// <returns>Its command; null if the firing is obsolete.</returns>
     public Payload? Fire(TimerFired fired, TimeSpan clock)
     {
         if (Find(fired) is not { } timer) return null;
+        // Retries do not move the schedule of a periodic timer.
+        (timer.Due, timer.Postponed, timer.Failures) = (timer.Due - timer.Postponed, 0, 0);
         // A periodic timer fires only once for all the periods that it has missed.
         if (timer.Period > 0) timer.Due += ((Math.Max(0, clock.Ticks - timer.Due) / timer.Period) + 1) * timer.Period;
         Set(Encoding.UTF8.GetBytes(fired.Name), timer.Period > 0 ? timer : null);
@@ -90,7 +92,7 @@ internal sealed class TimerSection : IStateSection
             if (!row.Exists) continue;
             var timer = ActionRows.TimerIn(row);
             if (order.Selection.Name is null && (RaftActionState)timer.State != order.Selection.State) continue;
-            timer.State = Proto.ActionState.Pending;
+            (timer.State, timer.Failures) = (Proto.ActionState.Pending, 0);
             Set(row.Key, order.Drops ? null : timer);
             selected++;
         }

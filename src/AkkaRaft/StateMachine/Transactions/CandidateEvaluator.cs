@@ -86,7 +86,7 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
         if ((ended.Error is null ? ended.Result : ActionRows.PayloadOf(message.Message)) is not { } command)
             return new Decision(new Transaction(commands.Writes) { Cause = cause }, "");
         var (outcome, transaction) = Run(work, command, cause);
-        // The hang or the pause began after this was proposed. The message is delivered again.
+        // The hang or the pause began after this was proposed. The result is proposed again.
         return outcome.Withheld == Withholding.WhileHanging && ended.Error is null ? Skip(outcome.Type)
             : Conclude(work, outcome, transaction);
     }
@@ -111,8 +111,10 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
     {
         if (outcome.Error is { } error)
         {
-            var failure = outcome.MaySucceedLater ? Withhold(transaction, work.Entry, outcome.Type, error)
-                : Fail(transaction, work.Entry, outcome.Type, error, kept: null, outcome.Duplicate);
+            // A refusal is the handler's answer, so it is the only error that consumes a timer or a result.
+            var failure = transaction.Cause is null || (error is RequestRefusedException && !outcome.MaySucceedLater)
+                ? Fail(transaction, work.Entry, outcome.Type, error, kept: null, outcome.Duplicate)
+                : Keep(work, transaction, outcome.Type, error, mayRetry: !outcome.MaySucceedLater);
             // A held type may have thousands of timers, so the log does not name each of them.
             return outcome.Withheld != Withholding.HeldType ? failure
                 : failure with { Failed = failure.Failed! with { Kept = null } };
@@ -120,7 +122,7 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
 
         if (outcome.Gap is not { } gap) return new Decision(transaction, outcome.Type);
         return gap.AwaitsIndex || gap.NoRoom is not null || work.Rules.HasSuccessor(gap) ? Defer(work, gap)
-            : Withhold(transaction, work.Entry, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause));
+            : Keep(work, transaction, outcome.Type, new InvalidOperationException(gap.Why, gap.Cause), mayRetry: false);
     }
 
     /// <summary>For a duplicate, and for a command, a firing or a delivery that is obsolete or must wait.</summary>
@@ -132,19 +134,24 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
         return null;
     }
 
-    // A client learns that its command could not run. Nobody waits for a timer or a delivery, so these are kept for an
-    // operator, who can resume them under another build.
-    Decision Withhold(Transaction transaction, EntryId id, string type, Exception why)
+    // A client learns that its command has failed. Nobody waits for a timer or a delivery, so these are retried, or
+    // kept for an operator, who can resume them under another build.
+    Decision Keep(in Evaluation work, Transaction transaction, string type, Exception why, bool mayRetry)
     {
+        var id = work.Entry;
         switch (transaction.Cause)
         {
             case TimerFired fired when overlay.Find(fired) is { } timer:
-                // The new index makes its firing after a resume a new run, without the deaths of this one.
-                (timer.State, timer.SetAt) = (Proto.ActionState.Held, id.Index.Value);
+                var isRetried = TimerRetries.PostponeOrHold(timer, id.Index, work.Batch.Basis.Moment, mayRetry);
                 transaction.Writes.Add(new StateWrite(Proto.WriteKind.SetTimer,
                     ActionRows.Of(Encoding.UTF8.GetBytes(fired.Name), timer)));
-                return Fail(transaction with { Cause = null }, id, type, why,
-                    $"The timer \"{fired.Name}\" is held until akkaraft timers resume.");
+                return isRetried ? Retry(transaction, id, type, why, $"The timer \"{fired.Name}\" will fire again.")
+                    : Fail(transaction with { Cause = null }, id, type, why,
+                        $"The timer \"{fired.Name}\" is held until akkaraft timers resume.");
+            case DeliveryEnded { Error: null, IsLastAttempt: false } ended
+                when mayRetry && overlay.Find(ended) is { } delivered:
+                return Retry(transaction, id, type, why,
+                    $"The result of outbox message {OutboxSection.IdOf(ended.Message, delivered)} will be retried.");
             case DeliveryEnded ended when overlay.Find(ended) is { } message:
                 var error = ended.Error ?? CommandFailure.Of(FailureEffect.RolledBack, why).Message;
                 return Fail(transaction with { Cause = ended with { Error = error } }, id, type, why,
@@ -155,11 +162,21 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
         }
     }
 
+    // Without its cause, the transaction consumes nothing.
+    static Decision Retry(Transaction transaction, EntryId id, string type, Exception why, string retried)
+    {
+        var failure = Fail(transaction with { Cause = null }, id, type, why, kept: null);
+        return failure with { Failed = failure.Failed! with { Retried = retried } };
+    }
+
     static Decision Fail(Transaction transaction, EntryId id, string type, Exception cause, string? kept,
         RefusalData? duplicate = null)
     {
         var failure = CommandFailure.Of(FailureEffect.RolledBack, cause);
+        // If Refuse has translated the exception of a timer or a delivery, only the log can tell anybody.
+        var isRefusal = duplicate is not null || (cause is RequestRefusedException
+            && (transaction.Cause is null || cause.InnerException is RequestRefusedException));
         return new(transaction with { Failure = duplicate is null ? failure : failure with { Refusal = duplicate } },
-            type, new(id, type, cause, kept) { IsRefusal = duplicate is not null || cause is RequestRefusedException });
+            type, new(id, type, cause, kept) { IsRefusal = isRefusal });
     }
 }

@@ -15,7 +15,7 @@ internal readonly record struct HandlerOutcome(string Type)
     /// <summary>Set if the error is that the handler was not run.</summary>
     public Withholding Withheld { get; init; }
 
-    /// <summary>Whether the error is not the handler's own decision, so that a timer or message must be kept.</summary>
+    /// <summary>Whether the handler could not run to its end, so that a timer or message waits for an operator.</summary>
     public bool MaySucceedLater { get; init; }
 
     public BuildGap? Gap { get; init; }
@@ -83,10 +83,13 @@ internal sealed class CommandEvaluator(
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {
-            // Nobody would receive the refusal of a timer or a delivery, so its exception stays one that is logged.
-            outcome = candidate.Proposal.Note is not null ? outcome with { Error = Loud(cause) }
+            // No caller is to blame for the duplicate key of a timer or a delivery, so that is no refusal.
+            var hasCaller = candidate.Proposal.Note is null;
+            outcome = !hasCaller && cause is RequestRefusedException { Detail: DuplicateKey }
+                ? outcome with { Error = new InvalidOperationException(cause.Message, cause) }
                 : AsRefusal(cause) is { } refusal ? outcome with { Error = refusal }
-                : outcome with { Error = cause, Duplicate = DuplicateRows.RefusalOf(cause, state.Format) };
+                : outcome with
+                    { Error = cause, Duplicate = hasCaller ? DuplicateRows.RefusalOf(cause, state.Format) : null };
         }
         finally
         {
@@ -99,12 +102,11 @@ internal sealed class CommandEvaluator(
         if (running.Failure is { } failure && !Reports(outcome.Error, failure))
             outcome = outcome with { Error = failure, Duplicate = null };
         var error = outcome.Error;
-        // A refusal is never logged, and its class is sealed.
+        // A refusal needs no capture, because its class is sealed.
         if (error is not (null or RequestRefusedException))
             outcome = outcome
                 with { Error = UserErrors.Capture(error), MaySucceedLater = ProcessFaults.IsOutOfMemory(error) };
         RequireSoundNode(entry, outcome);
-        // The handler has not come to an end, so its timer or message must not be consumed.
         if (error is ServiceResolutionException || running.IsStopped) outcome = outcome with { MaySucceedLater = true };
         // The handler is not to blame for what happens from here on.
         start.Activity.Begin(MachineWork.Batch, 0);
@@ -170,10 +172,6 @@ internal sealed class CommandEvaluator(
     static bool Reports(Exception? error, Exception failure) =>
         error is not null && failure is PayloadUnwritableException or PayloadUnreadableException
         && UserErrors.ChainOf(error).Intersect(UserErrors.ChainOf(failure), ReferenceEqualityComparer.Instance).Any();
-
-    static Exception Loud(Exception cause) => cause is RequestRefusedException { Detail: DuplicateKey }
-        ? new InvalidOperationException(cause.Message, cause)
-        : cause;
 
     // After the handler has returned, an exception is the library's own, unless a lazy sequence has thrown it.
     Exception? AsRefusal(Exception cause)

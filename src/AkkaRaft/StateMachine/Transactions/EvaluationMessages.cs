@@ -97,4 +97,7 @@ internal sealed record FailedEvaluation(EntryId Entry, string Type, Exception Ca
 {
     /// <summary>Whether the caller is to blame, so that nothing is logged.</summary>
     public bool IsRefusal { get; init; }
+
+    /// <summary>Names the timer or the outbox result that will run again, if any.</summary>
+    public string? Retried { get; init; }
 }

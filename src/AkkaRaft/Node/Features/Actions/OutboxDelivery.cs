@@ -14,6 +14,10 @@ namespace AkkaRaft.Node;
 /// leader could deliver the first one again after it.
 /// </para>
 /// <para>
+/// A message stays pending if the handler of its result throws. The receiver has acted by then, so only the result is
+/// retried. It is not replicated, so the next leader would deliver the message again.
+/// </para>
+/// <para>
 /// A handler may crash its process, and then that of each next leader. So an attempt at a message from an earlier
 /// leadership starts only when an <see cref="AttemptMarked"/> has counted it as lost, and a process that survives the
 /// attempt clears the count. Other messages need no entry: after a crash they are from an earlier leadership. A crash
@@ -68,7 +72,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         if (Settings.OutboxMaxConcurrent == 0) return StayPaused(view);
         if (!ReferenceEquals(view, _view)) OnViewChanged(view);
         while (_appended.TryPeek(out var oldest) && oldest.Index <= node.State.Applied)
-            Schedule(_appended.Dequeue().Delivery);
+            OnOutcomeApplied(_appended.Dequeue().Delivery);
         while (_running is [var first, ..] && first.Deadline <= now)
         {
             _ = first.Cancellation.CancelAsync();
@@ -130,6 +134,19 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         if (delivery.IsMarked) _survived.Add(delivery.Ordinal);
     }
 
+    void OnOutcomeApplied(Delivery delivery)
+    {
+        if (delivery.Result is null || Find(delivery) is not { State: Proto.ActionState.Pending } stored)
+        {
+            Schedule(delivery);
+            return;
+        }
+
+        // An outcome replaces the report that the process has survived, but this one has not ended the message.
+        if (stored.LostAttempts > 0) _survived.Add(delivery.Ordinal);
+        BackOff(delivery, ++delivery.FailedResults);
+    }
+
     void OnViewChanged(OutboxView view)
     {
         var hasOrders = view.Orders != _view.Orders;
@@ -163,10 +180,18 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         for (var next = delivery; next is not null; next = Successor(next))
         {
             if (Find(next) is not { } message) continue;
-            if (message.State == Proto.ActionState.Pending) Enqueue(next, message);
-            else _parked.Add(next);
+            if (message.State != Proto.ActionState.Pending) Park(next);
+            else if (next.Result is { } result) Succeed(next, result);
+            else Enqueue(next, message);
             return;
         }
+    }
+
+    // An operator's retry delivers the message again, as it would under another leader.
+    void Park(Delivery delivery)
+    {
+        (delivery.Result, delivery.FailedResults) = (null, 0);
+        _parked.Add(delivery);
     }
 
     void Enqueue(Delivery delivery, Proto.OutboxMessage stored)
@@ -277,7 +302,9 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         var (command, whyNot) = result is null ? default : Offer(delivery, result);
         if (whyNot is null)
         {
-            _ended.Add((delivery, new DeliveryEnded(delivery.Ordinal, command, null)));
+            delivery.Result = result;
+            _ended.Add((delivery, new DeliveryEnded(delivery.Ordinal, command, null)
+                { IsLastAttempt = delivery.FailedResults + 1 >= Settings.OutboxMaxAttempts }));
             return;
         }
 
@@ -330,7 +357,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
 
     void Fail(Delivery delivery, Exception cause, bool mayRetry = true)
     {
-        var (now, isLast) = (context.Now.Monotonic, !mayRetry || delivery.Attempts >= Settings.OutboxMaxAttempts);
+        var isLast = !mayRetry || delivery.Attempts >= Settings.OutboxMaxAttempts;
         context.Metrics.DeliveryFailed();
         if (isLast || MayWarn())
         {
@@ -347,12 +374,17 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
             return;
         }
 
+        BackOff(delivery, delivery.Attempts);
+    }
+
+    void BackOff(Delivery delivery, int failures)
+    {
         // The jitter, of up to a quarter, keeps messages that failed together from being retried together.
-        var doubled = Settings.OutboxBackoffMin.Ticks * Math.Pow(2, Math.Min(delivery.Attempts - 1, 62));
+        var doubled = Settings.OutboxBackoffMin.Ticks * Math.Pow(2, Math.Min(failures - 1, 62));
         var (index, position) = (delivery.Ordinal.Index, delivery.Ordinal.Ordinal);
-        var jitter = 1 - (((index * 7) + position + delivery.Attempts) % 16 / 64.0);
+        var jitter = 1 - (((index * 7) + position + failures) % 16 / 64.0);
         var backoff = new TimeSpan((long)(Math.Min(doubled, Settings.OutboxBackoffMax.Ticks) * jitter));
-        _backingOff.Enqueue(delivery, (now + backoff, delivery.Ordinal));
+        _backingOff.Enqueue(delivery, (context.Now.Monotonic + backoff, delivery.Ordinal));
     }
 
     void Append()
@@ -407,6 +439,12 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
 
         /// <summary>Whether this leader has put an attempt into the log.</summary>
         public bool IsMarked { get; set; }
+
+        /// <summary>What the receiver has returned, once that has been proposed.</summary>
+        public DeliveryResult? Result { get; set; }
+
+        /// <summary>How often the result was proposed without taking effect.</summary>
+        public int FailedResults { get; set; }
     }
 
     sealed record Running(

@@ -61,10 +61,10 @@ internal sealed class HandlerStops(NodeContext context, FatalHandlers fatal)
     /// <returns>No advice if only the setting would raise the limit.</returns>
     (TimeSpan Limit, string? Advice) LimitOf(WorkClaim? request, bool isQuery, NodeState node)
     {
-        // Nobody waits for a timer or a delivery.
-        if (request is not { BeganAt: { } began }) return (Longest, null);
-        var patience = request.IsCanceled ? TimeSpan.Zero : request.ExpiresAt - began;
         var usual = node.IsOnlyVoter || (isQuery && node.Role != RaftRole.Leader) ? Longest : 2 * StallTimeout;
+        // Nobody waits for a timer or a delivery, but all commands wait behind it.
+        if (request is not { BeganAt: { } began }) return (usual, null);
+        var patience = request.IsCanceled ? TimeSpan.Zero : request.ExpiresAt - began;
         if (isQuery) return patience < usual ? (patience, "pass a longer timeout") : (usual, "use LongQuery");
         // A command outlives its caller, because a retry with an idempotency key expects its result.
         return patience >= Longest || usual == Longest ? (Longest, null)

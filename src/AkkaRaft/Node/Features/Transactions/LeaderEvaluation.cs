@@ -129,7 +129,8 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
         var others = _unreported - 1;
         _unreported = 0;
         context.Log.Error(failed.Cause, "node {0}: command {1} at index {2} failed, and was rolled back: {3} {4}{5}",
-            context.Id, failed.Type, failed.Entry.Index, failed.Cause.Message, failed.Kept ?? "The group continues.",
+            context.Id, failed.Type, failed.Entry.Index, failed.Cause.Message,
+            failed.Kept ?? failed.Retried ?? "The group continues.",
             others == 0 ? "" : $" {others} other commands have failed since the last report.");
         context.Publish(new Events.CommandFailed(failed.Entry, failed.Type, UserErrors.Restore(failed.Cause), others));
     }
