@@ -83,12 +83,13 @@ public sealed class Bank : TransactionalStateMachine
 
     static int? NumberOf(object input) => (input as Issue)?.Number ?? (input as FindReceipt)?.Number;
 
-    // A change that is not written back must not be stored.
+    // A change of a copy must not be stored.
     bool TryWithdraw(Withdraw withdraw)
     {
-        if (!_accounts.TryGetValue(withdraw.Key, out var account)) return false;
-        var (old, left) = (account.Value, account.Value -= withdraw.Amount);
+        if (!_accounts.AsNoTracking().TryGetValue(withdraw.Key, out var copy)) return false;
+        var (old, left) = (copy.Value, copy.Value -= withdraw.Amount);
         if (left < 0 && _variation.Setting % 2 == 0) return false;
+        _accounts[withdraw.Key].Value = left;
         _byValue.Remove((old, withdraw.Key));
         Set(withdraw.Key, _accounts[withdraw.Key].Value);
         return left >= 0 ? true : throw new RequestRefusedException("The account is overdrawn.");

@@ -137,7 +137,7 @@ internal enum RequestRefusal
     /// <summary>The command would send a message, and the outbox is full.</summary>
     OutboxFull,
 
-    /// <summary>The command would grow the tables, and the leader's heap is nearly full.</summary>
+    /// <summary>The command would grow the state, and the leader's heap is nearly full.</summary>
     HeapFull,
 }
 

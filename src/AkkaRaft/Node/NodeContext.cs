@@ -15,8 +15,8 @@ internal sealed class NodeContext
     public NodeContext(RaftNodeOptions options, IActorContext actor, FSM<RaftRole, NodeData> timers,
         ILoggingAdapter log)
     {
-        (Options, Settings, Self, System, Timers, Log) =
-            (options, options.Settings, actor.Self, actor.System, timers, log);
+        (Options, Self, System, Timers, Log) = (options, actor.Self, actor.System, timers, log);
+        Settings = ResourceWatch.FitToHeap(options.Settings, options.Resources().HeapLimit);
         Incarnation = options.Entropy();
         Bundler = Bundler.Of(System);
         Hints = new AddressHints { Moved = options.Addresses?.Moved ?? [] };

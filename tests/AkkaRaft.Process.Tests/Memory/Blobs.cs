@@ -11,6 +11,8 @@ public sealed record PutBlobs(int First, int Count, int Bytes) : IRaftCommand<lo
 
 public sealed record RemoveBlobs(int First, int Count) : IRaftCommand<long>;
 
+public sealed record CollectForever(int Bytes) : IRaftCommand<int>;
+
 public sealed record CountBlobs : IRaftQuery<long>;
 
 /// <summary>A table that small commands fill quickly, in a service with /metrics and /health.</summary>
@@ -30,6 +32,12 @@ public sealed class Blobs : TransactionalStateMachine
         {
             foreach (var key in Enumerable.Range(remove.First, remove.Count)) blobs.Remove(key);
             return (long)blobs.Count;
+        });
+        Command((CollectForever collect) =>
+        {
+            List<byte[]> parts = [];
+            while (parts.Count < int.MaxValue) parts.Add(new byte[collect.Bytes]);
+            return parts.Count;
         });
         Query((CountBlobs _) => (long)blobs.Count);
     }

@@ -11,6 +11,23 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : ClusterTest(outpu
     const int Rows = 250;
     const int RowBytes = 2000;
 
+    [Fact]
+    public Task A_handler_that_fills_the_heap_with_garbage_fails_only_its_command() => WithFolder(async folder =>
+    {
+        await using var cluster = new BlobCluster(folder, size: 1);
+        await cluster.Launch(1, heapMegabytes: 512);
+        await cluster.Client.Propose(new PutBlobs(0, 1, RowBytes), Patience);
+
+        foreach (var bytes in (int[])[1 << 20, 200_000, 1 << 20])
+        {
+            var failed = await Should.ThrowAsync<CommandFailedException>(
+                cluster.Client.Propose(new CollectForever(bytes), Patience));
+            failed.ExceptionType.ShouldBe(typeof(OutOfMemoryException).FullName);
+        }
+
+        (await cluster.Client.Propose(new PutBlobs(1, 1, RowBytes), Patience)).ShouldBe(2);
+    });
+
     [FactWith(Needs.Promtool)]
     public Task A_full_group_refuses_growth_loses_no_node_and_grows_again_after_deletions() =>
         WithFolder(async folder =>

@@ -106,12 +106,40 @@ public sealed class FailedActionTests
         cluster.AllNodes.ShouldAllBe(node => node.View.Actions()!.Timers.All.Count == 0);
     }
 
-    BoardCluster Started(Begin begin)
+    [Fact]
+    public void Before_format_8_a_timer_is_held_at_once()
+    {
+        using var group = Started(new Begin("timer"), format: Formats.SafeDefaults - 1);
+
+        group.Cluster.RunFor(30.Seconds());
+
+        (_runs.Count, group.Status().Actions.HeldTimers).ShouldBe((1, 1));
+    }
+
+    [Fact]
+    public void Before_format_8_a_deterministic_machine_consumes_both_as_older_releases_do()
+    {
+        using var cluster = new SimulatedCluster(1, new ClusterOptions
+        {
+            StateMachine = () => new DeterministicTrials(this),
+            Outbox = (_, _) => new End(),
+            Settings = settings => settings.WithMaxFormat(Formats.SafeDefaults - 1),
+        });
+        cluster.Start();
+        cluster.RunUntil(Conditions.LeaderElected);
+        cluster.SendUntilDone(new Begin(""));
+
+        cluster.RunFor(20.Seconds());
+
+        cluster.AllNodes.ShouldAllBe(node => node.View.Actions()!.IsEmpty);
+    }
+
+    BoardCluster Started(Begin begin, int format = Formats.Newest)
     {
         var group = new BoardCluster(all => all with
         {
             StateMachine = () => new Trials(this),
-            Settings = settings => settings.WithOutboxMaxAttempts(4),
+            Settings = settings => settings.WithOutboxMaxAttempts(4).WithMaxFormat(format),
         });
         group.Cluster.Actions.Script = (_, attempt) =>
         {

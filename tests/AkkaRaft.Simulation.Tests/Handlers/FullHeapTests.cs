@@ -7,7 +7,7 @@ namespace AkkaRaft.Simulation.Tests.Handlers;
 /// <summary>Who is refused while a leader's heap is nearly full. Node 1 leads, and its table has the row "a".</summary>
 public sealed class FullHeapTests
 {
-    static readonly RaftResources Full = new(80, 100, 0, 0);
+    static readonly RaftResources Full = new(80L << 20, 100L << 20, 0, 0);
 
     [Fact]
     public void A_command_that_grows_the_tables_is_refused_until_there_is_room()
@@ -21,7 +21,7 @@ public sealed class FullHeapTests
         refused.Error!.ShouldContain("The memory of node 1 is nearly full");
         Keys(group).ShouldBe("a");
         group.Status().LastEntry.ShouldBe(last);
-        Measure(group, Full with { HeapBytes = 70 });
+        Measure(group, Full with { HeapBytes = 70L << 20 });
         Try(group, new Change(Put: "b", Bytes: 10)).Error.ShouldBeNull();
         Keys(group).ShouldBe("a b");
     }
@@ -45,13 +45,13 @@ public sealed class FullHeapTests
     }
 
     [Fact]
-    public void A_refused_command_leaves_no_idempotency_key_and_a_key_is_no_growth()
+    public void A_refused_command_leaves_no_idempotency_key_and_a_key_is_growth()
     {
         using var group = Filled();
         var grows = new Change(Put: "b", Bytes: 10).WithIdempotencyKey("grows");
 
         Try(group, grows).Outcome.ShouldBe(OperationOutcome.NotDone);
-        Try(group, new Change(Put: "a", Bytes: 100).WithIdempotencyKey("replaces")).Error.ShouldBeNull();
+        Try(group, new Change(Put: "a", Bytes: 100).WithIdempotencyKey("replaces")).Error.ShouldNotBeNull();
 
         Measure(group, RaftResources.Unknown);
         Try(group, grows).Error.ShouldBeNull();
@@ -64,12 +64,63 @@ public sealed class FullHeapTests
     public void Timers_outbox_results_and_new_sessions_are_not_refused()
     {
         using var group = Filled();
-        group.Cluster.RestartClient(1);
-
+        Measure(group, RaftResources.Unknown);
         Try(group, new Later()).Error.ShouldBeNull();
 
+        Measure(group, Full);
+        group.Cluster.RestartClient(1);
+
+        Try(group, new Change()).Error.ShouldBeNull();
         group.Cluster.RunFor(60.Seconds());
         Keys(group).ShouldBe("a delivered fired");
+    }
+
+    [Theory]
+    [InlineData("timer", RaftTableStore.Memory), InlineData("timer", RaftTableStore.Disk)]
+    [InlineData("message", RaftTableStore.Memory), InlineData("change", RaftTableStore.Memory)]
+    public void Timers_messages_and_changes_are_growth(string what, RaftTableStore store)
+    {
+        using var group = Filled(store);
+
+        Try(group, new Act(what)).Error.ShouldNotBeNull().ShouldContain("The memory of node 1 is nearly full");
+    }
+
+    [Fact]
+    public void A_command_may_move_a_timer_and_may_announce_what_it_deletes()
+    {
+        using var group = Filled();
+        Measure(group, RaftResources.Unknown);
+        Try(group, new Act("timer")).Error.ShouldBeNull();
+        Measure(group, Full);
+
+        Try(group, new Act("timer")).Error.ShouldBeNull();
+        Try(group, new Act("change", Remove: "a").WithIdempotencyKey("deletes")).Error.ShouldBeNull();
+    }
+
+    [Fact]
+    public void The_default_limit_of_a_feed_follows_a_small_heap()
+    {
+        using var group = Filled();
+        Measure(group, new RaftResources(0, 8 << 20, 0, 0));
+        group.Cluster.Crash(1);
+        group.Cluster.Restart(1);
+        group.Lead(1);
+
+        for (var i = 0; i < 20; i++) Try(group, new Act("change", Bytes: 50_000)).Error.ShouldBeNull();
+
+        group.Settle();
+        group.Status().Actions.Changes.ShouldBeInRange(9, 11);
+    }
+
+    [Theory, InlineData("tracked"), InlineData("untracked")]
+    public void The_objects_that_a_command_keeps_follow_a_small_heap(string table)
+    {
+        using var group = Filled();
+        Measure(group, new RaftResources(0, 1 << 20, 0, 0));
+        for (var id = 1; id <= 3; id++) Try(group, new AddItem(id)).Error.ShouldBeNull();
+
+        Try(group, new ReadItems(table)).Error.ShouldNotBeNull().ShouldContain("AsNoTracking()");
+        Try(group, new ReadItems("copies")).Error.ShouldBeNull();
     }
 
     [Fact]
@@ -149,6 +200,12 @@ public sealed class FullHeapTests
 
     public sealed record Later;
 
+    public sealed record Act(string What, string? Remove = null, int Bytes = 1);
+
+    public sealed record AddItem(int Id);
+
+    public sealed record ReadItems(string Table);
+
     public sealed record AllKeys;
 
     sealed class Storeroom : Board
@@ -164,8 +221,25 @@ public sealed class FullHeapTests
             });
             Command((Later _) =>
             {
-                After(1.Seconds(), "timer", new Change(Put: "fired", Bytes: 10));
-                notes.Send(new Note("message"));
+                After(2.Seconds(), "timer", new Change(Put: "fired", Bytes: 10));
+                After(2.Seconds(), "sender", new Act("message"));
+            });
+            var changes = ChangeFeed<string>("changes");
+            Command((Act act) =>
+            {
+                if (act.Remove is { } remove) rows.Remove(remove);
+                if (act.What == "timer") After(TimeSpan.FromDays(1), "tomorrow", new Later());
+                if (act.What == "message") notes.Send(new Note("message"));
+                if (act.What == "change") changes.Publish(new string('x', act.Bytes));
+            });
+            var (tracked, untracked) = (Table("tracked", (Item item) => item.Id), Table<int, Item>("untracked"));
+            Command((AddItem add) =>
+                tracked.Add(untracked[add.Id] = new Item(add.Id) { Notes = [new string('x', 50_000)] }));
+            Command((ReadItems read) => read.Table switch
+            {
+                "tracked" => tracked.Values.Sum(item => item.Id),
+                "untracked" => untracked.Values.Sum(item => item.Id),
+                _ => untracked.AsNoTracking().Values.Sum(item => item.Id),
             });
             Query((AllKeys _) => string.Join(' ', rows.Keys));
         }

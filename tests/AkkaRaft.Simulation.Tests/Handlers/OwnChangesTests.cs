@@ -134,7 +134,7 @@ public sealed class OwnChangesTests : WorkbenchTest
 
     [Theory]
     [InlineData("forgets", true), InlineData("forgets a cell", true)]
-    [InlineData("writes back", false), InlineData("copies", false), InlineData("does not track", false)]
+    [InlineData("writes back", false), InlineData("copies", true), InlineData("does not track", false)]
     [InlineData("renames a cell", false)]
     public void A_step_fails_if_it_forgets_to_write_a_change_back(string step, bool fails)
     {

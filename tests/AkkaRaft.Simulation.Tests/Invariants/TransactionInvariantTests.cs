@@ -162,12 +162,12 @@ public sealed class TransactionInvariantTests
         MachineNote cause = isTimer ? new TimerFired("t", new LogIndex(1), 0)
             : new DeliveryEnded(new ActionOrdinal(1, 0), null, null);
         Begin(_ => new FailedActionsAreKept());
-        Commit(new() { Cause = cause, HasFailed = true, IsRefused = true });
-        _world.ShouldHold();
 
-        Commit(new() { Cause = cause, HasFailed = true });
+        Appends(new() { Cause = cause, HasFailed = true, IsRefused = true }).ShouldHold();
+        Appends(new() { Cause = cause, HasFailed = true }).ShouldBreak("although its handler has failed");
 
-        _world.ShouldBreak("although its handler has failed");
+        World Appends(EvaluatedTransaction transaction) =>
+            _world.Wants(1, new AppendToLog(1, _world[1].State!.Log.Last, [Commit(transaction)]));
     }
 
     World TakesEffectTwice(MachineNote cause)

@@ -38,7 +38,7 @@ internal static class NodeTroubles
                 + "majority's");
         if (resources.IsHeapFull)
             yield return Finding(RaftCause.HeapFull,
-                "is nearly out of memory. A transactional leader then refuses commands that grow its tables.",
+                "is nearly out of memory. A transactional leader then refuses commands that grow its state.",
                 MoreMemory, Heap());
         else if (resources.IsHeapHigh)
             yield return Finding(RaftCause.HeapHigh, "is running out of memory.", MoreMemory, Heap());

@@ -201,7 +201,7 @@ public enum RaftCause
     /// <summary>A node's heap is approaching its limit.</summary>
     HeapHigh,
 
-    /// <summary>A node's heap is so near its limit that a transactional leader refuses to grow its tables.</summary>
+    /// <summary>A node's heap is so near its limit that a transactional leader refuses to grow its state.</summary>
     HeapFull,
 
     /// <summary>A node's disk is nearly full.</summary>

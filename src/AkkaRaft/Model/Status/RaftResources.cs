@@ -16,7 +16,7 @@ public sealed record RaftResources(long HeapBytes, long HeapLimit, long DiskFree
     /// <summary>Whether the heap is large enough for a warning.</summary>
     public bool IsHeapHigh => HeapLimit > 0 && HeapBytes >= 0.6 * HeapLimit;
 
-    /// <summary>Whether the heap is so large that a transactional leader refuses to grow the tables.</summary>
+    /// <summary>Whether the heap is so large that a transactional leader refuses to grow the state.</summary>
     public bool IsHeapFull => HeapLimit > 0 && HeapBytes >= 0.75 * HeapLimit;
 
     /// <summary>Whether less than a tenth of the disk is free, and less than 10 GiB.</summary>

@@ -48,11 +48,16 @@ internal sealed record DeliveryEnded(ActionOrdinal Message, Payload? Result, str
 {
     /// <summary>
     /// Whether the message counts as failed if the result's handler throws. Only a transactional leader reads this, so
-    /// it is not stored.
+    /// it is neither stored nor compared.
     /// </summary>
     public bool IsLastAttempt { get; init; }
 
     public override int Size => (Result?.Size ?? 0) + Encoding.UTF8.GetByteCount(Error ?? "") + 40;
+
+    public bool Equals(DeliveryEnded? other) =>
+        other is not null && Message == other.Message && Equals(Result, other.Result) && Error == other.Error;
+
+    public override int GetHashCode() => Message.GetHashCode();
 }
 
 /// <summary>

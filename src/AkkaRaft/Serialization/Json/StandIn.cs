@@ -32,12 +32,13 @@ internal readonly record struct StandIn(object Value, Type Type)
     /// <param name="types">The registry.</param>
     /// <remarks>Under a <see cref="PayloadLimit"/> a sequence is not copied into its list, because it may be endless.
     /// It is enumerated while it is written.</remarks>
-    public static StandIn? Of(object value, Type declared, PayloadTypes types) =>
-        TypeFor(value.GetType(), declared, types) is { } type
-            ? new StandIn(
-                type.IsInstanceOfType(value) || PayloadLimit.IsSet ? value : Activator.CreateInstance(type, value)!,
-                type)
-            : null;
+    public static StandIn? Of(object value, Type declared, PayloadTypes types)
+    {
+        if (TypeFor(value.GetType(), declared, types) is not { } type) return null;
+        if (type.IsInstanceOfType(value)) return new StandIn(value, type);
+        EagerSequences.Check(value);
+        return new StandIn(PayloadLimit.IsSet ? value : Activator.CreateInstance(type, value)!, type);
+    }
 
     /// <summary>Throws if a list would replace an application class that has public members of its own.</summary>
     public static void RequireLossless(object value, Type written)

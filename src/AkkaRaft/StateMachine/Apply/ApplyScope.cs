@@ -44,6 +44,9 @@ internal sealed class ApplyScope
     /// <summary>The record of the steps that are running on a fork of the tables; otherwise null.</summary>
     public MigrationWrites? Migration { get; set; }
 
+    /// <summary>Whether a command or a step is running that no replica repeats, so new rules may fail it.</summary>
+    public bool IsOnLeader => Transaction is { } transaction && (!transaction.IsMigration || Migration is not null);
+
     /// <summary>An error of this node alone. It stops the node even if the handler catches it.</summary>
     public Exception? Fault { get; private set; }
 

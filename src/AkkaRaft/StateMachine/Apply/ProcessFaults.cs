@@ -25,6 +25,8 @@ internal static class ProcessFaults
     /// </summary>
     public static bool HasMemory()
     {
+        // After an ordinary collection the free space stays committed, and still counts against the heap's limit.
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         try
         {
             GC.KeepAlive(GC.AllocateUninitializedArray<byte>(WorkingBytes));

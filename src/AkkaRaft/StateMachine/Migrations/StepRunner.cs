@@ -60,7 +60,7 @@ internal sealed class StepRunner(
                 step();
                 if (scope.Transaction is not null) machine.Tables!.StoreChanges();
                 machine.Tables?.Indexes.Writer.RequireUnique();
-                scope.Transaction?.LostChanges.RequireNone(machine.Tables!, scope.Transaction, actions.Staged);
+                scope.Transaction?.LostChanges.RequireNone(machine.Tables!, actions.Staged);
                 // The step may have caught one of these, and gone on without a row.
                 if ((scope.Fault ?? scope.Transaction?.Unreadable ?? scope.TornWrite ?? machine.Tables?.Disk?.Fault)
                     is { } fault) throw fault;

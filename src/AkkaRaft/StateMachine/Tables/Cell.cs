@@ -9,9 +9,10 @@ public sealed class Cell<T>
     readonly TableStore _store;
     readonly StoredTable _stored;
     readonly T _initial;
+    readonly bool _tracks;
 
-    internal Cell(TableStore store, StoredTable stored, T initial) =>
-        (_store, _stored, _initial) = (store, stored, initial);
+    internal Cell(TableStore store, StoredTable stored, T initial, bool tracks = true) =>
+        (_store, _stored, _initial, _tracks) = (store, stored, initial, tracks);
 
     /// <summary>
     /// The value. As in a <see cref="Table{TKey, TValue}"/>, a change is stored only when it is written back, and only
@@ -20,12 +21,15 @@ public sealed class Cell<T>
     public T Value
     {
         get => _store.Usable(_stored) is var cell && cell.Rows.Find([]) is { Exists: true } row
-            ? _store.Decode<T>(cell, row)
+            ? _store.Decode<T>(cell, row, _tracks)
             : Initial;
-        set => _store.Put(_store.Usable(_stored), [], value);
+        set => _store.Put(_store.Usable(_stored), [], value, _tracks);
     }
+
+    /// <summary>The same cell, whose value is a copy that a handler may change without writing it back.</summary>
+    public Cell<T> AsNoTracking() => new(_store, _stored, _initial, tracks: false);
 
     // A copy: a handler that changed the object itself would change this node alone.
     T Initial => _initial is null or ReadOnlyMemory<byte> ? _initial
-        : (T)_store.CopyOfInitial(_stored);
+        : (T)_store.CopyOfInitial(_stored, _tracks);
 }

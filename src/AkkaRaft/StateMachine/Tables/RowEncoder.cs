@@ -51,18 +51,38 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
             : default;
     }
 
-    /// <summary>Whether the handler has changed an object. A new member with a random default is no change.</summary>
-    public bool WasChanged(RowObject kept) => Aside(kept, static (encoder, kept) =>
+    /// <summary>Prepares an object that was just read or written for <see cref="WasChanged"/>.</summary>
+    /// <remarks>
+    /// Its row may be of an older version of the type, or have members that this build lacks. The object's own bytes
+    /// are then needed, and cannot be had later: a new member may have a random default.
+    /// </remarks>
+    public RowObject WithBaseline(in RowObject kept) =>
+        kept.Value is null || IsRawBytes(kept) || (kept.IsVerbatim && !scope.Transaction!.Kept.HasMetUnknown)
+            ? kept
+            : kept with { Before = BytesOf(kept), IsVerbatim = false };
+
+    /// <summary>Whether the handler has changed an object that no table tracks.</summary>
+    public bool WasChanged(in RowObject kept)
     {
-        var (table, row) = (kept.Table, kept.Row);
-        var now = encoder.Encode(table, row.Key, kept.Value!, row.Bytes.Length).Payload;
-        return !table.Holds(row, now) && encoder.Fresh(table, row) is var fresh && !fresh.Equals(now)
-            && fresh.Equals(encoder.Fresh(table, row));
-    });
+        var before = kept.Before is null ? kept.Row.Value.Span : kept.Before;
+        if (IsRawBytes(kept)) return kept.Value is byte[] bytes && !before.SequenceEqual(bytes);
+        // It had no bytes to begin with, so it could not be written back either.
+        if (kept is { Value: null } or { Before: null, IsVerbatim: false }) return false;
+        if (WriteDirectly(kept.Table, kept.Value, out _) is { IsEmpty: false } json && json.SequenceEqual(before))
+            return false;
+        if (BytesOf(kept) is not { } now) return true;
+        // A serializer whose bytes vary by themselves proves nothing. Nor does a row that another release has written.
+        return !before.SequenceEqual(now) && now.AsSpan().SequenceEqual(BytesOf(kept))
+            && (kept.Before is not null || !now.AsSpan().SequenceEqual(
+                Aside(kept, static (encoder, kept) => encoder.Fresh(kept.Table, kept.Row).Bytes.ToArray())));
+    }
 
     /// <summary>The bytes that an object has now; null if it cannot be serialized.</summary>
     public byte[]? BytesOf(RowObject kept) => Aside(kept, static (encoder, kept) =>
         encoder.Encode(kept.Table, kept.Row.Key, kept.Value!, kept.Row.Bytes.Length).Payload.Bytes.ToArray());
+
+    static bool IsRawBytes(in RowObject kept) =>
+        kept.Value is ReadOnlyMemory<byte> || (kept.Value is byte[] && kept.Table.HasBytes(kept.Row));
 
     /// <returns>The bytes, until this thread writes another value; empty if the general path is needed.</returns>
     ReadOnlySpan<byte> WriteDirectly(StoredTable table, object value, out ValueForm form)
@@ -85,6 +105,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
         var kept = scope.Transaction?.Kept;
         var (members, rows) = (kept?.BeginWrite(codec, table, key, value), kept?.RowCount);
         var conversions = DateTimeForm.Conversions;
+        using var eager = new EagerSequences(isRequired: table.IsTracked && scope.IsOnLeader);
         var payload = store.Values.Write(value, borrows: true, members is null ? null : members.ExtraOf, allowance);
         // A lazy member has read rows with unknown members, too late for this attempt to write them.
         return mayRepeat && kept?.RowCount != rows ? Encode(table, key, value, allowance, mayRepeat: false)
@@ -142,7 +163,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
         {
             return check(this, kept);
         }
-        catch (Exception cause) when (cause is not RaftInvariantException)
+        catch (Exception cause) when (cause is not RaftInvariantException && !ProcessFaults.IsOutOfMemory(cause))
         {
             return default;
         }

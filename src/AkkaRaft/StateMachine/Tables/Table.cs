@@ -13,15 +13,18 @@ namespace AkkaRaft;
 /// it is written back:
 /// <c>orders[id] = orders[id] with { IsPaid = true }</c>. Within a command of a
 /// <see cref="TransactionalStateMachine"/>, a key always gives the same object; elsewhere each read gives a new one.
-/// A command keeps these objects for its first 64 MiB of rows, and fails if it reads a later row twice.
+/// Such a command fails if it changes one of these objects and does not write it back.
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>
 public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary<TKey, TValue>
     where TKey : notnull
 {
+    readonly StoredTable _stored;
+    Table<TKey, TValue>? _untracked;
+
     internal Table(TableStore store, StoredTable stored, KeyType keyType, bool tracks = true)
-        : base(store, stored, keyType) => Tracks = tracks;
+        : base(store, stored, keyType) => (_stored, Tracks) = (stored, tracks);
 
     /// <summary>The number of rows.</summary>
     public int Count => checked((int)Stored.Rows.Count);
@@ -35,6 +38,13 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
             : throw new KeyNotFoundException($"The table \"{Stored.Name}\" has no key {TextOf(key)}.");
         set => Store.Put(Stored, KeyType.Encode(key), value, Tracks);
     }
+
+    /// <summary>
+    /// The same table, for a command that reads many rows or changes a row only as a scratch copy. Each read gives a
+    /// copy of the stored row, which lacks the changes made to other objects. The command keeps no object that is read
+    /// or written here, and ignores its later changes.
+    /// </summary>
+    public new Table<TKey, TValue> AsNoTracking() => _untracked ??= new(Store, _stored, KeyType, tracks: false);
 
     /// <inheritdoc />
     public bool ContainsKey(TKey key) => Stored.Rows.Find(Lookup(key)).Exists;

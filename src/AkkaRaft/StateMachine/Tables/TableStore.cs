@@ -135,9 +135,11 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
         if (!tracks || scope.Transaction?.Objects is not { } objects) return (TValue)Read(table, row).Value!;
         // Two threads could corrupt the identity map, and a change would be lost silently.
-        if (table.IsTracked && !scope.IsRunning && !scope.Transaction.IsOnOwnThread)
+        if ((table.IsTracked || (table.HasMutableValues && scope.IsOnLeader)) && !scope.IsRunning
+            && !scope.Transaction.IsOnOwnThread)
             throw Misuse.Error($"\"{table.Name}\" was read on another thread than its handler's, as "
-                + "in Parallel.ForEach, where changes cannot be tracked. Read the rows first, with ToList().");
+                + "in Parallel.ForEach, where changes cannot be tracked. Read the rows first, with ToList(), or "
+                + "through AsNoTracking().");
         var kept = objects.Find(table, row);
         if (kept.Value is null) Keep(kept = Read(table, row));
         return (TValue)kept.Value!;
@@ -192,12 +194,13 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             + $"{KeyText.Of(row.Key)}.");
 
     /// <summary>A copy of a cell's initial value, which stands for its row.</summary>
-    public object CopyOfInitial(StoredTable cell)
+    public object CopyOfInitial(StoredTable cell, bool tracks)
     {
+        if (!tracks || scope.Transaction is not { } transaction) return NewInitial(cell);
         var row = Row.Of([], Row.NoValue, []);
-        var copy = scope.Transaction?.Objects.Find(cell, row).Value ?? NewInitial(cell);
-        if (scope.Transaction is not null) Keep(new RowObject(cell, row, copy));
-        return copy;
+        var kept = transaction.Objects.Find(cell, row);
+        if (kept.Value is null) Keep(kept = new RowObject(cell, row, NewInitial(cell), IsOriginal: true));
+        return kept.Value!;
     }
 
     public object NewInitial(StoredTable cell) =>
@@ -216,8 +219,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         Indexes.Writer.BeforePut(table, ownKey, value, isAdded);
         if (scope.Transaction is { } transaction)
         {
-            var old = !table.HasMutableValues ? default
-                : transaction.Objects.Set(new RowObject(table, row, value, IsVerbatim: true), tracks);
+            var old = !table.HasMutableValues || typeof(TValue) == typeof(ReadOnlyMemory<byte>) ? default
+                : Keep(new RowObject(table, row, value, IsVerbatim: true), tracks);
             if (table.IsTracked && !isAdded && old.Value is { } replaced && !ReferenceEquals(replaced, value)
                 && !transaction.IsMigration) transaction.LostChanges.OnReplaced(this, old, row);
             if (table.IsTracked && isAdded && table.KeyType!.IsUnsetId(ownKey)) transaction.UnsetId = table;
@@ -230,7 +233,6 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public void StoreChanges()
     {
         if (scope.Transaction is not { Objects: var objects } transaction) return;
-        // The count may grow, because a lazy member can read further rows while it is serialized.
         for (var i = 0; i < objects.Count; i++)
         {
             if (objects.At(i) is not { Table.IsTracked: true } tracked || transaction.HasRemoved(tracked)
@@ -281,7 +283,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         scope.Migration?.Moves.Add(new TableMove(scope.Step, name, To: null));
         Indexes.Writer.BeforeDrop(name);
         if (scope.Migration is not null) Record.Move(name, to: null);
-        scope.Transaction?.LostChanges.BeforeRemoval(this, name, scope.Transaction.Writes);
+        scope.Transaction?.LostChanges.Forget(name);
         scope.Migration?.AddDrop(name);
         Schema.Drop(name);
     }
@@ -298,9 +300,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
         // The objects of the old table are not tracked under the new name.
         StoreChanges();
+        scope.Transaction?.LostChanges.BeforeRename(this, from);
         Indexes.Writer.BeforeRename(from, to);
         if (scope.Migration is not null) Record.Move(from, to);
-        scope.Transaction?.LostChanges.BeforeRemoval(this, from, scope.Transaction.Writes);
         scope.Migration?.AddRename(from, target);
         Schema.Rename(from, target);
     }
@@ -467,13 +469,17 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         }
     }
 
-    void Keep(RowObject read)
+    /// <inheritdoc cref="RowObjects.Set" />
+    RowObject Keep(RowObject next, bool tracks = true)
     {
-        scope.Transaction!.Objects.Set(read);
-        // Only on the leader: a step that runs on every replica must not fail on some of them.
-        if (scope.Migration is not null && read is { Table: { IsTracked: false, HasMutableValues: true } }
-            && scope.Transaction is { IsMigration: true, IsOnOwnThread: true } step)
-            step.LostChanges.OnReadByStep(this, read);
+        var transaction = scope.Transaction!;
+        if (tracks && next.Table is { IsTracked: false, HasMutableValues: true } && scope.IsOnLeader)
+        {
+            next = Encoder.WithBaseline(next);
+            if (transaction.IsMigration) transaction.LostChanges.Watch(this, next);
+        }
+
+        return transaction.Objects.Set(next, tracks);
     }
 
     void RequireStep(string name)

@@ -17,7 +17,6 @@ namespace AkkaRaft;
 public sealed class TrackedTable<TKey, TValue> : Table<TKey, TValue> where TKey : notnull where TValue : class
 {
     readonly Func<TValue, TKey> _keyOf;
-    readonly Table<TKey, TValue> _untracked;
 
     internal TrackedTable(TableStore store, string name, Func<TValue, TKey> keyOf)
         : this(store, store.Declare(name, new KeyType(typeof(TKey)), typeof(TValue), initial: null), keyOf)
@@ -26,7 +25,7 @@ public sealed class TrackedTable<TKey, TValue> : Table<TKey, TValue> where TKey 
 
     TrackedTable(TableStore store, StoredTable stored, Func<TValue, TKey> keyOf) : base(store, stored, stored.KeyType!)
     {
-        (_keyOf, _untracked) = (keyOf, new Table<TKey, TValue>(store, stored, KeyType, tracks: false));
+        _keyOf = keyOf;
         stored.KeyOf = value => keyOf((TValue)value);
     }
 
@@ -35,12 +34,6 @@ public sealed class TrackedTable<TKey, TValue> : Table<TKey, TValue> where TKey 
     /// to collect their domain events. It is a copy of that list, and empty in a query.
     /// </summary>
     public IReadOnlyList<TValue> Local => [.. Store.TrackedObjects(Stored).Cast<TValue>()];
-
-    /// <summary>
-    /// The same table without tracking, for a command that reads many rows. Each read gives a copy of the stored row,
-    /// whose changes are stored only when it is written back. It lacks the changes made to tracked objects.
-    /// </summary>
-    public new Table<TKey, TValue> AsNoTracking() => _untracked;
 
     /// <summary>The value of a key, or null if the key has no row.</summary>
     /// <param name="key">The row's key.</param>
@@ -71,7 +64,7 @@ public sealed class TrackedTable<TKey, TValue> : Table<TKey, TValue> where TKey 
     {
         var key = KeyOf(value);
         // Reading the row also makes the new value inherit the members that this build lacks.
-        _ = _untracked[key];
+        _ = AsNoTracking()[key];
         this[key] = value;
     }
 

@@ -38,7 +38,8 @@ internal sealed class BatchEvaluator
         (_tables, _state, _start, _commands) = (machine.Tables!, state, start, commands);
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
         _candidates = new CandidateEvaluator(commands, new IdempotentEvaluator(_tables, state, start.Codec, commands),
-            new SliceEvaluator(_tables, scope, state, start, commands.Warnings), trial, _overlay);
+            new SliceEvaluator(_tables, scope, state, start, commands.Warnings), trial, _overlay,
+            new RoomCheck(_tables, state.Timers));
         _tables.FindMutableValues();
     }
 

@@ -9,7 +9,7 @@ internal sealed record BuildGap(string Why)
     /// <summary>No build closes this one: the command sends a message, and its client must retry later.</summary>
     public static readonly BuildGap FullOutbox = new("The outbox is full.");
 
-    /// <summary>Nor this one: the command grows the tables, and there is no memory for that.</summary>
+    /// <summary>Nor this one: the command grows the state, and there is no memory for that.</summary>
     public static readonly BuildGap FullHeap = new("The heap is full.");
 
     /// <summary>The members that this build would drop; empty for any other gap.</summary>

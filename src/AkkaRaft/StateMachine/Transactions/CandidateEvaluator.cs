@@ -20,7 +20,7 @@ internal readonly record struct Decision(Transaction Transaction, string Type, F
 
 /// <summary>Turns one candidate into a transaction: a client's command, a timer, a delivery or index work.</summary>
 internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEvaluator idempotent,
-    SliceEvaluator slices, BuildTrial trial, BatchOverlay overlay)
+    SliceEvaluator slices, BuildTrial trial, BatchOverlay overlay, RoomCheck room)
 {
     /// <returns>Null if the candidate is deferred: it is left to a successor, or must wait.</returns>
     public Decision? Decide(in Evaluation work)
@@ -96,9 +96,13 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
         var (batch, sent) = (work.Batch, IdempotentPayload.In(command));
         var entry = new CommandEntry(work.Entry, batch.Basis.Time, sent?.Command ?? command)
             { Moment = batch.Basis.Moment, Stamp = work.Candidate.Proposal.Stamp };
+        var mark = room.Mark;
         var outcome = sent is null ? commands.Run(entry, work.Candidate, work.Rules)
             : idempotent.Run(entry, sent.Value, work.Candidate, work.Rules);
-        if (sent is not null) batch.Idempotency = batch.Idempotency.Then(idempotent.Usage);
+        // Last, so that the idempotency key counts too. Only a client can retry, so timers and results are not refused.
+        if (cause is null && outcome is { Error: null, Gap: null }
+            && room.Missing(work.Rules, mark, commands.Writes) is { } full) outcome = outcome with { Gap = full };
+        else if (sent is not null) batch.Idempotency = batch.Idempotency.Then(idempotent.Usage);
         // A withheld run must be committed before the next handler runs, which may end the process too.
         batch.IsBarrier |= outcome.Withheld == Withholding.FatalRun;
         return (outcome, new Transaction(commands.Writes)

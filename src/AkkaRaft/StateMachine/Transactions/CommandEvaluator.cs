@@ -15,7 +15,7 @@ internal readonly record struct HandlerOutcome(string Type)
     /// <summary>Set if the error is that the handler was not run.</summary>
     public Withholding Withheld { get; init; }
 
-    /// <summary>Whether the handler could not run to its end, so that a timer or message waits for an operator.</summary>
+    /// <summary>Whether the handler could not run to its end, so a timer or message waits for an operator.</summary>
     public bool MaySucceedLater { get; init; }
 
     public BuildGap? Gap { get; init; }
@@ -44,7 +44,7 @@ internal sealed class CommandEvaluator(
 
     public long ReplacedBytes => _transaction.ReplacedBytes;
 
-    public RowWarnings Warnings { get; } = new(machine.Tables!);
+    public RowWarnings Warnings { get; } = new();
 
     /// <summary>Forgets the last run, without a rollback.</summary>
     public void Reset() => _transaction.Reset();
@@ -76,6 +76,7 @@ internal sealed class CommandEvaluator(
         var running = _transaction.Run = new HandlerRun { Claim = candidate.Claim };
         scope.Transaction = _transaction;
         _transaction.Kept.IsEnabled = !rules.DropsUnknownMembers;
+        (_transaction.HeapLimit, _transaction.HasRowsOnDisk) = (rules.HeapLimit, _tables.Disk is not null);
         var watched = new WatchedRun(start, running);
         try
         {
@@ -113,8 +114,6 @@ internal sealed class CommandEvaluator(
         Writes.AddRange(actions.Staged);
         actions.Discard();
         outcome = Judge(outcome, rules);
-        if (outcome is { Error: null, Gap: null } && candidate.Proposal.Note is null
-            && MissingRoom(rules, mark) is { } full) outcome = outcome with { Gap = full };
         if (outcome is { Error: null, Gap: null }) return outcome;
         _tables.Undo.RollBackTo(mark);
         Reset();
@@ -155,17 +154,9 @@ internal sealed class CommandEvaluator(
         if (result is not null) outcome = outcome with { Result = Encode(result) };
         _tables.StoreChanges();
         _tables.Indexes.Writer.RequireUnique();
-        _transaction.LostChanges.RequireNone(_tables, _transaction, actions.Staged, outcome.Result);
-        Warnings.FindDroppedChanges(outcome.Type, _transaction);
+        _transaction.LostChanges.RequireNone(_tables, actions.Staged, outcome.Result);
         if (_transaction.UnsetId is { } table) Warnings.NoteUnsetId(outcome.Type, table);
     }
-
-    // Only a client can retry, so timers and outbox results are never refused. Rows on disk take no heap, except for
-    // the write buffers, which are bounded.
-    BuildGap? MissingRoom(EvaluationRules rules, int mark) =>
-        rules.IsOutboxFull && Writes.Exists(write => write.Kind == Proto.WriteKind.Send) ? BuildGap.FullOutbox
-        : rules.IsHeapFull && _tables.Disk is null && _tables.Undo.GrowthSince(mark) > 0 ? BuildGap.FullHeap
-        : null;
 
     // The error for a value that cannot be stored may have been given more context on its way out of the handler. If a
     // lazy member has thrown the application's own exception, it may also have become a refusal.
@@ -247,6 +238,8 @@ internal sealed class CommandEvaluator(
     void RequireSoundNode(CommandEntry entry, HandlerOutcome outcome)
     {
         if (_tables.Disk?.Fault is { } unreadable) throw new Storage.TablesUnreadableException(unreadable);
+        // What the handler has read must be garbage before the heap is judged.
+        if (outcome.MaySucceedLater) _transaction.ForgetObjects();
         if (scope.TornWrite is null && (!outcome.MaySucceedLater || ProcessFaults.HasMemory())) return;
         start.Activity.Abort();
         throw new StateMachineFailedException(entry.Id, outcome.Type, $"The handler of command {outcome.Type} ran "

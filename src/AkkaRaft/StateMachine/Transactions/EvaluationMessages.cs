@@ -45,8 +45,11 @@ internal sealed record EvaluationRules(int MaxEntryBytes, int FragmentBytes)
     /// <summary>Whether a client's command may not send a message now.</summary>
     public bool IsOutboxFull { get; init; }
 
-    /// <summary>Whether a client's command may not grow tables in memory now.</summary>
+    /// <summary>Whether a client's command may not grow the state in memory now.</summary>
     public bool IsHeapFull { get; init; }
+
+    /// <inheritdoc cref="TransactionScope.HeapLimit" />
+    public long HeapLimit { get; init; }
 
     public IdempotencyLimits Idempotency { get; init; } = IdempotencyLimits.Default;
 

@@ -1,39 +1,29 @@
-using System.Runtime.InteropServices;
 using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Fails a command or a step that has changed an object whose changes nobody stores.</summary>
 /// <remarks>
-/// In a command these are the tracked objects that another object has replaced. In a step they are the objects of
-/// untracked tables; a command may change such a copy, but a step runs only once, so its loss would be final.
-/// <para>A change counts as lost only if the row has not changed too, which spares a copy that shares a list with its
-/// original, and if no write or result contains the object, which spares one that goes into a history.</para>
+/// <para>These are the objects of untracked tables and cells, for as long as their row is the one that they were read
+/// from or written as. Storing such a change would corrupt the data of a handler that uses the object as a scratch
+/// copy. A command has them in its <see cref="RowObjects"/>; those of a step are kept here.</para>
+/// <para>In a command they are also the tracked objects that another object has replaced. Such a change counts as lost
+/// only if the row has not changed too, which spares a copy that shares a list with its original, and if no write or
+/// result contains the object, which spares one that goes into a history.</para>
 /// </remarks>
-internal sealed class LostChanges
+internal sealed class LostChanges(TransactionScope owner)
 {
-    // Only so many objects are kept to the end, so that a long loop needs no more memory than a short one.
-    const int MaxPerTable = 1000;
-    const int MaxBytes = 16 * 1024 * 1024;
-
-    /// <summary>A step's further objects are kept for this many reads, in which a loop would change them.</summary>
-    const int Window = 64;
-
-    readonly List<Suspect> _suspects = [];
-    readonly Queue<Suspect> _recent = [];
-    readonly Dictionary<StoredTable, int> _counts = [];
+    readonly List<RowObject> _watched = [];
     long _bytes;
-    int _late;
 
     // Objects are mostly written in the order in which they were read, so a search begins where the last one ended.
     int _foundAt;
 
     public void Clear()
     {
-        _suspects.Clear();
-        _recent.Clear();
-        _counts.Clear();
-        (_bytes, _late, _foundAt) = (0, 0, 0);
+        _watched.Clear();
+        if (_watched.Capacity > RowKey.MaxKeptCapacity) _watched.TrimExcess();
+        (_bytes, _foundAt) = (0, 0);
     }
 
     /// <param name="store">The tables.</param>
@@ -41,80 +31,89 @@ internal sealed class LostChanges
     /// <param name="row">The row that has replaced it.</param>
     public void OnReplaced(TableStore store, RowObject replaced, Row row)
     {
-        if (HasRoomFor(replaced) && store.Encoder.BytesOf(replaced) is { } bytes)
-            _suspects.Add(new(replaced with { Row = row }, bytes));
+        if (store.Encoder.BytesOf(replaced) is { } bytes) Watch(store, replaced with { Row = row, Before = bytes });
     }
 
-    public void OnReadByStep(TableStore store, RowObject read)
+    /// <summary>Keeps an object until the end of the command or the step.</summary>
+    /// <exception cref="InvalidOperationException">It keeps too many objects.</exception>
+    public void Watch(TableStore store, RowObject next)
     {
-        if (HasRoomFor(read)) _suspects.Add(new(read, Before: null));
-        else if (_late < MaxPerTable) _recent.Enqueue(new(read, Before: null));
-        if (_recent.Count <= Window) return;
-        var oldest = _recent.Dequeue();
-        if (Change(store, oldest) is null) return;
-        _suspects.Add(oldest);
-        _late++;
+        // A loop that writes back what it has just read needs one entry for each row.
+        if (_watched is [.., var last] && ReferenceEquals(last.Value, next.Value) && last.Table == next.Table
+            && last.Row.Key.SequenceEqual(next.Row.Key))
+        {
+            _watched.RemoveAt(_watched.Count - 1);
+            _bytes -= last.Size;
+        }
+
+        if (_bytes > 2 * owner.MaxKeptBytes) MakeRoom(store, next.Table);
+        _watched.Add(next);
+        _bytes += next.Size;
     }
 
-    /// <summary>
-    /// Call it before a step drops or renames a table, which flushes its writes. Of each other table, it keeps one
-    /// object whose change is lost so far.
-    /// </summary>
-    public void BeforeRemoval(TableStore store, string table, IReadOnlyList<StateWrite> writes)
+    /// <summary>Call it before a step renames a table, after which its objects have no rows to compare with.</summary>
+    public void BeforeRename(TableStore store, string table)
     {
-        HashSet<string> decided = [table];
-        KeepRecent();
-        _suspects.RemoveAll(suspect => decided.Contains(suspect.Object.Table.Name)
-            || Change(store, suspect) is not { } bytes || IsIn(writes, bytes)
-            || !decided.Add(suspect.Object.Table.Name));
+        foreach (var watched in _watched)
+        {
+            if (watched.Table.Name == table && IsLost(store, watched)) throw NotWrittenBack(watched);
+        }
+
+        Forget(table);
     }
+
+    /// <summary>Call it before a step drops a table.</summary>
+    public void Forget(string table) => _watched.RemoveAll(watched => watched.Table.Name == table);
 
     /// <summary>Call it when the tracked objects have been stored.</summary>
-    public void RequireNone(TableStore store, TransactionScope transaction, IReadOnlyList<StateWrite> actions,
-        Payload? result = null)
+    public void RequireNone(TableStore store, IReadOnlyList<StateWrite> actions, Payload? result = null)
     {
-        KeepRecent();
-        foreach (var suspect in _suspects)
+        for (var i = 0; i < owner.Objects.Count; i++)
         {
-            var (table, row) = (suspect.Object.Table, suspect.Object.Row);
-            if (Change(store, suspect) is not { } bytes || IsIn(transaction.Writes, bytes)
+            if (owner.Objects.At(i) is { Table.IsTracked: false } kept && store.Encoder.WasChanged(kept)
+                && !owner.HasRemoved(kept)) throw NotWrittenBack(kept);
+        }
+
+        foreach (var watched in _watched)
+        {
+            if (!IsLost(store, watched)) continue;
+            if (!watched.Table.IsTracked) throw NotWrittenBack(watched);
+            if (store.Encoder.BytesOf(watched) is not { } bytes || IsIn(owner.Writes, bytes)
                 || actions.Any(action => Contains(action.Value, bytes))
                 || (result is not null && Contains(result.Bytes.Span, bytes))) continue;
-            throw Misuse.Error(transaction.IsMigration
-                ? $"The step changed an object of \"{table.Name}\" and did not write it back, so the change would be "
-                + (table.KeyType is null ? "lost. Assign the object to the cell's Value."
-                    : $"lost. Assign the object to its key, {KeyText.Of(row.Key)}, or declare a tracked table. To "
-                    + "change only a copy, read it through AsNoTracking().")
-                : $"The command changed an object of \"{table.Name}\" after another object had replaced it, so the "
-                + $"change would be lost. Read the row with the key {KeyText.Of(row.Key)} again, and change that.");
+            throw Misuse.Error($"The command changed an object of \"{watched.Table.Name}\" after another object had "
+                + "replaced it, so the change would be lost. Read the row with the key "
+                + $"{KeyText.Of(watched.Row.Key)} again, and change that.");
         }
 
         Clear();
     }
 
-    void KeepRecent()
+    // A step may rewrite a table of any size, so it lets go of the objects that are stored as they are now.
+    void MakeRoom(TableStore store, StoredTable table)
     {
-        while (_recent.TryDequeue(out var suspect)) _suspects.Add(suspect);
+        _watched.RemoveAll(watched => !HasItsRow(watched)
+            || (watched is { IsOriginal: false, Table.IsTracked: false } && !store.Encoder.WasChanged(watched)));
+        _bytes = _watched.Sum(watched => (long)watched.Size);
+        if (_bytes > owner.MaxKeptBytes) throw owner.KeepsTooMuch(table);
     }
 
-    bool HasRoomFor(in RowObject next) =>
-        CollectionsMarshal.GetValueRefOrAddDefault(_counts, next.Table, out _)++ < MaxPerTable
-        && (_bytes += next.Row.Value.Length) <= MaxBytes;
+    static bool IsLost(TableStore store, in RowObject watched) =>
+        store.Encoder.WasChanged(watched) && HasItsRow(watched);
 
-    /// <returns>The bytes of the object, if it has changed and its row has not.</returns>
-    static byte[]? Change(TableStore store, Suspect suspect)
-    {
-        var (table, row) = (suspect.Object.Table, suspect.Object.Row);
-        // A cell's initial value has no row.
-        var stored = table.Rows.Find(row.Key);
-        var hasOldRow = stored.Exists ? stored.Value.Span.SequenceEqual(row.Value.Span) : row.Form == Row.NoValue;
-        if (!hasOldRow || (suspect.Before is null && !store.Encoder.WasChanged(suspect.Object))) return null;
-        return store.Encoder.BytesOf(suspect.Object) is { } now && !now.AsSpan().SequenceEqual(suspect.Before)
-            ? now
-            : null;
-    }
+    // A cell's initial value has no row.
+    static bool HasItsRow(in RowObject watched) => watched.Table.Rows.Find(watched.Row.Key) is { Exists: true } stored
+        ? stored.Value.Span.SequenceEqual(watched.Row.Value.Span)
+        : watched.Row.Form == Row.NoValue;
 
-    bool IsIn(IReadOnlyList<StateWrite> writes, byte[] bytes)
+    Exception NotWrittenBack(in RowObject changed) => Misuse.Error(
+        $"The {(owner.IsMigration ? "step" : "command")} changed an object of \"{changed.Table.Name}\" and did not "
+        + "write it back, so the change would be lost. After its last change, assign the object to "
+        + (changed.Table.KeyType is null ? "the cell's Value."
+            : $"its key, {KeyText.Of(changed.Row.Key)}, or declare a tracked table.")
+        + " To change only a copy, read or write it through AsNoTracking().");
+
+    bool IsIn(List<StateWrite> writes, byte[] bytes)
     {
         for (var left = writes.Count; left > 0; left--, _foundAt++)
         {
@@ -127,8 +126,4 @@ internal sealed class LostChanges
     // Without the opening brace, because the name of its type may follow that in a member of a base type.
     static bool Contains(ReadOnlySpan<byte> written, byte[] bytes) =>
         written.IndexOf(bytes.AsSpan(bytes is [(byte)'{', ..] ? 1 : 0)) >= 0;
-
-    /// <param name="Object">With the row that its table must still have.</param>
-    /// <param name="Before">Its bytes when it was replaced; null if they are those of the row.</param>
-    readonly record struct Suspect(RowObject Object, byte[]? Before);
 }

@@ -1,17 +1,10 @@
-using System.Runtime.InteropServices;
 using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Finds what a developer should know about the rows of successful commands, and says each once.</summary>
-internal sealed class RowWarnings(TableStore tables)
+internal sealed class RowWarnings
 {
-    // The search for dropped changes costs as much as tracking, so only a sample of each command type's runs has it.
-    const int FirstRuns = 100;
-    const int Interval = 1000;
-
-    readonly Dictionary<string, long> _runs = [];
-    readonly HashSet<(string Command, StoredTable Table)> _dropped = [];
     readonly HashSet<UnknownMember> _kept = [];
     readonly HashSet<StoredTable> _unsetIds = [];
     readonly HashSet<object> _indexes = [];
@@ -56,26 +49,5 @@ internal sealed class RowWarnings(TableStore tables)
             _new = _new.Add($"{gap.Why} This leader drops them. This is expected after a rollback, and after an "
                 + "index was changed or removed. A build that declares the index builds it again.");
         return null;
-    }
-
-    /// <summary>Looks for changed objects of untracked tables and cells that were not written back.</summary>
-    public void FindDroppedChanges(string command, TransactionScope transaction)
-    {
-        if (!transaction.Objects.HasUntracked) return;
-        var run = ++CollectionsMarshal.GetValueRefOrAddDefault(_runs, command, out _);
-        if (run > FirstRuns && run % Interval != 0) return;
-        for (var i = 0; i < transaction.Objects.Count; i++)
-        {
-            if (transaction.Objects.At(i) is not { Table: { IsTracked: false } table } kept
-                || kept.Value is ReadOnlyMemory<byte> || _dropped.Contains((command, table))
-                || transaction.HasRemoved(kept) || !tables.Encoder.WasChanged(kept)) continue;
-            _dropped.Add((command, table));
-            _new = _new.Add($"The handler of {command} changed an object of \"{table.Name}\" and did not write it "
-                + "back, so the change was not stored. " + (table.KeyType is null
-                    ? "Assign the object to the cell's Value after changing it."
-                    : "Assign the object to its key after changing it, or declare a tracked table, which stores such "
-                    + $"changes: Table(\"{table.Name}\", ({table.ValueType!.Name} row) => row.Id). To change only a "
-                    + "copy, read it through AsNoTracking()."));
-        }
     }
 }

@@ -11,8 +11,8 @@ internal sealed class TransactionScope
     /// <summary>The most bytes of a transaction's writes and result.</summary>
     public const int MaxBytes = 16 * 1024 * 1024;
 
-    /// <summary>The most bytes of rows that it replaces or removes, which the undo log keeps in memory.</summary>
-    public const int MaxReplacedBytes = 256 * 1024 * 1024;
+    /// <summary>The most bytes of rows that it keeps in memory, in a large heap.</summary>
+    const int MaxRowBytes = 256 * 1024 * 1024;
 
     // The position of each written key in Writes.
     readonly Dictionary<RowKey, int> _written = [];
@@ -32,7 +32,19 @@ internal sealed class TransactionScope
 
     public RowObjects Objects => field ??= new RowObjects(this);
 
-    public LostChanges LostChanges { get; } = new();
+    public LostChanges LostChanges => field ??= new LostChanges(this);
+
+    /// <summary>The most that the process's heap may have; 0 if that is unknown.</summary>
+    public long HeapLimit { get; set; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>Whether the rows that it replaces are read from disk, and so take more memory than before.</summary>
+    public bool HasRowsOnDisk { get; set; }
+
+    /// <summary>The most bytes of rows whose objects it keeps. An object takes a few times as much memory.</summary>
+    public long MaxKeptBytes => HeapLimit == 0 ? MaxRowBytes : Math.Min(MaxRowBytes, HeapLimit / 8);
+
+    /// <summary>The most bytes of rows that it replaces or removes, which the undo log keeps in memory.</summary>
+    long MaxReplacedBytes => HasRowsOnDisk ? MaxKeptBytes : MaxRowBytes;
 
     public KeptMembers Kept { get; } = new();
 
@@ -70,18 +82,24 @@ internal sealed class TransactionScope
         Writes.Clear();
     }
 
+    /// <summary>Lets go of the objects that the handler has read or written.</summary>
+    public void ForgetObjects()
+    {
+        Objects.Clear();
+        Kept.Clear();
+        LostChanges.Clear();
+    }
+
     public bool IsOnOwnThread => _thread == Environment.CurrentManagedThreadId;
 
     public void Reset()
     {
         _thread = Environment.CurrentManagedThreadId;
         ForgetWrites();
-        Objects.Clear();
+        ForgetObjects();
         Unknown.Clear();
-        Kept.Clear();
         UncheckedKeys.Clear();
         DroppedIndexes.Clear();
-        LostChanges.Clear();
         (Bytes, ReplacedBytes, Unreadable, Run, UnsetId, _hasRemoved) = (0, 0, null, null, null, false);
     }
 
@@ -148,6 +166,12 @@ internal sealed class TransactionScope
             + ", the limit of a transaction. Split it into several commands, or let it do a part and set a timer for "
             + "the rest. Clear() counts as one small write, and a Version step has no limit."));
     }
+
+    /// <summary>Fails the run for <see cref="MaxKeptBytes"/>, and returns the error to be thrown.</summary>
+    public Exception KeepsTooMuch(StoredTable table) => Run.Fail(Misuse.Error(
+        $"The {(IsMigration ? "step" : "command")} keeps the objects of more than {MaxKeptBytes >> 20} MiB of rows to "
+        + $"find their changes, the last of them in \"{table.Name}\". Read the rows that it does not change through "
+        + $"AsNoTracking(){(IsMigration ? "" : ", or split the work into several commands")}."));
 
     Row LastWritten(StoredTable table, Row row) =>
         _written.Count > 0 && _written.TryGetValue(new RowKey(table.Rows, row), out var at) ? Writes[at].Row

@@ -49,12 +49,11 @@ public sealed class TrackedTableTests : CodecTest
     }
 
     [Fact]
-    public void Rows_that_a_lazy_result_or_member_changes_are_stored()
+    public void Rows_that_a_lazy_result_changes_are_stored()
     {
         _build.Leader.Run(() => Enumerable.Range(1, 1).Select(id => Wallets[id].Coins = 5)).Failure.ShouldBeNull();
-        _build.Run(() => Wallets[2].Lazy = Enumerable.Range(3, 1).Select(id => Wallets[id].Coins = 7));
 
-        Coins.ShouldBe([5, 0, 7]);
+        Coins.ShouldBe([5, 0, 0]);
     }
 
     [Fact]

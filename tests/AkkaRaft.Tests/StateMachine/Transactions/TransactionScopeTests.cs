@@ -98,25 +98,16 @@ public sealed class TransactionScopeTests : CodecTest
         Purses.Values.Count(purse => purse.Coins != 7).ShouldBe(0);
     }
 
-    [Fact, Slow]
-    public void A_scan_of_any_length_has_bounded_memory_and_a_row_that_it_has_let_go_cannot_be_read_again()
+    [Fact]
+    public void A_scan_that_would_keep_too_many_objects_fails_although_its_handler_catches_the_error()
     {
-        AddPurses(megabytes: 70);
+        AddPurses(megabytes: 2);
+        _leader.Rules = _leader.Rules with { HeapLimit = 8 << 20 };
 
-        Run(() =>
-        {
-            var seen = Purses.Values.Select(purse => new WeakReference(purse)).ToList();
-            GC.Collect();
-            seen[^3].IsAlive.ShouldBeFalse();
-            Purses[1].ShouldBeSameAs(seen[0].Target);
-        });
-        var caught = _leader.Run(() =>
-        {
-            foreach (var purse in Purses.Values) purse.Coins++;
-            return Record.Exception(() => Purses[Purses.Count - 1]) is null;
-        });
+        var caught = _leader.Run(() => Record.Exception(() => Purses.Values.ToList()) is null);
 
-        caught.Failure.ShouldNotBeNull().Message.ShouldContain("more than 64 MiB");
+        caught.Failure.ShouldNotBeNull().Message.ShouldContain("more than 1 MiB");
+        Run(() => Purses.AsNoTracking().Values.ToList().Count.ShouldBe(6));
     }
 
     [Fact]

@@ -78,8 +78,8 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         else if (reason == RequestRefusal.OutboxFull) Fail(request, OutboxFull(request.RequestId, request.Copies));
         else if (reason == RequestRefusal.HeapFull)
             Fail(request, Overloaded(request.RequestId, request.Copies, isQuery: false,
-                $"The memory of node {context.Id} is nearly full, and the command would make the tables larger. "
-                + "Nothing was done. Delete rows, raise the memory limit, or keep the tables on disk "
+                $"The memory of node {context.Id} is nearly full, and the command would make the state larger. "
+                + "Nothing was done. Delete rows or timers, raise the memory limit, or keep the tables on disk "
                 + "(docs/tables-on-disk.md).", TimeSpan.FromSeconds(1)));
         else
             Fail(request, Overloaded(request.RequestId, request.Copies, request.IsQuery, AtLimit(request.IsQuery

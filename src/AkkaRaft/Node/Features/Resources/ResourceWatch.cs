@@ -1,4 +1,5 @@
 using Akka.Event;
+using AkkaRaft.Settings;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
@@ -30,6 +31,20 @@ internal sealed class ResourceWatch(NodeContext context) : INodeFeature
         };
     }
 
+    /// <summary>Lowers the default limits of idempotency keys, the outbox and each feed in the same way.</summary>
+    public static RaftSettings FitToHeap(RaftSettings settings, long heapLimit)
+    {
+        if (heapLimit == 0) return settings;
+        var standard = RaftSettings.Default;
+        if (settings.Get(SettingKeys.IdempotencyMaxBytes) == 0 && settings.TableStore != RaftTableStore.Disk)
+            settings = settings.WithIdempotencyMaxBytes(Math.Min(settings.IdempotencyMaxBytes, heapLimit / 4));
+        if (settings.OutboxMaxBytes == standard.OutboxMaxBytes)
+            settings = settings.WithOutboxMaxBytes(Math.Min(settings.OutboxMaxBytes, heapLimit / 16));
+        if (settings.FeedMaxBytes == standard.FeedMaxBytes)
+            settings = settings.WithFeedMaxBytes(Math.Min(settings.FeedMaxBytes, heapLimit / 16));
+        return settings;
+    }
+
     /// <summary>A process that runs out of memory may be unable to say why, so the node warns beforehand.</summary>
     public static void WarnIfTooLarge(NodeContext context, StoredSnapshot snapshot)
     {
@@ -52,7 +67,7 @@ internal sealed class ResourceWatch(NodeContext context) : INodeFeature
         if (!now.IsHeapHigh || !(now.IsHeapFull ? _full : _high).TryPass(context.Monotonic)) return;
         context.Log.Warning("node {0}: its process uses {1} MiB of a heap of {2} MiB, without garbage.{3} {4}",
             context.Id, now.HeapBytes >> 20, now.HeapLimit >> 20,
-            now.IsHeapFull ? " A transactional leader now refuses commands that grow its tables in memory." : "",
+            now.IsHeapFull ? " A transactional leader now refuses commands that grow its state in memory." : "",
             context.Settings.TableStore == RaftTableStore.Disk
                 ? "Its tables are on disk, so raise the memory limit, or find what else the process keeps."
                 : $"Delete rows. {ProcessFaults.MemoryAdvice}");

@@ -61,6 +61,7 @@ internal sealed class LeaderEvaluation(NodeContext context, ActiveNode node, Wai
                 Idempotency = _idempotency,
                 IsOutboxFull = context.Machine.Actions.Outbox.IsFullUnder(context.Settings),
                 IsHeapFull = context.Resources.IsHeapFull,
+                HeapLimit = context.Resources.HeapLimit,
                 Withheld = fatal.Withheld,
             }));
     }

@@ -76,9 +76,9 @@ internal sealed class UndoLog
         OnShortened();
     }
 
-    /// <summary>The bytes by which the application's tables have grown since <see cref="Count"/> was this.</summary>
-    public long GrowthSince(int count) => _records.Skip(_first + count).DistinctBy(record => record.Table)
-        .Where(first => !StoredTable.IsHidden(first.Table.Name))
+    /// <summary>The bytes by which the selected tables have grown since <see cref="Count"/> was this.</summary>
+    public long GrowthSince(int count, Func<StoredTable, bool> selects) => _records.Skip(_first + count)
+        .DistinctBy(record => record.Table).Where(first => selects(first.Table))
         .Sum(first => first.Table.Uncommitted.Bytes - first.Size.Bytes);
 
     /// <summary>A table's rows without the writes of this log. They are valid until this log changes.</summary>

@@ -1,0 +1,151 @@
+namespace AkkaRaft.Simulation.Tests.Handlers;
+
+/// <summary>A change that nothing would store fails its command or its step, in every run and for every row.</summary>
+public sealed class LostChangeTests : IDisposable
+{
+    readonly MachineTester<Shelves> _tester = new(version: 1);
+
+    public LostChangeTests() => Run(shelves => shelves.Items[1] = new Item(1));
+
+    public void Dispose() => _tester.Dispose();
+
+    [Fact]
+    public void A_change_in_place_fails_in_every_run()
+    {
+        for (var run = 0; run < 200; run++) Run(shelves => shelves.Items[1]);
+
+        Error(shelves => shelves.Counts[1] = ++shelves.Items[1].Group).ShouldMatch("\"items\".*AsNoTracking");
+
+        Run(shelves => shelves.Items[1].Group + shelves.Counts.Count).ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_change_fails_although_the_object_is_returned_or_stored_elsewhere()
+    {
+        Error(Changed).ShouldContain("\"items\"");
+        Error(shelves => shelves.Items[2] = Changed(shelves)).ShouldContain("\"items\"");
+
+        static Item Changed(Shelves shelves)
+        {
+            shelves.Items[1].Notes.Add("new");
+            return shelves.Items[1];
+        }
+    }
+
+    [Fact]
+    public void A_change_after_the_write_fails() =>
+        Error(shelves => (shelves.Items[2] = new Item(2)).Group = 1).ShouldContain("\"items\"");
+
+    [Fact]
+    public void A_change_of_a_cell_fails_before_and_after_its_first_write()
+    {
+        Error(shelves => shelves.Last.Value.Group = 1).ShouldContain("\"last\"");
+        Run(shelves => shelves.Last.Value = new Item(1));
+        Error(shelves => shelves.Last.Value.Group = 1).ShouldContain("\"last\"");
+    }
+
+    [Fact]
+    public void A_scratch_copy_may_change_and_stores_nothing()
+    {
+        Run(shelves => shelves.Items.AsNoTracking()[1].Group = shelves.Last.AsNoTracking().Value.Group = 5);
+        Run(shelves => (shelves.Items.AsNoTracking()[2] = shelves.Last.AsNoTracking().Value = new Item(2)).Group = 5);
+
+        Run(shelves => shelves.Items.Values.Sum(item => item.Group) + shelves.Last.Value.Group).ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_change_of_an_array_of_bytes_fails()
+    {
+        Run(shelves => shelves.Blobs[1] = [1, 2]);
+        Run(shelves => (int)shelves.Blobs[1][0]).ShouldBe(1);
+
+        Error(shelves => (int)++shelves.Blobs[1][0]).ShouldContain("\"blobs\"");
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_step_fails_if_it_changes_a_row_long_after_reading_it(bool renames)
+    {
+        Run(shelves => Enumerable.Range(2, 3000).Count(id => shelves.Items.TryAdd(id, new Item(id))));
+        _tester.Machine.Step = shelves =>
+        {
+            shelves.Items.Values.ToList()[1999].Group = 1;
+            if (renames) shelves.RenameItems();
+        };
+
+        Should.Throw<StateMachineFailedException>(() => _tester.Upgrade()).Message.ShouldContain("its key, 2000,");
+    }
+
+    [Fact]
+    public void A_step_fails_if_it_changes_an_object_after_writing_it()
+    {
+        _tester.Machine.Step = shelves => (shelves.Items[2] = new Item(2)).Group = 1;
+
+        Should.Throw<StateMachineFailedException>(() => _tester.Upgrade()).Message.ShouldContain("its key, 2,");
+    }
+
+    [Fact]
+    public void A_query_in_a_tracked_row_fails_and_names_its_member()
+    {
+        List<int> cart = [1, 2];
+        Run(shelves => shelves.Orders.TryAdd(new Order(1) { Lines = cart.Select(line => line).ToList() }));
+
+        Error(shelves => shelves.Orders.TryAdd(new Order(2) { Lines = cart.Select(line => line) }))
+            .ShouldMatch("Order.Lines.*ToList");
+        Error(shelves => (shelves.Orders[1].Lines = cart.Skip(1)).Count()).ShouldMatch("Order.Lines.*ToList");
+        Error(shelves => (shelves.Orders[1].Lines = shelves.Items.Keys).Count()).ShouldMatch("Order.Lines.*ToList");
+
+        Run(shelves => shelves.Orders.Values.Sum(order => order.Lines.Count())).ShouldBe(2);
+    }
+
+    [Fact]
+    public void A_query_in_a_tracked_row_fails_a_step()
+    {
+        _tester.Machine.Step = shelves => shelves.Orders.Add(new Order(1) { Lines = shelves.Items.Keys.Skip(1) });
+
+        Should.Throw<StateMachineFailedException>(() => _tester.Upgrade()).Message.ShouldContain("Order.Lines");
+    }
+
+    object? Run(Func<Shelves, object?> handler)
+    {
+        _tester.Machine.Handler = handler;
+        return _tester.Apply(new Do());
+    }
+
+    string Error(Func<Shelves, object?> handler) => Should.Throw<CommandFailedException>(() => Run(handler)).Message;
+
+    public sealed record Order(int Id)
+    {
+        public IEnumerable<int> Lines { get; set; } = [];
+    }
+
+    sealed class Shelves : TransactionalStateMachine
+    {
+        public Shelves()
+        {
+            Items = Table<int, Item>("items");
+            Table<int, Item>("renamed");
+            Counts = Table<int, int>("counts");
+            Blobs = Table<int, byte[]>("blobs");
+            Orders = Table("orders", (Order order) => order.Id);
+            Last = Cell("last", new Item(0));
+            Command((Do _) => Handler(this));
+            Version(2, () => Step(this));
+        }
+
+        public Table<int, Item> Items { get; }
+
+        public Table<int, int> Counts { get; }
+
+        public Table<int, byte[]> Blobs { get; }
+
+        public TrackedTable<int, Order> Orders { get; }
+
+        public Cell<Item> Last { get; }
+
+        public Func<Shelves, object?> Handler { get; set; } = _ => null;
+
+        public Action<Shelves> Step { get; set; } = _ => { };
+
+        public void RenameItems() => RenameTable("items", "renamed");
+    }
+}
