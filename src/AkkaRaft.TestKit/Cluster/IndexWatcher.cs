@@ -15,14 +15,25 @@ internal sealed class IndexWatcher(SimulatedWorld world, SimulatedNode node)
     readonly Dictionary<(IndexDefinition Index, UInt128 Row), List<IndexedKey>?> _keys = [];
 
     /// <inheritdoc cref="NodeView.Indexes" />
-    public IReadOnlyList<IndexImage> Images()
+    public IReadOnlyList<IndexImage> Images() =>
+        Watch(store => store.Indexes.All.Select(index => ImageOf(index, store)).OfType<IndexImage>());
+
+    /// <inheritdoc cref="NodeView.ExpiringReads" />
+    public IReadOnlyList<ExpiringRead> ExpiringReads() => Watch(store => store.Indexes.Tables
+        .Where(table => table.Expiry is not null && store.WhyUnusable(table.Table) is null)
+        .SelectMany(table => ReadsOf(table, store)));
+
+    static IndexedKey KeyOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row) =>
+        new(Convert.ToHexString(key), Convert.ToHexString(row));
+
+    List<T> Watch<T>(Func<TableStore, IEnumerable<T>> read)
     {
         // The node itself must be the first to read a corrupt row.
         if (!world.Options.ChecksIndexes || node.Machine is not { Definition.Tables: { Indexes.Tables: [_, ..] } store }
             || (store.Disk is not null && node.Corruption.HasHappened)) return [];
         try
         {
-            return [.. store.Indexes.All.Select(index => ImageOf(index, store)).OfType<IndexImage>()];
+            return [.. read(store)];
         }
         catch (Exception closed) when (closed is IOException or InvalidDataException && store.Disk is not null)
         {
@@ -31,8 +42,28 @@ internal sealed class IndexWatcher(SimulatedWorld world, SimulatedNode node)
         }
     }
 
-    static IndexedKey KeyOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row) =>
-        new(Convert.ToHexString(key), Convert.ToHexString(row));
+    List<ExpiringRead> ReadsOf(TableIndexes declared, TableStore store)
+    {
+        if (ImageOf(declared.Expiry!, store) is not { } expiry) return [];
+        // In a run of its own, because the simulation stops the handler's run after a number of reads.
+        using var entered = new HandlerRun().Enter();
+        var (stored, now) = (declared.Table, store.Indexes.Due.CutoffOf(declared.Table));
+        var due = expiry.Expected.Where(one => IndexReporter.TimeOf(one.Bytes) <= now).Select(one => one.Row).ToList();
+        var table = new Table<object, object>(store, stored, stored.KeyType!);
+        var present = (int)expiry.Rows - due.Count;
+        var keys = stored.Rows.Peek().Scan().Select(row => stored.KeyType!.Decode(row.Key)).ToList();
+        return
+        [
+            new($"the count of \"{declared.Name}\"", table.Count, present),
+            new($"a scan of \"{declared.Name}\"", table.Keys.Count(), present),
+            new($"lookups in \"{declared.Name}\"", keys.Count(table.ContainsKey), present),
+            .. from index in declared.All
+               let image = ImageOf(index, store)
+               where image?.Stored is not null
+               select new ExpiringRead($"{index}", new TableIndex<object, object>(store, index, false).Keys.Count(),
+                   image.Expected.Count(entry => !due.Contains(entry.Row))),
+        ];
+    }
 
     IndexImage? ImageOf(IndexDefinition index, TableStore store)
     {

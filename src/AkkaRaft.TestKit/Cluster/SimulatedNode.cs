@@ -39,10 +39,11 @@ internal sealed class SimulatedNode : INodeObserver
         Clock = clock;
         Disk = disk;
         _transactions = new TransactionWatcher(world, this);
+        var indexes = new IndexWatcher(world, this);
         View = new NodeView
         {
             Id = Id, Monotonic = () => clock.Monotonic, Rows = _transactions.Rows,
-            Indexes = new IndexWatcher(world, this).Images,
+            Indexes = indexes.Images, ExpiringReads = indexes.ExpiringReads,
             LatestWall = () => clock.LatestUtc, Actions = () => _checkedView ?? Machine?.Replicated.View,
         };
         _entropy = world.Random.For($"entropy of node {number}");
@@ -239,6 +240,7 @@ internal sealed class SimulatedNode : INodeObserver
         {
             Id = Id, Incarnation = View.Incarnation, Monotonic = View.Monotonic,
             LatestWall = View.LatestWall, Actions = View.Actions, Rows = View.Rows, Indexes = View.Indexes,
+            ExpiringReads = View.ExpiringReads,
         };
     }
 

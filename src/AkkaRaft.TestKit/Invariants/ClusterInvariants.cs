@@ -44,6 +44,7 @@ internal static class ClusterInvariants
             new MigrationsAreAtomic(committed),
             new HandlersFitState(),
             new IndexesMatchRows(),
+            new DueRowsAreAbsent(),
             new KeysApplyOnce(committed),
             new ActorsKeepOrder(),
             new PromisesAreKept(),

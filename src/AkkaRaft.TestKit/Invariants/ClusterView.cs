@@ -126,6 +126,9 @@ internal sealed class NodeView
     /// <summary>The indexes of its build, as far as their tables can be read.</summary>
     public Func<IReadOnlyList<IndexImage>> Indexes { get; set; } = () => [];
 
+    /// <summary>Reads its tables with expiry as a handler would now.</summary>
+    public Func<IReadOnlyList<ExpiringRead>> ExpiringReads { get; set; } = () => [];
+
     /// <summary>Its index in <see cref="PerNode{T}"/> tables; -1 until it is assigned.</summary>
     public int Ordinal { get; set; } = -1;
 

@@ -23,6 +23,7 @@ internal sealed class Replica
         actions.Codec = start.Codec;
         if (start.TablesOnDisk) machine.Tables?.UseDisk();
         Disk = machine.Tables?.Disk;
+        machine.Tables?.Indexes.Due.Start = start;
         _commands = new CommandApplier(machine, scope, state, start.Codec, actions)
             { Observer = start.Observer, FailsCommands = start.FailsCommands, Disk = Disk, Activity = start.Activity };
         var steps = new StepRunner(machine, scope, state, actions);

@@ -10,10 +10,10 @@ public sealed class HoldTests
     });
 
     [Theory]
-    [InlineData(RaftHoldKind.Timers, "5 euros", "1 euros"), InlineData(RaftHoldKind.Expiry, "none", "none")]
-    [InlineData(RaftHoldKind.Handlers, "5 euros", "none"), InlineData(RaftHoldKind.Build, "5 euros", "none")]
-    [InlineData(RaftHoldKind.Outbox, "5 euros", "none")]
-    public void Each_kind_is_released_by_itself(RaftHoldKind kind, string expiring, string ofTimer)
+    [InlineData(RaftHoldKind.Timers, 1, "1 euros"), InlineData(RaftHoldKind.Expiry, 0, "none")]
+    [InlineData(RaftHoldKind.Handlers, 1, "none"), InlineData(RaftHoldKind.Build, 1, "none")]
+    [InlineData(RaftHoldKind.Outbox, 1, "none")]
+    public void Each_kind_is_released_by_itself(RaftHoldKind kind, long expiring, string ofTimer)
     {
         using var group = new Rollout(Expiring);
         group.Send(new Gift(2));
@@ -25,7 +25,8 @@ public sealed class HoldTests
 
         group.Release(kind);
 
-        (group.Send(new Describe(1)), group.Send(new Describe(2))).ShouldBe((expiring, ofTimer));
+        group.Status().Indexes.Single(index => index.Kind == RaftIndexKind.Expiry).Entries.ShouldBe(expiring);
+        group.Send(new Describe(2)).ShouldBe(ofTimer);
         group.Status().Holds.Select(hold => hold.Kind).ShouldBe(held.Except([kind]));
     }
 
@@ -39,9 +40,9 @@ public sealed class HoldTests
         next.RestoreBackup(old.Snapshot());
         next.AdvanceTime(60.Seconds());
 
-        next.Query(new Describe(1)).ShouldBe("5 euros");
+        next.Indexes().ShouldAllBe(index => index.Entries == 1);
         next.ResumeTimers();
         next.AdvanceTime(TimeSpan.Zero);
-        next.Query(new Describe(1)).ShouldBe("none");
+        next.Indexes().ShouldAllBe(index => index.Entries == 0);
     }
 }

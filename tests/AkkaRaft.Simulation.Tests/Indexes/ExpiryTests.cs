@@ -19,6 +19,7 @@ public sealed class ExpiryTests
         app.Tester.AdvanceTime(1.Seconds());
 
         app.Read(people => (IdsOf(people.Rows), IdsOf(people.ByMail))).ShouldBe("(2 3, 2 3)");
+        app.Read(people => people.Stored).ShouldBe("2");
         app.Tester.Timers().ShouldBeEmpty();
     }
 
@@ -44,7 +45,7 @@ public sealed class ExpiryTests
 
         app.Read(people => people.Rows.Count).ShouldBe("1");
         app.Tester.AdvanceTime(60.Seconds());
-        app.Read(people => people.Rows.Count).ShouldBe("0");
+        app.Read(people => people.Stored).ShouldBe("0");
     }
 
     [Fact]
@@ -56,7 +57,7 @@ public sealed class ExpiryTests
 
         app.Tester.AdvanceTime(TimeSpan.Zero);
 
-        (clock.Year, app.Read(people => people.Rows.Count)).ShouldBe((2020, "1"));
+        (clock.Year, app.Read(people => people.Stored)).ShouldBe((2020, "1"));
     }
 
     [Fact]
@@ -71,7 +72,7 @@ public sealed class ExpiryTests
         group.Settle();
 
         group.Status().Upgrade!.HeldUp.ShouldContain("the expiry of rows waits for node 1 to declare the same expiry");
-        group.Read(people => people.Rows.Count).ShouldBe("1");
+        group.Read(people => people.Stored).ShouldBe("1");
     }
 
     [Fact]
@@ -100,10 +101,10 @@ public sealed class ExpiryTests
         app.Tester.RestoreBackup(app.Tester.Snapshot());
         app.Tester.AdvanceTime(60.Seconds());
 
-        (app.Read(people => people.Rows.Count), app.Tester.Indexes().Single().IsHeld).ShouldBe(("1", true));
+        (app.Read(people => people.Stored), app.Tester.Indexes().Single().IsHeld).ShouldBe(("1", true));
         app.Tester.ResumeTimers();
         app.Tester.AdvanceTime(TimeSpan.Zero);
-        app.Read(people => people.Rows.Count).ShouldBe("0");
+        app.Read(people => people.Stored).ShouldBe("0");
     }
 
     [Theory, InlineData(RaftTableStore.Memory), InlineData(RaftTableStore.Disk)]
@@ -118,7 +119,7 @@ public sealed class ExpiryTests
         group.Entries.ShouldBe(150);
         group.Cluster.RunFor(10.Seconds());
         group.Entries.ShouldBe(0);
-        group.Read(people => people.Rows.Count).ShouldBe("0");
+        group.Read(people => people.Stored).ShouldBe("0");
     }
 
     [Fact]

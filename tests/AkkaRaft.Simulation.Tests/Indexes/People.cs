@@ -49,6 +49,9 @@ internal sealed class People : TransactionalStateMachine
 
     public Cell<int> Counter { get; }
 
+    /// <summary>The number of stored rows, with those that are due.</summary>
+    public long Stored => Rows.Stored.Rows.Count;
+
     public UniqueIndex<string, Person> ByMail { get; set; } = null!;
 
     public (int Version, ChangePosition Position) Seen => (MachineVersion, FeedPosition);

@@ -42,7 +42,7 @@ public sealed class Logins : TransactionalStateMachine
         var logins = Table("logins", (Login login) => login.Token);
         logins.ExpireAt(login => login.Until);
         Command((LogIn c) => logins.Add(new Login(c.Token, Clock.GetUtcNow().AddHours(8))));
-        Query((IsLoggedIn q) => logins.Find(q.Token)?.Until > Clock.GetUtcNow());
+        Query((IsLoggedIn q) => logins.ContainsKey(q.Token));
         Query((CountLogins _) => logins.Count);
     }
 }

@@ -34,7 +34,8 @@ public sealed class ReleasedMuseumTests
         await museum.Run("restored", Machine(null), async client =>
         {
             await Holds(client, curator: null);
-            (await client.Query(new TakeInventory())).Holders.ShouldBe(["patron", "visitor"]);
+            (await client.Query(new TakeInventory())).Holders.ShouldBe(["patron"]);
+            (await client.Inspector.Rows("passes").CountAsync()).ShouldBe(2, "the pass that is due is still stored");
             await client.ResumeTimers(RaftSelection.Held);
             await ExpiresOnePass(client);
         });
@@ -88,7 +89,8 @@ public sealed class ReleasedMuseumTests
     }
 
     static Task ExpiresOnePass(RaftClient client) => Eventually.Holds("only the pass that is still valid",
-        async () => (await client.Query(new TakeInventory())).Holders is ["patron"], ReleasedVenue.Patience);
+        async () => (await client.Query(new TakeInventory())).Holders is ["patron"]
+            && await client.Inspector.Rows("passes").CountAsync() == 1, ReleasedVenue.Patience);
 
     static async Task<List<LogIndex>> Pieces(ReleasedVenue museum) =>
     [

@@ -22,6 +22,7 @@ internal sealed class HandlerRun
     // The reason for the stop, or Ended, whichever came first.
     object? _end;
     CancellationTokenSource? _cancellation;
+    long _cutoff;
 
     /// <summary>The caller's run; null outside of these handlers, and in code that runs on every replica.</summary>
     public static HandlerRun? Current => Running.Value;
@@ -34,6 +35,9 @@ internal sealed class HandlerRun
 
     /// <summary>A simulation has no second thread, so it stops a run at a table access. Zero for never.</summary>
     public long AccessesUntilStop { get; set; }
+
+    /// <summary>The time by which it judges whether a row is due; null until it has met a table with expiry.</summary>
+    public long? Cutoff => Volatile.Read(ref _cutoff) is not 0 and var time ? time : null;
 
     public Exception? Failure => Volatile.Read(ref _failure) ?? Volatile.Read(ref _end) as Exception;
 
@@ -78,6 +82,10 @@ internal sealed class HandlerRun
             TryStop(new TimeoutException("The simulation has stopped the handler, as a node does at its time limit."));
         if (_failure is { } failure) throw new OperationCanceledException(failure.Message);
     }
+
+    /// <summary>Sets the <see cref="Cutoff"/>, unless another thread of the run has, and returns it.</summary>
+    public long FixCutoff(long time) =>
+        Interlocked.CompareExchange(ref _cutoff, time, 0) is not 0 and var earlier ? earlier : time;
 
     /// <summary>Makes the run fail, even if its handler catches the error.</summary>
     /// <returns>The error, to be thrown.</returns>

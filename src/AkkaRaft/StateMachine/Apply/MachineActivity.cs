@@ -60,6 +60,9 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
     public Fitness Fitness { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } =
         Fitness.Serving;
 
+    /// <summary>How far the node's wall clock is ahead of the majority's. The node sets it, for expiry.</summary>
+    public TimeSpan ClockSkew { get; set; }
+
     /// <summary>The values of the last <see cref="Prepare"/>.</summary>
     public (long CommandType, long Applied) Transaction { get; private set; }
 

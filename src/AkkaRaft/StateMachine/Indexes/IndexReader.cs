@@ -62,11 +62,14 @@ internal sealed class IndexReader(TableStore store, IndexSet indexes, ApplyScope
     public bool MatchesTracked(IndexDefinition index, Row entry) => TrackedObject(index, entry) is not { } tracked
         || indexes.Keys.Has(index, IndexDefinition.IndexKeyOf(entry), tracked);
 
+    public bool IsReady(IndexDefinition index) =>
+        (scope.View?.Indexes[index.Owner] ?? indexes.Catalog.StateOf(index.Owner)).IsReady(index);
+
     /// <summary>Ends the request unless the index is ready, even if the handler catches the exception.</summary>
     public void RequireReady(IndexDefinition index)
     {
+        if (IsReady(index)) return;
         var table = index.Owner;
-        if ((scope.View?.Indexes[table] ?? indexes.Catalog.StateOf(table)).IsReady(index)) return;
         var halt = table.Findings.PassHalt?.Why;
         // A step cannot wait, because it may have moved the rows here itself. Nor does it have a limit.
         if (scope is { Transaction: { IsMigration: true, IsOnOwnThread: true } step, Migration: not null }
@@ -80,10 +83,11 @@ internal sealed class IndexReader(TableStore store, IndexSet indexes, ApplyScope
 
     IEnumerable<Row> Stored(IndexDefinition index, KeyRange range, bool isBrief)
     {
-        if (store.Usable(index.Owner.Table).Rows.Count == 0) return [];
+        var table = store.Usable(index.Owner.Table);
+        if (table.Rows.Count == 0) return [];
         RequireReady(index);
         var entries = store.Usable(index.Entries).Rows;
-        return isBrief ? entries.Seek(range) : entries.Scan(range);
+        return indexes.Due.PresentEntries(table, isBrief ? entries.Seek(range) : entries.Scan(range));
     }
 
     /// <summary>The entry that a row has now in place of this one; the default if it has none.</summary>

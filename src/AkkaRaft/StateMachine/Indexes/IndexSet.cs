@@ -13,7 +13,7 @@ internal sealed class IndexSet
     public IndexSet(TableStore store, ApplyScope scope, ReplicatedState state)
     {
         (_store, Catalog, Pass) = (store, new IndexCatalog(store, state), new IndexPass(store, this));
-        Keys = new IndexKeys(scope);
+        (Keys, Due) = (new IndexKeys(scope), new DueRows(store, this, scope));
         (Reader, Writer) = (new IndexReader(store, this, scope), new IndexWriter(store, this, scope, state));
     }
 
@@ -38,6 +38,8 @@ internal sealed class IndexSet
 
     public IndexPass Pass { get; }
 
+    public DueRows Due { get; }
+
     public IndexDefinition Declare(StoredTable table, Func<TableIndexes, IndexDefinition> create)
     {
         var index = create(table.Indexes ?? new TableIndexes(table));
@@ -46,6 +48,7 @@ internal sealed class IndexSet
             throw new ArgumentException($"Cannot declare {index} twice. Each index of a table has its own name.");
         if (table.Indexes is null) Tables.Add(table.Indexes = index.Owner);
         index.Owner.All.Add(index);
+        if (index.Kind == RaftIndexKind.Expiry) index.Owner.Expiry = index;
         return index;
     }
 

@@ -66,8 +66,10 @@ internal sealed class IndexWriter(TableStore store, IndexSet indexes, ApplyScope
         {
             if (!index.Entries.Rows.Find(entry.Key).Exists) continue;
             indexes.Reader.RequireReady(index);
-            if (index.IsDuplicate(IndexDefinition.IndexKeyOf(entry)))
-                throw Duplicate(index, IndexDefinition.IndexKeyOf(entry));
+            var key = IndexDefinition.IndexKeyOf(entry);
+            if (!index.IsDuplicate(key)) continue;
+            indexes.Due.Free(index, key);
+            if (index.IsDuplicate(key)) throw Duplicate(index, key);
         }
 
         added.Clear();
@@ -82,6 +84,9 @@ internal sealed class IndexWriter(TableStore store, IndexSet indexes, ApplyScope
 
     void Update(IndexState table, ReadOnlySpan<byte> key, object? value, bool isAdded)
     {
+        // The check for duplicates needs the cutoff when the handler's entry has ended.
+        indexes.Due.CutoffOf(table.Declared.Table);
+
         // The pass may not have reached this row, and the keys that it keeps must not count as new.
         if (!table.IsComplete && table.Declared.Table.Rows.Find(key) is { Exists: true } stored
             && store.TryRead(table.Declared.Table, stored) is { Error: null } old) Repair(table, key, old.Value);
@@ -101,7 +106,7 @@ internal sealed class IndexWriter(TableStore store, IndexSet indexes, ApplyScope
         Store(table, next);
     }
 
-    /// <returns>False if only a row has the key that the handler has changed in place, and may change back.</returns>
+    /// <returns>False if only such a row has the key that is due, or that the handler has changed in place.</returns>
     /// <exception cref="RequestRefusedException">Another row has the key.</exception>
     bool IsUnused(IndexDefinition index, ReadOnlySpan<byte> key)
     {
@@ -109,7 +114,8 @@ internal sealed class IndexWriter(TableStore store, IndexSet indexes, ApplyScope
         foreach (var entry in index.Entries.Rows.Seek(KeyRange.Of(key)))
         {
             if (KeyEncoding.HasNull(key)) break;
-            if (indexes.Reader.MatchesTracked(index, entry)) throw Duplicate(index, key);
+            if (!indexes.Due.IsOfDueRow(index, entry) && indexes.Reader.MatchesTracked(index, entry))
+                throw Duplicate(index, key);
             isUnused = false;
         }
 

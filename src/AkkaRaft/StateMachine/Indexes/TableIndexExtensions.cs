@@ -73,8 +73,8 @@ public static class TableIndexExtensions
             table.Tracks);
 
     /// <summary>
-    /// Removes each row soon after a time that it contains: <c>carts.ExpireAt(cart => cart.Until)</c>. The row is
-    /// visible until it is removed, and no handler runs for it. A restore holds expiry, as it holds timers.
+    /// Ends each row at a time that it contains: <c>carts.ExpireAt(cart => cart.Until)</c>. From then on, handlers do
+    /// not find the row. It is removed in the background, and no handler runs for that. A restore holds the removal.
     /// </summary>
     /// <typeparam name="TKey">The type of the table's keys.</typeparam>
     /// <typeparam name="TValue">The type of its values.</typeparam>

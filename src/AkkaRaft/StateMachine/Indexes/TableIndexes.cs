@@ -16,7 +16,7 @@ internal sealed class TableIndexes(StoredTable table)
 
     public List<IndexDefinition> All { get; } = [];
 
-    public IndexDefinition? Expiry => All.Find(index => index.Kind == RaftIndexKind.Expiry);
+    public IndexDefinition? Expiry { get; set; }
 
     /// <summary>
     /// The hidden table with each row's <see cref="IndexKeys"/>. They cannot be computed from a row's old value, which

@@ -20,6 +20,8 @@ internal sealed class FrozenView
         Indexes = store.Indexes.Tables.ToDictionary(table => table, store.Indexes.Catalog.StateOf);
         State = state.CopyOfPosition();
         Run = new HandlerRun { View = this };
+        // By a later time, a row would be due whose life a command has extended meanwhile.
+        if (Indexes.Count > 0) Run.FixCutoff(store.Indexes.Due.ClockTime);
     }
 
     /// <inheritdoc cref="ReplicatedState.CopyOfPosition" />

@@ -27,7 +27,7 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
         : base(store, stored, keyType) => (_stored, Tracks) = (stored, tracks);
 
     /// <summary>The number of rows.</summary>
-    public int Count => checked((int)Stored.Rows.Count);
+    public int Count => checked((int)(Expires ? Store.Indexes.Due.Count(Stored) : Stored.Rows.Count));
 
     /// <summary>Reads the value of a key, or adds or replaces it.</summary>
     /// <param name="key">The row's key.</param>
@@ -47,7 +47,7 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     public new Table<TKey, TValue> AsNoTracking() => _untracked ??= new(Store, _stored, KeyType, tracks: false);
 
     /// <inheritdoc />
-    public bool ContainsKey(TKey key) => Stored.Rows.Find(Lookup(key)).Exists;
+    public bool ContainsKey(TKey key) => Present(Stored.Rows.Find(Lookup(key))).Exists;
 
     /// <inheritdoc />
     public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value) =>
@@ -88,7 +88,7 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     /// <summary>Removes a row, if there is one.</summary>
     /// <param name="key">The row's key.</param>
     /// <returns>Whether there was one.</returns>
-    public bool Remove(TKey key) => Store.Remove(Stored, Lookup(key)).Exists;
+    public bool Remove(TKey key) => Present(Store.Remove(Stored, Lookup(key))).Exists;
 
     /// <inheritdoc cref="Remove(TKey)" />
     /// <param name="key">The row's key.</param>
@@ -99,8 +99,11 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     /// <summary>Removes all rows.</summary>
     public void Clear() => Store.Clear(Stored);
 
+    Row Present(Row row) => Expires ? Store.Indexes.Due.Present(Stored, row) : row;
+
     bool TryRead(Row row, [MaybeNullWhen(false)] out TValue value)
     {
+        row = Present(row);
         value = row.Exists ? Store.Decode<TValue>(Stored, row, Tracks) : default;
         return row.Exists;
     }

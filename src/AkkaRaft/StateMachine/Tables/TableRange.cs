@@ -44,6 +44,8 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <summary>Null unless the keys are those of an index.</summary>
     private protected IndexDefinition? Definition { get; private init; }
 
+    private protected bool Expires => _table.Indexes is { Expiry: not null };
+
     KeyRange Scanned => Definition is null ? Bounds.Keys : Bounds.WithoutNulls;
 
     /// <summary>
@@ -221,6 +223,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
         var rows = Definition is not { } index ? Stored.Rows.Scan(page ?? Scanned)
             : page is { } part ? Store.Indexes.Reader.Page(index, Scanned, part, Tracks)
             : Store.Indexes.Reader.Scan(index, Scanned, Tracks);
+        if (Expires && Definition is null) rows = Store.Indexes.Due.Present(Stored, rows);
         foreach (var row in rows)
         {
             run?.Check();

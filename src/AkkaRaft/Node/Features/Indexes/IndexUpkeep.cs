@@ -80,6 +80,7 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
 
     public void AfterMessage()
     {
+        if (machine.Expiries.Count > 0) context.Machine.Activity.ClockSkew = context.ClockStatus.Skew ?? TimeSpan.Zero;
         // A machine that was replaced never answers.
         if (!_isOn || _asked.Machine == context.Machine.Activity || node.State.IsMachineRestoring) return;
         if (_slice is var (proposedAt, index))
