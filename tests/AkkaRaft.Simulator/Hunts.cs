@@ -154,7 +154,9 @@ public static class Hunts
         var smallEntries = cluster.WithSmallEntries().ChangeSettings;
         cluster.StateMachine(() => new Migrating.OldStock(hasIndexes))
             .NextStateMachine(() => new Migrating.NewStock(hasIndexes, migratesFirst))
-            .Settings(settings => smallEntries(settings).WithMigrationTimeout(Migrating.MigrationFaults.Timeout))
+            // The next build's unique index is built over the duplicates that the old one has admitted.
+            .Settings(settings => smallEntries(settings).WithMigrationTimeout(Migrating.MigrationFaults.Timeout)
+                .With(Settings.SettingKeys.AcceptSchema, hasIndexes ? StateMachine.BuildTrial.AnySchema : ""))
             .Clients(5, MapInput).LocalReads().Check(history => Linearizability.Of(history, Map))
             .Application = running => new Migrating.MigrationFaults(running);
     }

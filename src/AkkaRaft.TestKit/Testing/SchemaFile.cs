@@ -39,6 +39,8 @@ internal sealed class SchemaFile(string path, RaftStateMachine machine)
                 + "If no build with that file was deployed, or the change is intended, delete the file and run the "
                 + "test again.", isCompatible: false);
         File.WriteAllText(path, _schema.Text);
+        // A file of release 0.6 only gains the defaults.
+        if (text?.ReplaceLineEndings("\n") == new SchemaSection(_schema.Text).Outline.Text) return;
         throw new SchemaChangedException(text is null
             ? $"The schema of {machine.GetType()} has been written to {path}. Read what it stores, and commit it."
             : $"The schema of {machine.GetType()} has changed in a compatible way, and {path} has been rewritten. "

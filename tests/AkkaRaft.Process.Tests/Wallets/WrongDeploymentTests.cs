@@ -13,7 +13,7 @@ public sealed class WrongDeploymentTests(ITestOutputHelper output) : ClusterTest
         (WalletBuild.ThrowingMigration, "The last row is odd"),
         (WalletBuild.LateStep, "would never run"),
         (WalletBuild.ForgottenRenameTable, "RenameTable(\"wallets\", \"purses\")"),
-        (WalletBuild.EmptyingExpiry, "all 200 rows are due"),
+        (WalletBuild.EmptyingExpiry, "is due, and lacks KeepDays"),
     ];
 
     // The acknowledged deposits of the first wallets.

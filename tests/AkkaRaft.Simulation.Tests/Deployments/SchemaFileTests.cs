@@ -36,11 +36,13 @@ public sealed class SchemaFileTests : IDisposable
     [Fact]
     public void Containers_are_judged_as_the_reader_reads_them()
     {
-        Agrees<List<int>, HashSet<long>>([1], true);
+        Agrees<List<int>, HashSet<long>>([1, 1], false);
+        Agrees<HashSet<int>, SortedSet<long>>([1], true);
+        Agrees<List<int>?, ImmutableArray<int>>(null, false);
         Agrees<int[], ImmutableList<int>>([1], true);
         Agrees<List<long>, List<int>>([long.MaxValue], false);
         Agrees<List<int>, int>([1], false);
-        Agrees<byte[], ReadOnlyMemory<byte>>([1], true);
+        RowsAgree<Bytes, Box<ReadOnlyMemory<byte>>>(new([1]), true);
         Agrees<Dictionary<string, List<Color>>, IReadOnlyDictionary<string, MoreColors[]>>(
             new() { ["a"] = [Color.Grey] }, true);
         Agrees<Dictionary<string, (int, Color)>, Dictionary<string, (int, FewerColors)>>(
@@ -89,11 +91,11 @@ public sealed class SchemaFileTests : IDisposable
               type Card
                 Number: String, required
               type Customer
-                Id: Int32
-                Name formerly Title: String
-                Pays: Payment
-                Shouted: String  # only its getter assigns it, so it goes stale
-                _securityCode: Int32?
+                Id: Int32  # default 0
+                Name formerly Title: String  # default ""
+                Pays: Payment  # default null
+                Shouted: String  # only its getter assigns it, so it goes stale  # default null
+                _securityCode: Int32?  # default null
               type Payment
                 has the subtype Card
                 is abstract
@@ -104,11 +106,11 @@ public sealed class SchemaFileTests : IDisposable
               type Card
                 Number: String, required
               type Customer
-                Id: Int32
-                Name formerly Title: String
-                Pays: Payment
-                Shouted: String  # only its getter assigns it, so it goes stale
-                _securityCode: Int32?
+                Id: Int32  # default 0
+                Name formerly Title: String  # default ""
+                Pays: Payment  # default null
+                Shouted: String  # only its getter assigns it, so it goes stale  # default null
+                _securityCode: Int32?  # default null
               type Payment
                 has the subtype Card
                 is abstract
@@ -118,6 +120,29 @@ public sealed class SchemaFileTests : IDisposable
             """.ReplaceLineEndings("\n"));
         File.WriteAllText(_path, File.ReadAllText(_path).ReplaceLineEndings("\r\n"));
         tester.VerifySchema(_path);
+    }
+
+    [Fact]
+    public void The_file_shows_the_defaults_and_one_of_release_0_6_gains_them_without_failing()
+    {
+        Verify(() => new Rows<Defaulted>(new(0)));
+        var text = File.ReadAllText(_path);
+
+        text[text.IndexOf("    Created", StringComparison.Ordinal)..].ShouldBe("""
+                Created: DateTime  # default varies
+                Id: Int32, required
+                IsLarge: Boolean  # default computed
+                Lifetime: TimeSpan  # default "30.00:00:00"
+                Note: String  # default "a: b"
+                Rate: Int32  # default 19
+                Tags: List<String>  # default []
+                Year: Int32  # default varies
+
+            """.ReplaceLineEndings("\n"));
+        File.WriteAllText(_path, System.Text.RegularExpressions.Regex.Replace(text, "  # .*", ""));
+        using var tester = new MachineTester<Rows<Defaulted>>(() => new Rows<Defaulted>(new(0)));
+        tester.VerifySchema(_path);
+        File.ReadAllText(_path).ShouldBe(text);
     }
 
     [Fact]
@@ -179,11 +204,44 @@ public sealed class SchemaFileTests : IDisposable
 
     public sealed record Box<T>(T Value);
 
+    public sealed record Bytes(byte[] Value);
+
     public abstract record Payment;
 
     public sealed record Card(string Number) : Payment;
 
     public sealed record Purchase(Customer Buyer);
+
+    public sealed class Defaulted
+    {
+        public Defaulted(int id, int rate = 19)
+        {
+            (Id, Rate) = (id, rate);
+            Touch();
+            IsLarge = id > 100;
+            Note = "a: b";
+        }
+
+        public int Id { get; }
+
+        public int Rate { get; }
+
+        public bool IsLarge { get; }
+
+        public int Year { get; init; } = ThisYear();
+
+        public TimeSpan Lifetime { get; init; } = TimeSpan.FromDays(30);
+
+        public List<string> Tags { get; } = [];
+
+        public string Note { get; set; }
+
+        public DateTime Created { get; private set; }
+
+        static int ThisYear() => DateTime.UtcNow.Year;
+
+        void Touch() => Created = DateTime.UtcNow.Date;
+    }
 
     public sealed class Plain
     {

@@ -35,7 +35,7 @@ public sealed class WrongBuildTests
     [InlineData("late step", "would never run")]
     [InlineData("forgotten RenameTable", "RenameTable(\"orders\", \"purchases\")")]
     [InlineData("forgotten beside a Version step", "RenameTable")]
-    [InlineData("emptying expiry", "all 101 rows are due")]
+    [InlineData("emptying expiry", "is due, and lacks KeepDays")]
     [InlineData("unreadable after its step", "the row with the key 1 is unreadable")]
     public void A_wrong_build_halts_at_its_first_node_and_changes_nothing(string build, string remedy)
     {

@@ -130,7 +130,8 @@ public sealed class IndexDeploymentTests
     [Fact]
     public void A_plain_index_becomes_unique_without_a_build_and_health_names_its_duplicates()
     {
-        using var group = new PeopleCluster(WithPlainMail, WithMail, Rows);
+        using var group = new PeopleCluster(WithPlainMail, WithMail, Rows,
+            all => all.With(Settings.SettingKeys.AcceptSchema, BuildTrial.AnySchema));
         group.Do(people => people.Add(Rows + 1, "m7"));
 
         group.DeployUntilBuilding();

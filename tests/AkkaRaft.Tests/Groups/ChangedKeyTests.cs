@@ -28,15 +28,12 @@ public sealed class ChangedKeyTests
     }
 
     [Fact]
-    public async Task A_new_name_for_an_enum_s_number_is_accepted_with_a_warning()
+    public async Task A_new_name_for_an_enum_s_number_is_refused_in_a_deterministic_group()
     {
         await using var group = new DeployedGroup(1);
-        await DepositWith(group, Build(Currency.Usd));
+        await (await group.Deploy(1, () => new DeterministicWallet<Currency>())).Propose(new AddBallast(1));
 
-        (await DepositWith(group, Build(Replaced.Jpy))).ShouldBe(200);
-
-        await Eventually.Holds("a warning", () => Task.FromResult(
-            group.Warnings.Any(warning => warning.Contains("[Formerly(\"Usd\")]", StringComparison.Ordinal))));
+        (await Refusal(group, () => new DeterministicWallet<Replaced>())).ShouldContain("[Formerly(\"Usd\")]");
     }
 
     [Fact]
@@ -176,17 +173,14 @@ public sealed class ChangedKeyTests
     }
 
     [Fact]
-    public async Task An_existing_table_whose_key_has_its_own_equality_warns()
+    public async Task An_existing_table_is_refused_while_its_key_has_its_own_equality()
     {
-        await using var group = new DeployedGroup(1, Format6);
-        await DepositWith(group, Build(new Mail("Ann")));
-        group.Cluster.Configure($"akka.raft.max-format = {Formats.Newest}");
-        await DepositWith(group, Build(new Mail("Ann")));
+        await using var group = new DeployedGroup(1);
+        await DepositWith(group, Build(new PlainMail("Ann")));
 
-        (await DepositWith(group, Build(new Mail("Ann")))).ShouldBe(300);
+        (await Refusal(group, Build(new Mail("Ann")))).ShouldContain("its own Equals");
 
-        await Eventually.Holds("a warning at each start", () => Task.FromResult(
-            group.Warnings.Count(warning => warning.Contains("its own Equals", StringComparison.Ordinal)) == 3));
+        (await DepositWith(group, Build(new PlainMail("Ann")))).ShouldBe(200);
     }
 
     static Func<RaftStateMachine> Build<TKey>(TKey key) where TKey : notnull => () => new Wallet<TKey>(key);
@@ -217,6 +211,8 @@ public sealed class ChangedKeyTests
     readonly record struct RenamedId([Formerly("Value")] int Number);
 
     readonly record struct FinalId(int Number);
+
+    sealed record PlainMail(string Value);
 
     sealed record Mail(string Value)
     {

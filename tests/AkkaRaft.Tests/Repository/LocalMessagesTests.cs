@@ -60,7 +60,7 @@ public sealed class LocalMessagesTests
         "BuildGap", "EvaluationRules", "FailedEvaluation", "IdempotencyLimits", "RepeatedCommand",
         "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint", "FailedStep", "SchemaRecording",
         "ServiceParameter", "BegunIndex", "IndexHalt", "IndexSlice", "GroupIndex", "RunningHandler",
-        "Fitness", "TableMove", "RecordedSection", "Suspicion", "SchemaSection", "StoredType",
+        "Fitness", "TableMove", "RecordedSection", "Suspicion", "SchemaSection", "StoredType", "MemberMatch",
         "RefusalData", "FailedCommand", "CommandFailure", "StateDigest",
     ];
 }

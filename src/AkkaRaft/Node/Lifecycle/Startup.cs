@@ -249,10 +249,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
     {
         if (_machine!.Tables.Count == 0) return null;
         var keys = new StoredKeys(_machine.Tables, entries, _agreed);
-        // A node that joins has no data either, but its group may have had these tables for years.
-        var isNewGroup = _term!.Term == Term.Zero && !_identity!.FirstConfiguration.Members.IsEmpty;
-        return keys.WhyChanged(isTransactional: _machine.TransactionsSince is not null)
-            ?? (settings.MaxFormat >= Formats.Integrity ? keys.WhyNotCreated(isNewGroup) : null);
+        return keys.WhyChanged(isTransactional: _machine.TransactionsSince is not null);
     }
 
     static StartupStep Once(ref bool asked, StartupStep step)

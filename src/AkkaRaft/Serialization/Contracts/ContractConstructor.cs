@@ -28,6 +28,8 @@ internal sealed class ContractConstructor
         ];
     }
 
+    public ConstructorInfo Method => _constructor;
+
     public int Count => _parameters.Length;
 
     public bool SetsRequiredMembers => _constructor.IsDefined(typeof(SetsRequiredMembersAttribute), inherit: false);

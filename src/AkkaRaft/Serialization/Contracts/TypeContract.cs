@@ -57,6 +57,9 @@ internal sealed class TypeContract
     /// <summary>The value that a member gets if the data lacks it. Also null if no object can be created.</summary>
     public object? ValueWithout(int index) => WithoutForComparison(index).Value;
 
+    /// <summary>The constructor that supplies the other members if only these are given; null if none does.</summary>
+    public ConstructorInfo? ConstructorFor(bool[] given) => (BestFit(given) ?? _parameterless)?.Method;
+
     /// <summary>Creates an object from the members of any version.</summary>
     public object Make(IReadOnlyList<(string Name, object? Value)> stored)
     {
@@ -224,14 +227,16 @@ internal sealed class TypeContract
     }
 
     // A constructor that fits the stored members comes first, because it may derive a new member from them.
+    ContractConstructor? BestFit(bool[] given) => _constructors.Value
+        .Where(candidate => candidate.CanBeCalled(given))
+        .OrderByDescending(candidate => candidate.Stored(given))
+        .ThenBy(candidate => candidate.Invented(given))
+        .ThenBy(candidate => candidate.Count)
+        .FirstOrDefault();
+
     object Constructed(object?[] values, bool[] given)
     {
-        var constructor = _constructors.Value
-            .Where(candidate => candidate.CanBeCalled(given))
-            .OrderByDescending(candidate => candidate.Stored(given))
-            .ThenBy(candidate => candidate.Invented(given))
-            .ThenBy(candidate => candidate.Count)
-            .FirstOrDefault();
+        var constructor = BestFit(given);
         var fallback = LegacyReading.HasNoFallbacks ? null : _parameterless;
         try
         {

@@ -25,6 +25,9 @@ internal sealed class JsonInput
     /// <inheritdoc cref="DecodedPayload.Defaulted" />
     public List<UnknownMember>? Defaulted { get; set; }
 
+    /// <inheritdoc cref="DecodedPayload.Lacking" />
+    public List<LackingMember>? Lacking { get; set; }
+
     /// <summary>
     /// A value may have been written for another type of member, and would then get other bytes. For example, a set
     /// sorts what was stored as a list. The names of the members do not show such a change.
@@ -71,7 +74,7 @@ internal sealed class JsonInput
         var input = _spare ?? new JsonInput();
         _spare = null;
         (input.Types, input.IsOfOtherVersion, input.Unknown, input.Identities) = (types, false, null, identities);
-        (input.RunsCallbacks, input.IsState, input.Defaulted) = (isExtended, isState, null);
+        (input.RunsCallbacks, input.IsState, input.Defaulted, input.Lacking) = (isExtended, isState, null, null);
         (input.MayBeConverted, input.Objects, input.Bytes) = (false, objects, bytes);
         var read = input.ReadExact(ref reader, form, type);
         identities?.Finish();
@@ -83,6 +86,7 @@ internal sealed class JsonInput
             input.Unknown)
         {
             Defaulted = input.Defaulted,
+            Lacking = input.Lacking,
             // Converters and callbacks are the application's code, which may do anything.
             IsVerbatim = !isExtended && !input.MayBeConverted,
         };

@@ -151,6 +151,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
     {
         var version = Find(names);
         input.IsOfOtherVersion = true;
+        if (version.Lacking.Length > 0) (input.Lacking ??= []).AddRange(version.Lacking);
         var announced = Announced(input);
         var values = new object?[contract.Members.Count];
         var given = new bool[values.Length];

@@ -13,6 +13,8 @@ internal sealed class OtherVersion
         StoredNames = names.Split(StoredMember.Separator);
         Indexes = contract.Match([.. Members.Select(member => member.Name)]);
         _isNew = [.. Members.Select(member => !contract.Knows(member.Name))];
+        Lacking = [.. contract.Members.Where((_, index) => !Indexes.Contains(index))
+            .Select(member => new LackingMember(contract.Type, member.Name))];
     }
 
     public StoredMember[] Members { get; }
@@ -22,6 +24,9 @@ internal sealed class OtherVersion
 
     /// <summary>For each stored member, its index in the current type, or -1 if the type lacks it.</summary>
     public int[] Indexes { get; }
+
+    /// <summary>The members of the current type that get their defaults.</summary>
+    public LackingMember[] Lacking { get; }
 
     /// <summary>Whether the current type neither has this member, nor declares it as removed.</summary>
     public bool IsNew(int member) => _isNew[member];

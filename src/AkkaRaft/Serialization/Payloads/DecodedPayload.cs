@@ -11,6 +11,9 @@ internal readonly record struct DecodedPayload(object Value, bool IsOfOtherVersi
     /// <summary>Further such members, whose value is what their writer gives as the default.</summary>
     public IReadOnlyList<UnknownMember>? Defaulted { get; init; }
 
+    /// <summary>The members that the bytes lack, and that got their defaults. Null if there are none.</summary>
+    public IReadOnlyList<LackingMember>? Lacking { get; init; }
+
     /// <summary>Whether it is known that the value, while it is unchanged, is written as the same bytes.</summary>
     public bool IsVerbatim { get => field && !IsOfOtherVersion; init; }
 
@@ -24,3 +27,6 @@ internal readonly record struct DecodedPayload(object Value, bool IsOfOtherVersi
 
 /// <summary>A member in stored data that this node's version of the type does not have.</summary>
 internal readonly record struct UnknownMember(string Type, string Name);
+
+/// <summary>A member of this node's version of a type that stored data does not have.</summary>
+internal readonly record struct LackingMember(Type Type, string Name);

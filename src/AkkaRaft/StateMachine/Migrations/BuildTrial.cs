@@ -6,8 +6,8 @@ namespace AkkaRaft.StateMachine;
 /// <remarks>
 /// A verdict is kept until the recorded schema, the group's version or its format changes, so a failover repeats no
 /// scan. Rows that are written meanwhile have the latest section, and a build that cannot read that section is unfit
-/// without a scan. There are two exceptions. Some rules spare an empty or small table, so an unrecorded or unfit build
-/// is judged again when a table outgrows that. And a pending <c>Migration</c> may remove unreadable rows, so the
+/// without a scan. There are two exceptions. Some rules spare an empty table, so an unrecorded or unfit build
+/// is judged again when a table gets rows. And a pending <c>Migration</c> may remove unreadable rows, so the
 /// leader's attempt repeats the trial on the rows that it leaves.
 /// </remarks>
 internal sealed class BuildTrial(
@@ -16,9 +16,9 @@ internal sealed class BuildTrial(
     /// <summary>The value of <c>accept-schema</c> in the Development environment.</summary>
     public const string AnySchema = "(any)";
 
-    // Since the last change of the record: the size classes of the tables, and of those whose scans have passed.
-    readonly Dictionary<string, int> _largestSizes = [];
-    readonly Dictionary<string, int> _passed = [];
+    // Since the last change of the record: the tables that have had rows, and the suspicions that have passed.
+    readonly HashSet<string> _filled = [];
+    readonly HashSet<string> _passed = [];
     (bool IsTransactional, int Version, int Format) _assessed;
     bool _hasWarned;
 
@@ -116,7 +116,7 @@ internal sealed class BuildTrial(
             start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
             var suspicions = Review(state.Version, isAfterSteps: false);
             Fitness = VerdictOf(FindingAmong(suspicions));
-            foreach (var one in Fitness.IsStandby ? [] : suspicions) _passed[one.Why] = one.Size;
+            if (!Fitness.IsStandby) _passed.UnionWith(suspicions.Select(one => one.Why));
         }
 
         start.Activity.Begin(MachineWork.Batch, 0);
@@ -129,10 +129,19 @@ internal sealed class BuildTrial(
     /// </summary>
     public Func<string?>? ReviewOfSteps()
     {
+        if (!NeedsMigration || !Records) return null;
         var before = state.Version;
-        return !NeedsMigration || !Records ? null : () =>
+        List<Suspicion> proven =
+        [
+            .. from one in Review(before, isAfterSteps: false)
+               where one.MisleadsSteps
+               let proof = one.Scan!()
+               where proof is not null
+               select one with { Scan = () => proof },
+        ];
+        return () =>
         {
-            var finding = FindingAmong(Review(before, isAfterSteps: true));
+            var finding = FindingAmong([.. proven.UnionBy(Review(before, isAfterSteps: true), one => one.Why)]);
             if (finding is not null && !IsAccepted) return WithOverride(finding);
             Fitness = Fitness with { Accepted = finding };
             Record.Store(Schema);
@@ -150,23 +159,18 @@ internal sealed class BuildTrial(
 
     void Forget()
     {
-        _largestSizes.Clear();
+        _filled.Clear();
         _passed.Clear();
     }
 
     bool IsAccepted => start.AcceptedSchema == AnySchema || start.AcceptedSchema == Schema.Hash;
 
-    /// <returns>Whether a table is larger than ever since the last change of the record.</returns>
+    /// <returns>Whether a table has its first rows since the last change of the record.</returns>
     bool NoteSizes()
     {
         var hasGrown = false;
         foreach (var table in machine.Tables!.All.Where(table => !StoredTable.IsHidden(table.Name)))
-        {
-            var size = SchemaReview.SizeClassOf(table);
-            if (size <= _largestSizes.GetValueOrDefault(table.Name)) continue;
-            (_largestSizes[table.Name], hasGrown) = (size, true);
-        }
-
+            hasGrown |= table.Rows.Count > 0 && _filled.Add(table.Name);
         return hasGrown;
     }
 
@@ -174,7 +178,7 @@ internal sealed class BuildTrial(
     [
         .. new SchemaReview(machine, Schema, Record.Read(), start.Time)
             { Version = version, IsAfterSteps = isAfterSteps, MayEnd = table => !isAfterSteps && renames.MayEnd(table) }
-            .Run().Where(one => isAfterSteps || !(one.Size <= _passed.GetValueOrDefault(one.Why, -1))),
+            .Run().Where(one => isAfterSteps || !_passed.Contains(one.Why)),
     ];
 
     // What is certain comes first, and the first finding ends the scans. The remaining suspicions are named too,

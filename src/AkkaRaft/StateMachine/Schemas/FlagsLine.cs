@@ -8,7 +8,7 @@ namespace AkkaRaft.StateMachine;
 /// </summary>
 internal static class FlagsLine
 {
-    const string Prefix = "flags of ";
+    public const string Prefix = "flags of ";
 
     public static string Of(Type type) => $"{Prefix}{TypeText.Of(type)}: " + string.Join(", ",
         type.GetFields(BindingFlags.Public | BindingFlags.Static).OrderBy(field => field.Name, StringComparer.Ordinal)

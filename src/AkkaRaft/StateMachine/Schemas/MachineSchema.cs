@@ -36,6 +36,8 @@ internal sealed class MachineSchema
     /// <inheritdoc cref="SectionWriter.Warnings" />
     public IReadOnlyCollection<string> Warnings { get; }
 
+    public MemberDefaults Defaults => new(_codec);
+
     /// <summary>All sections, as a schema file has them.</summary>
     public string Text { get; }
 
@@ -60,9 +62,8 @@ internal sealed class MachineSchema
         return sections.ToDictionary(one => one.Key, one => new SchemaSection(string.Join('\n', one.Value)));
     }
 
-    /// <inheritdoc cref="SectionReader.WhyNotRows" />
-    public IEnumerable<string> WhyNotRead(StoredTable table, SchemaSection stored) =>
-        new SectionReader(stored, _codec).WhyNotRows(table.ValueType!);
+    public SectionFit FitOf(StoredTable table, SchemaSection stored) =>
+        new SectionReader(stored, _codec).FitOf(table.ValueType!);
 
     static string TextOf(string title, SchemaSection section) =>
         $"{title}\n{string.Concat(section.Text.Split('\n').Select(line => $"{SchemaSection.Indent}{line}\n"))}";

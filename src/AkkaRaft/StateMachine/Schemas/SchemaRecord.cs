@@ -51,7 +51,7 @@ internal sealed class SchemaRecord(TableStore store)
 
         SectionState StateOf(RecordedSection old) => !own.TryGetValue(old.Name, out var mine)
             ? old.State == SectionState.Latest ? SectionState.Earlier : old.State
-            : schema.WhyNotRead(mine.Table, old.Section).Any() ? SectionState.Unreadable : SectionState.Earlier;
+            : schema.FitOf(mine.Table, old.Section).Fits ? SectionState.Earlier : SectionState.Unreadable;
     }
 
     /// <summary>Makes this build's sections the latest, in the running transaction.</summary>

@@ -1,4 +1,4 @@
-using AkkaRaft.Storage;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.StateMachine;
 
@@ -8,8 +8,8 @@ namespace AkkaRaft.StateMachine;
 /// reason, as a clause; null if there is none.</param>
 internal sealed record Suspicion(string Why, Func<string?>? Scan = null)
 {
-    /// <summary>The <see cref="SchemaReview.SizeClassOf"/> its table. A scan holds until that has grown.</summary>
-    public int Size { get; init; }
+    /// <summary>Whether a step that rewrites the rows would store the wrong values, and so hide them.</summary>
+    public bool MisleadsSteps { get; init; }
 }
 
 /// <summary>Compares a build's schema with the recorded ones, so that only the suspect tables must be read.</summary>
@@ -20,9 +20,6 @@ internal sealed record Suspicion(string Why, Func<string?>? Scan = null)
 internal sealed class SchemaReview(
     MachineDefinition machine, MachineSchema schema, IEnumerable<RecordedSection> record, TimeProvider time)
 {
-    /// <summary>In a smaller table, all rows may well be due by chance.</summary>
-    const int RowsOfSuspectExpiry = 100;
-
     /// <summary>A finding travels in the node's status, which must fit into one message.</summary>
     const int ShownReasons = 20;
 
@@ -41,16 +38,16 @@ internal sealed class SchemaReview(
     /// <summary>Whether a <c>Version</c> step that has yet to run may drop or rename a table.</summary>
     public Func<string, bool> MayEnd { get; init; } = _ => false;
 
-    /// <summary>The rules treat all tables of one class alike: empty, small, or others.</summary>
-    public static int SizeClassOf(StoredTable table) =>
-        table.Rows.Count switch { 0 => 0, < RowsOfSuspectExpiry => 1, _ => 2 };
-
-    public IEnumerable<Suspicion> Run() => OfSteps().Concat(OfAbandonedTables()).Concat(schema.Tables.SelectMany(
-        one => OfTable(one.Table, one.Section), (one, found) => found with { Size = SizeClassOf(one.Table) }));
+    public IEnumerable<Suspicion> Run() => OfSteps().Concat(OfAbandonedTables())
+        .Concat(schema.Tables.SelectMany(one => OfTable(one.Table, one.Section)));
 
     static string CannotRead(StoredTable table, List<string> reasons) =>
         $"it cannot read the rows of \"{table.Name}\": {string.Join(". Also, ", reasons.Take(ShownReasons))}"
         + (reasons.Count > ShownReasons ? $". There are {reasons.Count - ShownReasons} more reasons" : "");
+
+    // Other changes of a key are refused at the start, with their own remedies.
+    static IEnumerable<Suspicion> OfKeys(DeclaredKeys keys, List<string> stored) =>
+        keys.WhyNot(stored) is null && keys.WhyReplaced(stored) is { } why ? [new Suspicion(why)] : [];
 
     IEnumerable<Suspicion> OfSteps()
     {
@@ -80,60 +77,81 @@ internal sealed class SchemaReview(
 
     IEnumerable<Suspicion> OfTable(StoredTable table, SchemaSection own)
     {
-        var recorded = _recorded[table.Name].Where(one => one.State != SectionState.Unreadable).ToList();
-        if (_recorded[table.Name].Any(one => one.Section == own)) yield break;
+        var all = _recorded[table.Name].ToList();
+        if (all.Exists(one => one.Section == own)) return [];
+        var search = new TableSearch(_tables, table, time);
+        var latest = all.Find(one => one.State == SectionState.Latest);
         var mayHaveRows = !HasRows || table.Rows.Count > 0;
-        var reasons = recorded.SelectMany(old => schema.WhyNotRead(table, old.Section), (old, why) => (old.State, why))
-            .ToLookup(one => one.State == SectionState.Latest && !IsAfterSteps, one => one.why);
-        List<string> certain = [.. reasons[true].Distinct()], possible = [.. reasons[false].Except(certain)];
+
+        // If a build with these types and indexes has served, only defaults and flags can have changed.
+        var twins = all.FindAll(one => one.Section.Outline == own.Outline);
+        var suspicions = OfTypes(table, twins.Count > 0 ? twins : all, search, mayHaveRows)
+            .Concat(OfKeys(table.Keys!, [.. all.SelectMany(one => one.Section.Keys)]));
+        if (!mayHaveRows || latest is null) return suspicions;
+
+        // Release 0.6 records no defaults, and may have led since this release has recorded them for the same build.
+        var members = all.Where(one => one == latest || one.Section.Outline == latest.Section)
+            .SelectMany(one => schema.FitOf(table, one.Section).Members).ToList();
+        return suspicions.Concat(OfDefaults(table, own, members, search)).Concat(
+            from index in twins.Count > 0 ? [] : table.Indexes?.All ?? []
+            from suspicion in OfIndex(index, latest.Section, members.Exists(member => member.IsNew), search)
+            select suspicion);
+    }
+
+    IEnumerable<Suspicion> OfTypes(StoredTable table, List<RecordedSection> recorded, TableSearch search,
+        bool mayHaveRows)
+    {
+        List<string> certain = [], possible = [];
+        foreach (var old in recorded.Where(one => one.State != SectionState.Unreadable))
+        {
+            var (fit, mayWrite) = (schema.FitOf(table, old.Section), old.State == SectionState.Latest && !IsAfterSteps);
+            (mayWrite ? certain : possible).AddRange(fit.Unreadable);
+            if (mayWrite || mayHaveRows) certain.AddRange(fit.Misread);
+        }
+
+        (certain, possible) = ([.. certain.Distinct()], [.. possible.Except(certain)]);
         if (certain.Count > 0) yield return new Suspicion(CannotRead(table, certain));
         if (possible.Count > 0 && mayHaveRows)
-            yield return new Suspicion(CannotRead(table, possible), () => FindUnreadable(table));
+            yield return new Suspicion(CannotRead(table, possible), search.FindUnreadable);
+    }
 
-        if (!mayHaveRows || recorded.Find(one => one.State == SectionState.Latest) is not { } latest) yield break;
-        foreach (var index in table.Indexes?.All ?? [])
+    IEnumerable<Suspicion> OfDefaults(StoredTable table, SchemaSection own, List<MemberMatch> members,
+        TableSearch search)
+    {
+        var types = own.ReadTypes();
+        foreach (var (owner, member, isNew, before) in members.Distinct())
         {
-            var before = latest.Section.SelectorOf(index);
-            if (before == index.Source) continue;
-            if (before is not null)
-                yield return new Suspicion($"the selector of {index} has changed, but not its revision. Pass "
-                    + $"\"revision: {index.Revision + 1}\", so that it is built anew", () => FindOtherKeys(index));
-            if (index.Kind == RaftIndexKind.Expiry && HasRows && table.Rows.Count >= RowsOfSuspectExpiry)
-                yield return new Suspicion($"{index} is new or changed, and would empty the table. Check its "
-                    + "selector: old rows have the default of a new member, such as 0 days", () => AreAllDue(index));
+            if (types.GetValueOrDefault(TypeText.Of(owner))?.Defaults.GetValueOrDefault(member.Name) is not { } now)
+                continue;
+            var lacking = new LackingMember(owner, member.Name);
+            if (isNew && now == MemberDefaults.Varies && HasRows)
+                yield return new Suspicion($"{owner}.{member.Name} is new, and its default varies, so the older rows "
+                    + $"of \"{table.Name}\" would get another value at each read. Assign the value where a row is "
+                    + "created, or add a Migration that writes each row back", () => search.FindLacking(lacking));
+            else if (before is not (null or MemberDefaults.Varies)
+                && !schema.Defaults.AreSame(before, now, member.Type))
+                yield return new Suspicion($"the default of {owner}.{member.Name} has changed from {before} to {now}, "
+                    + $"and so would the rows of \"{table.Name}\" that are older than that member. Keep the default, "
+                    + "and assign the new value where a row is created. Or first deploy a Migration that writes each "
+                    + "row back", () => search.FindLacking(lacking)) { MisleadsSteps = true };
         }
     }
 
-    IEnumerable<(Row Row, RowTrial Read)> RowsOf(StoredTable table) =>
-        table.Rows.Scan(KeyRange.All).Select(row => (row, _tables.TryRead(table, row)));
-
-    string? FindUnreadable(StoredTable table) => RowsOf(table).Where(one => one.Read.Error is not null)
-        .Select(one => $"the row with the key {KeyText.Of(one.Row.Key)} is unreadable").FirstOrDefault();
-
-    // An index that is not ready has no entries to compare. Its build gives each row the keys of the new selector.
-    string? FindOtherKeys(IndexDefinition index)
+    IEnumerable<Suspicion> OfIndex(IndexDefinition index, SchemaSection latest, bool hasNewMembers, TableSearch search)
     {
-        var state = _tables.Indexes.Catalog.StateOf(index.Owner);
-        if (state.Begun.Where(one => one.Definition == index && one.IsReady).ToList() is not [var begun]) return null;
-        List<KeyChange> changes = [];
-        foreach (var (row, read) in RowsOf(index.Owner.Table).Where(one => one.Read.Error is null))
-        {
-            _tables.Indexes.Keys.Of([begun], row.Key, read.Value);
-            var stored = index.Owner.Reverse.Rows.Find(row.Key) is { Exists: true } reverse ? reverse.Value : default;
-            IndexKeys.Compare(state, stored, _tables.Indexes.Keys.Last, changes);
-            if (changes.Exists(change => change.Index == begun))
-                return $"the row with the key {KeyText.Of(row.Key)} has other index keys now";
-        }
+        var before = latest.SelectorOf(index);
+        if (before is not null && before != index.Source)
+            yield return new Suspicion($"the selector of {index} has changed, but not its revision. Pass "
+                + $"\"revision: {index.Revision + 1}\", so that it is built anew", () => search.FindOtherKeys(index));
 
-        return null;
-    }
-
-    string? AreAllDue(IndexDefinition expiry)
-    {
-        var now = time.GetUtcNow().UtcTicks;
-        return RowsOf(expiry.Owner.Table).All(one => _tables.Indexes.Keys.Single(expiry, one.Read.Value)
-            is { IsEmpty: false } key && IndexReporter.TimeOf(key) <= now)
-            ? $"all {expiry.Owner.Table.Rows.Count} rows are due"
-            : null;
+        // A selector that is the same may call a method that uses a new member.
+        if (!HasRows || (before == index.Source && !(hasNewMembers && index.Kind == RaftIndexKind.Expiry))) yield break;
+        if (index.Kind == RaftIndexKind.Expiry)
+            yield return new Suspicion($"{index} would remove rows that are older than one of their members, and have "
+                + "its default, such as 0 days. Check the selector, or set that member in a Migration",
+                () => search.FindDueByDefault(index));
+        if (before != index.Source)
+            yield return new Suspicion($"{index} is new or changed, and cannot take all rows. Correct the selector, or "
+                + "correct the rows, by commands or in a Migration", () => search.FindUnfit(index));
     }
 }

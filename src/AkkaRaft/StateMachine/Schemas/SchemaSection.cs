@@ -7,7 +7,10 @@ namespace AkkaRaft.StateMachine;
 /// What one build stores in one table, or which steps it has, as text for people and for later builds. The text omits
 /// the table's name, so that it stays valid when the table is renamed. <see cref="SectionWriter"/> defines the lines.
 /// </summary>
-/// <remarks>Later releases may add kinds of lines, so readers ignore those that they do not know.</remarks>
+/// <remarks>
+/// Later releases may add kinds of lines, so readers ignore those that they do not know. What they add to a type is a
+/// comment, because release 0.6 would take anything else for a member.
+/// </remarks>
 internal sealed record SchemaSection(string Text)
 {
     public const string Indent = "  ";
@@ -18,6 +21,10 @@ internal sealed record SchemaSection(string Text)
     public const string OwnSerializer = "written by its own serializer";
 
     public long Hash => (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(Text));
+
+    /// <summary>The section without defaults and flags, as release 0.6 records it for the same build.</summary>
+    public SchemaSection Outline => new(string.Join('\n', Text.Split('\n').Select(line => line.Split(Comment)[0])
+        .Where(line => !line.TrimStart().StartsWith(FlagsLine.Prefix, StringComparison.Ordinal))));
 
     /// <inheritdoc cref="DeclaredKeys.Description" />
     public IEnumerable<string> Keys => After(Key);
@@ -38,9 +45,9 @@ internal sealed record SchemaSection(string Text)
     {
         Dictionary<string, StoredType> types = [];
         StoredType? current = null;
-        foreach (var line in Text.Split('\n').Select(line => line.Split(Comment)[0]))
+        foreach (var line in Text.Split('\n'))
         {
-            if (line.StartsWith(Indent, StringComparison.Ordinal)) current?.Lines.Add(line[Indent.Length..]);
+            if (line.StartsWith(Indent, StringComparison.Ordinal)) current?.Add(line[Indent.Length..]);
             else if ((current = StoredType.Begin(line)) is not null) types[current.Name] = current;
         }
 

@@ -83,8 +83,10 @@ internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec)
         foreach (var (index, member) in contract.Members.Index())
         {
             Add(member.Type, table);
+            var value = contract.CanLack(index) ? new MemberDefaults(codec).Describe(contract, index) : null;
             yield return StoredType.TextOf(member.FormerNames.Prepend(member.Name), member.Type)
-                + (contract.CanLack(index) ? "" : StoredType.Required) + RemarkOn(type, member, table);
+                + (value is null ? StoredType.Required : "") + RemarkOn(type, member, table)
+                + (value is null ? "" : StoredType.Default + value);
         }
     }
 

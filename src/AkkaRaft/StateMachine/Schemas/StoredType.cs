@@ -12,11 +12,16 @@ internal sealed record StoredType(string[] Names, bool IsEnum)
     public const string Converted = "is stored as ";
     public const string Removed = "has removed ";
     public const string Required = ", required";
+    public const string Default = SchemaSection.Comment + "default ";
 
     const string Formerly = " formerly ";
     const string OfType = ": ";
 
+    /// <summary>Without their comments.</summary>
     public List<string> Lines { get; } = [];
+
+    /// <summary>The <see cref="MemberDefaults"/>, by the members' names. Release 0.6 has recorded none.</summary>
+    public Dictionary<string, string> Defaults { get; } = [];
 
     public string Name => Names[0];
 
@@ -40,6 +45,13 @@ internal sealed record StoredType(string[] Names, bool IsEnum)
         line.StartsWith(Class, StringComparison.Ordinal) ? new(line[Class.Length..].Split(Formerly), IsEnum: false)
         : line.StartsWith(Enum, StringComparison.Ordinal) ? new(line[Enum.Length..].Split(Formerly), IsEnum: true)
         : null;
+
+    public void Add(string line)
+    {
+        Lines.Add(line.Split(SchemaSection.Comment)[0]);
+        if (line.Split(Default, 2) is [var member, var value])
+            Defaults[member.Split(OfType)[0].Split(Formerly)[0]] = value;
+    }
 
     public static string TextOf(IEnumerable<string> names) => string.Join(Formerly, names);
 

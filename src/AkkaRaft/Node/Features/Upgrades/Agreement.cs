@@ -30,8 +30,6 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <inheritdoc cref="Handshake.Build" />
     public ulong Build { get; init; }
 
-    public IReadOnlyList<StateMachine.DeclaredKeys> Tables => mine.Machine.Tables;
-
     /// <inheritdoc cref="StateMachine.MachineDefinition.TransactionsSince" />
     public int? TransactionsSince => mine.Machine.TransactionsSince;
 

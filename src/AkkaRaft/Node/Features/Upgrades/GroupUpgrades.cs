@@ -1,4 +1,3 @@
-using Akka.Event;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 
@@ -32,12 +31,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     int MaxVersion => agreement.IsTransactional ? agreement.Version
         : Math.Max(agreement.Version, agreement.TransactionsSince ?? int.MaxValue);
 
-    public void Start()
-    {
-        context.Machine.Version = agreement.Mine.Version;
-        foreach (var keys in agreement.Tables.Where(keys => keys.OwnEquality is not null))
-            context.Log.Warning("node {0}: {1}.", context.Id, StoredKeys.IgnoredEquality(keys));
-    }
+    public void Start() => context.Machine.Version = agreement.Mine.Version;
 
     public void OnApplied(EntriesApplied applied)
     {

@@ -17,8 +17,6 @@ internal sealed class KeyRecorder(NodeContext context)
         if (review?.Conflict is { } why && why != _review?.Conflict)
             context.Log.Error("node {0}: this build cannot use a table, so requests that need it fail here: {1}.",
                 context.Id, why);
-        else if (review?.Warning is { } warning && warning != _review?.Warning)
-            context.Log.Warning("node {0}: {1}.", context.Id, warning);
         _review = review;
     }
 

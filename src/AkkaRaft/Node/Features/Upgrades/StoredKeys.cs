@@ -29,9 +29,11 @@ internal sealed class StoredKeys(IReadOnlyList<DeclaredKeys> tables, EntryList e
             : LogIndex.Zero;
     }
 
-    /// <summary>An error if this build would misread the keys of a table.</summary>
+    /// <summary>An error if this build would misread the keys of a table, or has an equality for them.</summary>
     public string? WhyChanged(bool isTransactional)
     {
+        if (tables.FirstOrDefault(keys => keys.OwnEquality is not null) is { } unequal) return IgnoredEquality(unequal);
+
         // Until the group has a record, only its transactions tell the shapes.
         HashSet<(string Name, string KeyShape)> written = [];
         if (isTransactional && _recorded.TableKeys.IsEmpty)
@@ -45,12 +47,9 @@ internal sealed class StoredKeys(IReadOnlyList<DeclaredKeys> tables, EntryList e
         }
 
         var shapes = written.ToLookup(table => table.Name, table => table.KeyShape);
-        return tables.Select(keys => keys.WhyNot(_recorded.KeysOf(keys.Table).Union(shapes[keys.Table])))
+        // In a transactional group, a reused number is a finding of the trial, which accept-schema can override.
+        return tables.Select(keys => keys.WhyNot(_recorded.KeysOf(keys.Table).Union(shapes[keys.Table]))
+                ?? (isTransactional ? null : keys.WhyReplaced(_recorded.KeysOf(keys.Table))))
             .FirstOrDefault(why => why is not null);
     }
-
-    /// <summary>An error if a table is known to be new, and would ignore the equality of its keys.</summary>
-    public string? WhyNotCreated(bool isNewGroup) => !isNewGroup && _recorded.TableKeys.IsEmpty ? null
-        : tables.Where(keys => keys.OwnEquality is not null && !_recorded.TableKeys.ContainsKey(keys.Table))
-            .Select(IgnoredEquality).FirstOrDefault();
 }

@@ -46,7 +46,7 @@ internal sealed class DeclaredKeys
         return KeyEnums.WhyRenumbered(Table, members, Enums);
     }
 
-    /// <summary>A warning if an enum's number has a new name. That is usually a rename, which is harmless.</summary>
-    public string? WarningFor(IEnumerable<string> stored) =>
+    /// <summary>An error if an enum's number has a new name, and nothing says that the member was renamed.</summary>
+    public string? WhyReplaced(IEnumerable<string> stored) =>
         KeyEnums.WhyReplaced(Table, [.. stored.Where(KeyEnums.IsMember)], Enums);
 }

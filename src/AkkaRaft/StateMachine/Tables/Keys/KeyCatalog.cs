@@ -3,8 +3,7 @@ namespace AkkaRaft.StateMachine;
 /// <summary>The result of comparing this build's keys with the group's.</summary>
 /// <param name="Unrecorded">What this node should record next if it leads; null if the record is complete.</param>
 /// <param name="Conflict">Why this build cannot use one of its tables; null if it can use all.</param>
-/// <param name="Warning">A change of the keys that may be a mistake; null if there is none.</param>
-internal sealed record KeyReview(Capabilities? Unrecorded, string? Conflict, string? Warning);
+internal sealed record KeyReview(Capabilities? Unrecorded, string? Conflict);
 
 /// <summary>
 /// Compares the keys that this build declares with those of the stored rows, and with the group's record of them
@@ -58,13 +57,12 @@ internal sealed class KeyCatalog(ReplicatedState state, ICollection<StoredTable>
 
     KeyReview Compare()
     {
-        string? conflict = null, warning = null;
+        string? conflict = null;
         List<(string Table, string Text)> missing = [];
         foreach (var table in tables)
         {
             if (table.Keys is not { } keys) continue;
             if (table.Rows.Count == 0 && !Knows(table, table.KeyShape)) table.KeyShape = keys.Shape;
-            warning ??= keys.WarningFor(RecordOf(table.Name));
             if (FindConflict(table) is { } why) conflict ??= why;
             else missing.AddRange(keys.Description.Except(RecordOf(table.Name)).Select(text => (table.Name, text)));
         }
@@ -73,7 +71,7 @@ internal sealed class KeyCatalog(ReplicatedState state, ICollection<StoredTable>
             .GroupBy(one => one.Table, one => one.Text).ToImmutableSortedDictionary(texts => texts.Key,
                 texts => texts.ToImmutableSortedSet(StringComparer.Ordinal), StringComparer.Ordinal);
         _reviewed = state.Agreed;
-        return _review = new KeyReview(next.IsEmpty ? null : new Capabilities { TableKeys = next }, conflict, warning);
+        return _review = new KeyReview(next.IsEmpty ? null : new Capabilities { TableKeys = next }, conflict);
     }
 
     string? FindConflict(StoredTable table) =>

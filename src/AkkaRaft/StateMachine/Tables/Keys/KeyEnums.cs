@@ -32,14 +32,14 @@ internal static class KeyEnums
             + "Give each member its old number"
             : null;
 
-    /// <summary>A warning if a stored number has none of its stored names now, but another one.</summary>
+    /// <summary>An error if a stored number has none of its stored names now, but another one.</summary>
     public static string? WhyReplaced(string table, ImmutableArray<string> stored, ImmutableArray<string> declared)
     {
         var withNewNames = declared.Select(NumberIn).Except(declared.Intersect(stored).Select(NumberIn));
         return stored.IntersectBy(withNewNames, NumberIn).FirstOrDefault() is { } member
-            ? $"{StoredWith(table, member)}, and another member has that number now, so it gets these rows. If "
-            + $"the member was renamed, mark it with [Formerly(\"{NameIn(member).Name}\")]. Otherwise give the new "
-            + "member a number that was never used"
+            ? $"{StoredWith(table, member)}, and another member has that number now, so it would get these "
+            + $"rows. If the member was renamed, mark it with [Formerly(\"{NameIn(member).Name}\")]. Otherwise "
+            + "give the new member a number that was never used"
             : null;
     }
 

@@ -11,6 +11,9 @@ internal readonly record struct RowTrial(string? Error, IReadOnlyList<UnknownMem
 {
     public object? Value { get; private init; }
 
+    /// <inheritdoc cref="DecodedPayload.Lacking" />
+    public IReadOnlyList<LackingMember>? Lacking { get; private init; }
+
     /// <summary>Uses only the table's declaration and not its rows, so any thread may call it.</summary>
     [SuppressMessage("Design", "CA1031", Justification = "Constructors and converters may throw anything.")]
     public static RowTrial Of(StoredTable table, ReadOnlySpan<byte> key, Payload? stored, IPayloadCodec codec)
@@ -22,7 +25,7 @@ internal readonly record struct RowTrial(string? Error, IReadOnlyList<UnknownMem
             DecodedPayload? read = RowValues.IsSerialized(stored) ? codec.InspectRow(stored, type) : null;
             var value = read?.Value ?? stored?.Bytes.ToArray();
             return RowValues.TryConvert(ref value, stored, type, codec)
-                ? new RowTrial(null, read?.Unknown) { Value = value }
+                ? new RowTrial(null, read?.Unknown) { Value = value, Lacking = read?.Lacking }
                 : new RowTrial($"It is not a {type}: it was also a sequence, and format 5 stored only its elements.");
         }
         catch (Exception cause)

@@ -1,0 +1,129 @@
+using System.Buffers.Binary;
+using System.Collections.Frozen;
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Security.Cryptography;
+using AkkaRaft.Serialization;
+
+namespace AkkaRaft.StateMachine;
+
+/// <summary>What the value that a constructor gives to a member depends on, in ascending uncertainty.</summary>
+internal enum ValueSource
+{
+    Constant,
+
+    /// <summary>The other members.</summary>
+    Computed,
+
+    /// <summary>Something outside the object, such as a clock.</summary>
+    Varying,
+}
+
+/// <summary>Reads in the code of a constructor where the value of a member comes from.</summary>
+/// <remarks>
+/// Running the constructor cannot tell: <c>DateTime.Today</c> looks like a constant until the next day. The code is
+/// taken as a sequence of statements, each of which ends with an assignment or a call on the object itself.
+/// </remarks>
+internal sealed class ConstructorCode(ContractMember member)
+{
+    static readonly FrozenDictionary<short, OpCode> Codes = typeof(OpCodes).GetFields()
+        .Select(field => (OpCode)field.GetValue(null)!).ToFrozenDictionary(code => code.Value);
+
+    static readonly Type[] VaryingTypes =
+        [typeof(Random), typeof(RandomNumberGenerator), typeof(Environment), typeof(TimeProvider)];
+
+    static readonly string[] VaryingMethods =
+        ["get_Now", "get_UtcNow", "get_Today", "GetTimestamp", nameof(Guid.NewGuid), nameof(Guid.CreateVersion7)];
+
+    readonly HashSet<MethodBase> _entered = [];
+
+    /// <param name="method">A constructor, or a setter or other method that one calls on its object.</param>
+    /// <param name="passed">The source of its arguments.</param>
+    public ValueSource SourceIn(MethodBase method, ValueSource passed = ValueSource.Constant)
+    {
+        ValueSource found = default, statement = default, locals = default;
+        if (!_entered.Add(method)) return found;
+        foreach (var (code, number, target) in InstructionsOf(method))
+        {
+            var isOwn = target?.DeclaringType?.IsAssignableFrom(method.DeclaringType) == true;
+            if (isOwn && code == OpCodes.Stfld)
+            {
+                if (target!.HasSameMetadataDefinitionAs(member.Field)) found = Max(found, statement);
+                statement = default;
+            }
+            else if (isOwn && code != OpCodes.Newobj && target is MethodBase { IsStatic: false } called
+                && (called is not MethodInfo { ReturnType: var result } || result == typeof(void)))
+            {
+                (found, statement) = (Max(found, SourceIn(called, statement)), default);
+            }
+            else if (Is(code, "stloc")) locals = Max(locals, statement);
+            else if (Is(code, "ldloc")) statement = Max(statement, locals);
+            else if (Is(code, "ldarg")) statement = Max(statement, SourceOfArgument(method, number, passed));
+            else if (Varies(target, [])) statement = ValueSource.Varying;
+            else if (isOwn && target is FieldInfo { IsStatic: false } or MethodInfo { IsStatic: false })
+                statement = Max(statement, ValueSource.Computed);
+        }
+
+        _entered.Remove(method);
+        return found;
+    }
+
+    static ValueSource Max(ValueSource one, ValueSource other) => one > other ? one : other;
+
+    static bool Is(OpCode code, string family) => code.Name!.StartsWith(family, StringComparison.Ordinal);
+
+    static bool Varies(MemberInfo? target, HashSet<MethodBase> seen) => target switch
+    {
+        // The compiler caches delegates in static fields of its own classes.
+        FieldInfo field => field is { IsStatic: true, IsInitOnly: false, DeclaringType.Name: not ['<', ..] },
+        MethodBase { DeclaringType: { } type } when PayloadTypeClosure.IsOfFramework(type) =>
+            VaryingTypes.Contains(type) || VaryingMethods.Contains(target.Name),
+        MethodBase method => seen.Add(method) && InstructionsOf(method).Any(one => Varies(one.Target, seen)),
+        _ => false,
+    };
+
+    /// <returns>Each instruction with the number of its argument, or with the member that it uses.</returns>
+    static IEnumerable<(OpCode Code, int Number, MemberInfo? Target)> InstructionsOf(MethodBase method)
+    {
+        const byte TwoBytes = 0xFE;
+        var body = method.GetMethodBody()?.GetILAsByteArray() ?? [];
+        for (var at = 0; at < body.Length;)
+        {
+            var code = Codes[body[at] == TwoBytes ? BinaryPrimitives.ReadInt16BigEndian(body.AsSpan(at)) : body[at]];
+            var operand = at + code.Size;
+            at = operand + code.OperandType switch
+            {
+                OperandType.InlineNone => 0,
+                OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
+                OperandType.InlineVar => 2,
+                OperandType.InlineI8 or OperandType.InlineR => 8,
+                OperandType.InlineSwitch => 4 + (4 * BinaryPrimitives.ReadInt32LittleEndian(body.AsSpan(operand))),
+                _ => 4,
+            };
+            yield return code.OperandType is OperandType.InlineField or OperandType.InlineMethod
+                ? (code, 0, Resolve(BinaryPrimitives.ReadInt32LittleEndian(body.AsSpan(operand)), method))
+                : (code, at > operand ? body[operand] : code.Value - OpCodes.Ldarg_0.Value, null);
+        }
+    }
+
+    static MemberInfo? Resolve(int token, MethodBase user)
+    {
+        try
+        {
+            return user.Module.ResolveMember(token, user.DeclaringType?.GenericTypeArguments,
+                user.IsGenericMethod ? user.GetGenericArguments() : null);
+        }
+        catch (SystemException)
+        {
+            // It is in an assembly that the application does not ship, so this path never runs.
+            return null;
+        }
+    }
+
+    // A constructor that calls another one passes on its own parameters, which says nothing about this member.
+    ValueSource SourceOfArgument(MethodBase method, int number, ValueSource passed) =>
+        number == 0 ? ValueSource.Constant
+        : !method.IsConstructor || passed == ValueSource.Varying ? passed
+        : ContractConstructor.Fits(method.GetParameters()[number - 1], member.Name) ? ValueSource.Constant
+        : ValueSource.Computed;
+}
