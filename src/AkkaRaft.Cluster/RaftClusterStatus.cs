@@ -12,7 +12,7 @@ public sealed record RaftClusterMember(NodeId Id, string Address, MemberStatus S
     bool IsLearner);
 
 /// <summary>A group's state in Akka.Cluster, as this node sees it.</summary>
-public sealed record RaftClusterStatus
+public sealed record RaftClusterStatus : IPortableData
 {
     internal static readonly RaftClusterStatus Nothing = new();
 

@@ -2,7 +2,7 @@ namespace AkkaRaft.Coordination;
 
 /// <summary>A condition on a key that must hold for a <see cref="KeyValueStore.Transact">transaction</see> to
 /// succeed.</summary>
-public sealed class KeyCondition
+public sealed class KeyCondition : IPortableData
 {
     readonly byte[]? _value;
     readonly long? _revision;

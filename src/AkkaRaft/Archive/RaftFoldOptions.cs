@@ -35,7 +35,7 @@ public readonly record struct RaftFoldProgress(string Step, long Done, long Tota
 /// <param name="Base">The name of the backup in the store to which entries were applied.</param>
 /// <param name="Warnings">What an operator should know before using the file; usually nothing.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftFoldResult(RaftBackup Backup, string Base, IReadOnlyList<string> Warnings)
+public sealed record RaftFoldResult(RaftBackup Backup, string Base, IReadOnlyList<string> Warnings) : IPortableData
 {
     /// <summary>The result in one line, without the warnings.</summary>
     public override string ToString() => $"group {Backup.Group} of cluster {Backup.Cluster} after entry "

@@ -1,7 +1,7 @@
 namespace AkkaRaft;
 
 /// <summary>The point in a group's log whose state a <see cref="RaftArchive"/> restores.</summary>
-public sealed record RaftRestorePoint
+public sealed record RaftRestorePoint : IPortableData
 {
     RaftRestorePoint() { }
 

@@ -95,7 +95,7 @@ public sealed record ReadOptions
 }
 
 /// <summary>Which node answers a query.</summary>
-public sealed record ReadFrom
+public sealed record ReadFrom : IPortableData
 {
     /// <summary>The leader.</summary>
     public static readonly ReadFrom Leader = new("leader", null);

@@ -1,3 +1,6 @@
+using System.Runtime.Serialization;
+using System.Text.Json.Serialization;
+
 namespace AkkaRaft;
 
 /// <summary>The position of an entry in the log (Raft 5.3), from 1; 0 is the place before the first entry.</summary>
@@ -8,9 +11,11 @@ public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
     public static readonly LogIndex Zero = default;
 
     /// <summary>The place after this one.</summary>
+    [IgnoreDataMember, JsonIgnore]
     public LogIndex Next => new(Value + 1);
 
     /// <summary>The place before this one; only for indexes above 0.</summary>
+    [IgnoreDataMember, JsonIgnore]
     public LogIndex Previous => new(Value - 1);
 
     /// <inheritdoc />

@@ -1,3 +1,6 @@
+using System.Runtime.Serialization;
+using System.Text.Json.Serialization;
+
 namespace AkkaRaft;
 
 /// <summary>A period with at most one leader (Raft 5.1). It only grows; 0 is before the first election.</summary>
@@ -8,6 +11,7 @@ public readonly record struct Term(long Value) : IComparable<Term>
     public static readonly Term Zero = default;
 
     /// <summary>The term after this one.</summary>
+    [IgnoreDataMember, JsonIgnore]
     public Term Next => new(Value + 1);
 
     /// <inheritdoc />

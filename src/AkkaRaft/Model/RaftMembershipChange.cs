@@ -34,6 +34,7 @@ public sealed record RaftWantedMember(RaftMember Member, RaftMemberRole Role)
 /// changes, so two operators cannot undo each other's changes.
 /// </param>
 public sealed record RaftMembershipChange(IReadOnlyList<RaftWantedMember> Members, LogIndex ExpectedIndex)
+    : IPortableData
 {
     /// <summary>Default <see cref="RaftJointUse.WhenNeeded"/>.</summary>
     public RaftJointUse Joint { get; init; }

@@ -10,6 +10,7 @@ namespace AkkaRaft;
 /// journals.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftOfflineCheck(ClusterId Cluster, GroupId Group, NodeId Node, RaftCheckOutcome Outcome)
+    : IPortableData
 {
     /// <summary>What is corrupt or missing besides its journals: snapshots, and the small files.</summary>
     public IReadOnlyList<string> Corruption { get; init; } = [];

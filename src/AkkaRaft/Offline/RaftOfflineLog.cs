@@ -12,7 +12,7 @@ namespace AkkaRaft;
 /// used.</param>
 /// <param name="Journals">Two for each node: its log, and its term with the vote.</param>
 public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
-    IReadOnlyList<RaftOfflineJournal> Journals)
+    IReadOnlyList<RaftOfflineJournal> Journals) : IPortableData
 {
     /// <summary>File and offset of an incomplete last write, which the next start drops; else null.</summary>
     public string? CutAt { get; init; }

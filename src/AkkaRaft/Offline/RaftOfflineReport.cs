@@ -10,6 +10,7 @@ namespace AkkaRaft;
 /// <param name="Place">The data folder or journal plug-in, for messages.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftOfflineReport(ClusterId Cluster, GroupId Group, NodeId Node, StorageId Storage, string Place)
+    : IPortableData
 {
     /// <summary>The stored term.</summary>
     public required Term Term { get; init; }

@@ -14,7 +14,7 @@ namespace AkkaRaft;
 /// <param name="Time">That leader's wall clock, in milliseconds; it never decreases along the log. Use it for
 /// information only, because a leader with a wrong clock can move it far ahead. For expiry, use
 /// <see cref="GroupClock"/>.</param>
-public readonly record struct EntryContext(LogIndex Index, Term Term, DateTimeOffset Time)
+public readonly record struct EntryContext(LogIndex Index, Term Term, DateTimeOffset Time) : IPortableData
 {
     /// <summary>
     /// The time that has passed under the group's leaders, by their monotonic clocks. It never decreases along the log,

@@ -10,7 +10,7 @@ namespace AkkaRaft;
 /// microseconds. So it exceeds the revisions that were lost, unless the wall clock has gone back. Before format 5 the
 /// offset is 0.
 /// </remarks>
-public readonly struct GroupHistory
+public readonly struct GroupHistory : IPortableData
 {
     readonly ulong _id;
     readonly HistoryStart _start;

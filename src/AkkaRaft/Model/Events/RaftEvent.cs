@@ -7,7 +7,7 @@ namespace AkkaRaft.Events;
 /// <c>system.EventStream.Subscribe(actor, typeof(RaftEvent))</c> gets all events, <c>typeof(LeaderChanged)</c> only
 /// those. Events of one node come in order. Nothing in AkkaRaft depends on them.
 /// </summary>
-public abstract record RaftEvent : INoSerializationVerificationNeeded
+public abstract record RaftEvent : INoSerializationVerificationNeeded, IPortableData
 {
     /// <summary>The node's cluster.</summary>
     public ClusterId Cluster { get; init; }

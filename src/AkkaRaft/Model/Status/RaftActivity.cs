@@ -7,7 +7,7 @@ namespace AkkaRaft;
 /// <param name="StartedAt">Its start by its own wall clock, in whole milliseconds.</param>
 /// <param name="Uptime">The time since then, by its monotonic clock.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftActivity(NodeId Node, DateTimeOffset StartedAt, TimeSpan Uptime)
+public sealed record RaftActivity(NodeId Node, DateTimeOffset StartedAt, TimeSpan Uptime) : IPortableData
 {
     /// <summary>The last 100 events at most, the newest last. The most frequent kind is evicted first.</summary>
     public IReadOnlyList<RaftHappening> Happenings { get; init; } = [];
@@ -66,7 +66,7 @@ public enum RaftHappeningKind
 
 /// <summary>Counts and latencies of the commands that a node has handled as leader since it started.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftTraffic
+public sealed record RaftTraffic : IPortableData
 {
     /// <summary>Commands that the node committed as the leader.</summary>
     public long Committed { get; init; }

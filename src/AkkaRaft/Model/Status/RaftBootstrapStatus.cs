@@ -4,7 +4,7 @@ namespace AkkaRaft;
 
 /// <summary>Which cluster of its name a node belongs to, and whether it has heard of another one.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftBootstrapStatus
+public sealed record RaftBootstrapStatus : IPortableData
 {
     /// <summary>Nothing is known.</summary>
     public static readonly RaftBootstrapStatus None = new();

@@ -39,6 +39,7 @@ public sealed record RaftConfigurationMember(NodeId Id, string Address, RaftMemb
 /// <param name="Members">Ordered by id.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftConfiguration(LogIndex Index, bool IsCommitted, IReadOnlyList<RaftConfigurationMember> Members)
+    : IPortableData
 {
     /// <summary>The recovery epoch: 0 until <see cref="RaftOfflineNode.Recover"/> or a restored backup.</summary>
     /// <remarks>This is a fencing epoch: nodes with another one have another history, and are refused.</remarks>

@@ -12,7 +12,7 @@ namespace AkkaRaft;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftDiagnosis(
     RaftAnswer NoLeader, RaftAnswer CommitStuck, IReadOnlyList<RaftExplanation> Explanations,
-    IReadOnlyList<RaftSilentNode> Silent)
+    IReadOnlyList<RaftSilentNode> Silent) : IPortableData
 {
     /// <summary>
     /// Which nodes are unhealthy, although the group may work without them. Problems that
@@ -34,7 +34,7 @@ public sealed record RaftDiagnosis(
 /// <param name="Verdict">One sentence.</param>
 /// <param name="Findings">The causes, the most important first; empty if there is no problem.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftAnswer(string Verdict, IReadOnlyList<RaftFinding> Findings)
+public sealed record RaftAnswer(string Verdict, IReadOnlyList<RaftFinding> Findings) : IPortableData
 {
     /// <summary>One line for logs.</summary>
     public override string ToString() => LogText.Of(this);
@@ -45,7 +45,7 @@ public sealed record RaftAnswer(string Verdict, IReadOnlyList<RaftFinding> Findi
 /// <param name="Verdict">One sentence, with what to do.</param>
 /// <param name="Evidence">At least one fact.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftFinding(RaftCause Cause, string Verdict, IReadOnlyList<RaftEvidence> Evidence)
+public sealed record RaftFinding(RaftCause Cause, string Verdict, IReadOnlyList<RaftEvidence> Evidence) : IPortableData
 {
     internal RaftFinding(RaftCause cause, string what, string? toDo, IReadOnlyList<RaftEvidence> evidence)
         : this(cause, toDo is null ? what : $"{what} {toDo}", evidence) => (What, ToDo) = (what, toDo);

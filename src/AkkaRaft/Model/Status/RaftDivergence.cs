@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Newtonsoft.Json;
 
 namespace AkkaRaft;
 
@@ -7,7 +8,9 @@ namespace AkkaRaft;
 /// <param name="Index">The index at which the difference was first found. Its cause lies between the two.</param>
 /// <param name="Replicas">The nodes, in sets with equal states, the largest set first.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftDivergence(LogIndex After, LogIndex Index, IReadOnlyList<IReadOnlyList<NodeId>> Replicas)
+public sealed record RaftDivergence(LogIndex After, LogIndex Index,
+    [field: JsonProperty(ItemTypeNameHandling = TypeNameHandling.None)] IReadOnlyList<IReadOnlyList<NodeId>> Replicas)
+    : IPortableData
 {
     /// <summary>
     /// The table of the first row in which the first two sets differ; null for fields, or if unknown.

@@ -6,7 +6,7 @@ namespace AkkaRaft;
 /// <remarks><see cref="RaftDiagnosis"/> combines all nodes.</remarks>
 /// <param name="Status">The node's status.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftExplanation(RaftStatus Status)
+public sealed record RaftExplanation(RaftStatus Status) : IPortableData
 {
     /// <summary>The voters, ordered; in a joint configuration the new ones. Empty unless the node takes part.</summary>
     public IReadOnlyList<NodeId> Voters { get; init; } = [];
@@ -50,7 +50,7 @@ public sealed record RaftExplanation(RaftStatus Status)
 /// <param name="Answers">One per other voter, ordered.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftCampaign(bool IsRehearsal, Term Term, TimeSpan BeganAgo,
-    IReadOnlyList<RaftVoterAnswer> Answers)
+    IReadOnlyList<RaftVoterAnswer> Answers) : IPortableData
 {
     /// <summary>One line for logs.</summary>
     public override string ToString() => LogText.Of(this);
@@ -96,7 +96,7 @@ public enum RaftVoteAnswer
 /// <param name="MajorityHeardAgo">The time since the leader heard a majority, itself included.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftCommitEvidence(LogIndex NoOp, IReadOnlyList<RaftVoterLog> Stored, EntryId OnMajority,
-    TimeSpan MajorityHeardAgo)
+    TimeSpan MajorityHeardAgo) : IPortableData
 {
     /// <summary>The first uncommitted entry, or null.</summary>
     public EntryId? FirstUncommitted { get; init; }

@@ -22,7 +22,7 @@ public sealed record RaftReleaseStatus(string? Number, int NewestFormat, int Mac
 /// <param name="Format">The format of the newest entry in the node's log (docs/formats.md).</param>
 /// <param name="MachineVersion">The state machine's version, as far as the node has applied the log.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftUpgradeStatus(int Format, int MachineVersion)
+public sealed record RaftUpgradeStatus(int Format, int MachineVersion) : IPortableData
 {
     /// <summary>Whether handlers run only on the leader, as far as the node has applied the log.</summary>
     public bool IsTransactional { get; init; }

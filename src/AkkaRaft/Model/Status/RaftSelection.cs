@@ -14,7 +14,7 @@ public enum RaftActionState
 }
 
 /// <summary>Which timers or outbox messages an operator resumes or drops.</summary>
-public sealed record RaftSelection
+public sealed record RaftSelection : IPortableData
 {
     internal const int MaxNameLength = 256;
 

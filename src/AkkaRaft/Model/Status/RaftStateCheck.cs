@@ -9,7 +9,7 @@ namespace AkkaRaft;
 /// <param name="Divergence">How the compared nodes differ; null if they are equal.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftStateCheck(LogIndex Index, IReadOnlyList<NodeId> Compared,
-    IReadOnlyList<RaftSkippedReplica> Skipped, RaftDivergence? Divergence)
+    IReadOnlyList<RaftSkippedReplica> Skipped, RaftDivergence? Divergence) : IPortableData
 {
     /// <summary>Whether every member was compared, and all are equal.</summary>
     public bool AreAllEqual => Divergence is null && Skipped.Count == 0;

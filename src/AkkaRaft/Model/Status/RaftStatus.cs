@@ -11,7 +11,7 @@ namespace AkkaRaft;
 /// <param name="AppliedIndex">The last entry that its state machine has applied.</param>
 public sealed record RaftStatus(
     NodeId Node, RaftRole Role, Term Term, NodeId? Leader, EntryId LastEntry, LogIndex DurableIndex,
-    LogIndex CommitIndex, LogIndex AppliedIndex)
+    LogIndex CommitIndex, LogIndex AppliedIndex) : IPortableData
 {
     /// <summary>Its cluster.</summary>
     public ClusterId? Cluster { get; init; }

@@ -33,7 +33,7 @@ public readonly record struct Change<T>(ChangePosition Position, DateTimeOffset 
 /// default is <see cref="Beginning"/>.
 /// </summary>
 [JsonConverter(typeof(ChangePositionConverter))]
-public readonly record struct ChangePosition
+public readonly record struct ChangePosition : IPortableData
 {
     internal ChangePosition(ulong history, ActionOrdinal ordinal) =>
         (History, Index, Ordinal) = (history, ordinal.Index, ordinal.Ordinal);

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Newtonsoft.Json;
 
 namespace AkkaRaft;
 
@@ -7,7 +9,7 @@ namespace AkkaRaft;
 /// A command with an idempotency key, as <see cref="IdempotentCommands.WithIdempotencyKey(object, string?, string?)"/>
 /// returns it. The handler gets only the command.
 /// </summary>
-public class IdempotentCommand
+public class IdempotentCommand : IPortableData
 {
     const int MaxKeyLength = 255;
 
@@ -16,6 +18,7 @@ public class IdempotentCommand
             : throw new ArgumentException("The command already has an idempotency key.", nameof(command));
 
     /// <summary>The command.</summary>
+    [field: JsonProperty(TypeNameHandling = TypeNameHandling.All)]
     public object Command { get; }
 
     /// <summary>The key, as the caller gave it.</summary>
@@ -26,6 +29,12 @@ public class IdempotentCommand
 
     /// <summary>What a repeat is compared by; null if it is compared by the command's values.</summary>
     public string? Fingerprint { get; internal init; }
+
+    /// <summary>The <see cref="RequestKey.User"/>, unless the key has a scope.</summary>
+    internal string? User { get; init; }
+
+    /// <summary>What is sent and stored in place of the user: see <see cref="KeyOwners"/>.</summary>
+    internal ulong Owner => User is null ? KeyOwners.Nobody : KeyOwners.OfUser(HashWithKey(User));
 
     /// <summary>Puts the key and the fingerprint before the serialized command.</summary>
     /// <exception cref="CommandRejectedException">The key is invalid.</exception>
@@ -109,6 +118,44 @@ public static class IdempotentCommands
     {
         ArgumentNullException.ThrowIfNull(command);
         return key is null ? command : new Typed<TResult>(command, key, scope) { Fingerprint = fingerprint };
+    }
+
+    /// <summary>
+    /// Like <see cref="WithIdempotencyKey(object, string?, string?, string?)"/>, for the key of an HTTP request. Each
+    /// user has keys of their own.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="key">The key and its user; null for no key.</param>
+    /// <param name="scope">Whom the key belongs to instead of its user, such as a tenant.</param>
+    /// <param name="fingerprint">What a repeat is compared by; null for the command's values.</param>
+    /// <returns>What to propose in place of the command.</returns>
+    /// <exception cref="ArgumentException">The user has no id, and there is no scope.</exception>
+    [OverloadResolutionPriority(-1)]
+    public static object WithIdempotencyKey(this object command, RequestKey? key, string? scope = null,
+        string? fingerprint = null)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return key is null ? command
+            : new IdempotentCommand(command, key.Value, scope) { Fingerprint = fingerprint, User = UserOf(key, scope) };
+    }
+
+    /// <inheritdoc cref="WithIdempotencyKey(object, RequestKey?, string?, string?)" />
+    /// <typeparam name="TResult">The type of the command's result.</typeparam>
+    [OverloadResolutionPriority(-1)]
+    public static IRaftCommand<TResult> WithIdempotencyKey<TResult>(this IRaftCommand<TResult> command, RequestKey? key,
+        string? scope = null, string? fingerprint = null)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return key is null ? command
+            : new Typed<TResult>(command, key.Value, scope) { Fingerprint = fingerprint, User = UserOf(key, scope) };
+    }
+
+    static string? UserOf(RequestKey key, string? scope)
+    {
+        if (!string.IsNullOrEmpty(scope)) return null;
+        return key.User is not "" ? key.User : throw new ArgumentException("The signed-in user has neither a "
+            + "NameIdentifier or sub claim nor a name, so all such users would share their idempotency keys. Nothing "
+            + "was sent. Add such a claim, or pass the user's id to WithIdempotencyKey as scope.", nameof(key));
     }
 
     sealed class Typed<TResult>(object command, string key, string? scope)

@@ -237,4 +237,5 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
 /// <typeparam name="TValue">The type of the values.</typeparam>
 /// <param name="Rows">The rows, in order.</param>
 /// <param name="Continuation">Gives the next page, on any node and after any writes; null on the last page.</param>
-public sealed record TablePage<TKey, TValue>(IReadOnlyList<KeyValuePair<TKey, TValue>> Rows, string? Continuation);
+public sealed record TablePage<TKey, TValue>(IReadOnlyList<KeyValuePair<TKey, TValue>> Rows, string? Continuation)
+    : IPortableData;

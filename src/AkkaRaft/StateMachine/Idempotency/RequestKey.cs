@@ -1,0 +1,17 @@
+namespace AkkaRaft;
+
+/// <summary>
+/// An idempotency key that a user has chosen. Pass it whole to
+/// <see cref="IdempotentCommands.WithIdempotencyKey(object, RequestKey?, string?, string?)"/>, so that two users who
+/// choose the same key do not get each other's results.
+/// </summary>
+/// <param name="Value">The key, as the user has sent it.</param>
+/// <param name="User">
+/// The id of the user. It is null for an anonymous caller, and empty for a signed-in user without an id.
+/// </param>
+public sealed record RequestKey(string Value, string? User)
+{
+    /// <summary>The key with its user, so that a key which is derived from this text is the user's own too.</summary>
+    /// <remarks>A line break separates them, which no header can contain.</remarks>
+    public override string ToString() => User is null ? Value : $"{User}\n{Value}";
+}
