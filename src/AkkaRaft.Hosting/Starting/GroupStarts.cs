@@ -74,7 +74,7 @@ internal static class GroupStarts
             declared.Validate(RemotingDefaults.HoconOf(akka), services.GetService);
         Refuse("The process refuses to start:", SharedNames(DeclaredNodes(akka)));
         foreach (var declared in DeclaredNodes(akka))
-            services.GetService<ScopedConstructorCheck>()?.Run(declared.Type, services);
+            services.GetService<ScopedConstructorCheck>()?.Run(declared.Type);
         if (Declared.GetOrCreateValue(akka) is [{ Options: { } options }, ..]) ProcessCheck.Run(akka, options);
     }
 

@@ -1,72 +1,65 @@
 using System.Reflection;
 using AkkaRaft.StateMachine;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace AkkaRaft.Hosting.Starting;
 
 /// <summary>
-/// Finds scoped services in a state machine's constructor. A host that validates scopes, as in Development, cannot
-/// create such a machine, so its start fails. Any other host can, and only gets a warning. It also finds a handler's
-/// services that depend on the HTTP request.
+/// Finds the services that a state machine cannot use: scoped ones in its constructor, which all requests would share,
+/// and those that depend on the HTTP request, which would never see one.
 /// </summary>
 internal sealed class ScopedConstructorCheck(IServiceCollection registrations) : IServiceReview
 {
     const string Accessor = "Microsoft.AspNetCore.Http.IHttpContextAccessor";
 
+    const string NoRequest = "which depends on IHttpContextAccessor. A handler runs on the leader, outside of any HTTP "
+        + "request, so HttpContext is always null there. Put the user or the tenant into the command or query. If the "
+        + "service is meant to work without a request, register it with a factory.";
+
     public static void AddTo(IServiceCollection services)
     {
         var check = new ScopedConstructorCheck(services);
-        services.AddSingleton(check).AddSingleton<IServiceReview>(check).AddScoped(_ => new Probe());
+        services.AddSingleton(check).AddSingleton<IServiceReview>(check);
     }
 
-    // Not a refusal, because the service may have a fallback that is meant for this.
-    public string? WarningFor(ServiceParameter parameter) => !UsesRequest(parameter.Type, parameter.Key, []) ? null
-        : $"{parameter}, which depends on IHttpContextAccessor. A handler runs on the leader, outside of any HTTP "
-        + "request, so HttpContext is always null there. Put the user or the tenant into the command or query.";
+    public string? WhyUnusable(ServiceParameter parameter) =>
+        UsesRequest(parameter.Type, parameter.Key) ? $"{parameter}, {NoRequest}" : null;
 
-    /// <exception cref="RaftSettingsException">The host cannot create the machine.</exception>
-    public void Run(Type machine, IServiceProvider root)
+    /// <exception cref="RaftSettingsException">The machine's constructor takes such a service.</exception>
+    public void Run(Type machine)
     {
         if (machine.GetConstructors() is not [var constructor]) return;
-        List<string> errors = [.. constructor.GetParameters().Where(IsScoped).Select(parameter =>
-            $"The constructor of {machine} takes the scoped service {parameter.ParameterType}. "
-            + HandlerServices.ScopedInConstructor)];
-        if (errors.Count == 0) return;
-        if (ValidatesScopes(root))
+        List<string> errors = [.. constructor.GetParameters().Select(WhyUnusable).OfType<string>()];
+        if (errors.Count > 0)
             throw new RaftSettingsException("A state machine cannot be created. Nothing was started.", errors);
-        foreach (var error in errors) root.GetService<ILogger<Raft>>()?.LogWarning("{Problem}", error);
     }
 
     static object? KeyOf(ParameterInfo parameter) => parameter.GetCustomAttribute<FromKeyedServicesAttribute>()?.Key;
 
-    bool IsScoped(ParameterInfo parameter) =>
-        Find(parameter.ParameterType, KeyOf(parameter))?.Lifetime == ServiceLifetime.Scoped;
+    string? WhyUnusable(ParameterInfo parameter)
+    {
+        var (type, key) = (parameter.ParameterType, KeyOf(parameter));
+        var start = $"The constructor of {parameter.Member.DeclaringType} takes";
+        var scoped = WithDependencies(type, key, [])
+            .FirstOrDefault(service => service.Lifetime == ServiceLifetime.Scoped)?.ServiceType;
+        if (scoped is null) return UsesRequest(type, key) ? $"{start} {type}, {NoRequest}" : null;
+        return $"{start} {(scoped == type ? "" : $"{type}, which needs ")}the scoped service {scoped}. "
+            + HandlerServices.ScopedInConstructor;
+    }
+
+    bool UsesRequest(Type type, object? key) =>
+        WithDependencies(type, key, []).Any(service => service.ServiceType.FullName == Accessor);
 
     // It cannot see what a factory resolves.
-    bool UsesRequest(Type service, object? key, HashSet<Type> seen) => service.FullName == Accessor
-        || (Find(service, key) is { } found
-            && (found.IsKeyedService ? found.KeyedImplementationType : found.ImplementationType) is { } type
-            && seen.Add(type) && type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
-                .Any(parameter => UsesRequest(parameter.ParameterType, KeyOf(parameter), seen)));
+    IEnumerable<ServiceDescriptor> WithDependencies(Type service, object? key, HashSet<ServiceDescriptor> seen)
+    {
+        if (Find(service, key) is not { } found || !seen.Add(found)) return [];
+        var type = found.IsKeyedService ? found.KeyedImplementationType : found.ImplementationType;
+        return (type?.GetConstructors() ?? []).SelectMany(constructor => constructor.GetParameters())
+            .SelectMany(parameter => WithDependencies(parameter.ParameterType, KeyOf(parameter), seen)).Prepend(found);
+    }
 
     ServiceDescriptor? Find(Type service, object? key) =>
         registrations.LastOrDefault(one => one.ServiceType == service && Equals(one.ServiceKey, key))
         ?? (service.IsConstructedGenericType ? Find(service.GetGenericTypeDefinition(), key) : null);
-
-    // A provider does not expose its options.
-    static bool ValidatesScopes(IServiceProvider root)
-    {
-        try
-        {
-            root.GetService<Probe>();
-            return false;
-        }
-        catch (InvalidOperationException)
-        {
-            return true;
-        }
-    }
-
-    sealed class Probe;
 }

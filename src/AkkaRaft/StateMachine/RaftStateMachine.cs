@@ -333,7 +333,6 @@ public abstract partial class RaftStateMachine : UntypedActor
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
                 (NodeTime, _activity) = (start.Time, start.Activity);
                 (Definition.Services.Provider, Definition.Services.Log) = (start.Services, Context.GetLogger());
-                Definition.Services.LogWarnings();
                 Sender.Tell(Definition.Close(start.Codec));
                 break;
             case CaptureSnapshot capture:

@@ -69,7 +69,7 @@ public sealed class SignUpTests : HostedTest
         public Blog()
         {
             var tags = Table<long, bool>("tags");
-            Command((long tag, CurrentUser user) => tags.Add(tag, user.IsKnown));
+            Command((long tag) => tags.Add(tag, true));
             // System.Text.Json cannot write such a key.
             Refuse((ArgumentOutOfRangeException _) => new Dictionary<Problem, int> { [new("count")] = 1 }, status: 416);
             Query((Articles q) => Enumerable.Range(0, q.Count).Select(i => new Random(i).GetHexString(4096)).ToList());
@@ -79,6 +79,11 @@ public sealed class SignUpTests : HostedTest
     public sealed class CurrentUser(IHttpContextAccessor request)
     {
         public bool IsKnown => request.HttpContext is not null;
+    }
+
+    public sealed class Audited : TransactionalStateMachine
+    {
+        public Audited() => Query((string _, CurrentUser user) => user.IsKnown);
     }
 
     public sealed class Captive<TService> : TransactionalStateMachine
@@ -97,7 +102,6 @@ public sealed class SignUpTests : HostedTest
         builder.Host.UseDefaultServiceProvider(options => options.ValidateScopes = true);
         builder.Logging.AddProvider(_warnings);
         builder.Services.AddScoped<IValidator<Register>, RegisterValidator>();
-        builder.Services.AddHttpContextAccessor().AddScoped<CurrentUser>();
         builder.Services.AddRoutingCore().AddRaft().AddAkka("story", akka => Logged(akka).WithRaft<Blog>(App.Alone()));
         await using var app = builder.Build();
         app.UseRaft().UseRouting();
@@ -115,7 +119,6 @@ public sealed class SignUpTests : HostedTest
         (await Refusal("/of/bob", 404))["data"].ShouldBeNull();
         await http.GetStringAsync("/tag");
         (await Refusal("/tag", 409))["data"]!.ToJsonString().ShouldBe("""{"table":"tags","index":""}""");
-        _warnings.Told.ShouldContain(warning => warning.Contains("CurrentUser, which depends on IHttpContextAccessor"));
         _warnings.Told.ShouldNotContain(warning => warning.Contains("Exception"));
         (await Refusal("/page/-1", 416))["data"].ShouldBeNull();
         _warnings.Told.ShouldContain(warning => warning.Contains("omits the detail"));
@@ -174,26 +177,33 @@ public sealed class SignUpTests : HostedTest
         await Warns("which is not registered. Register it, for example with services.AddScoped");
     }
 
-    [Fact]
-    public async Task A_scoped_service_in_the_constructor_fails_the_start_where_scopes_are_validated() =>
-        (await Should.ThrowAsync<RaftSettingsException>(() => Start<Captive<IValidator<Register>>>(true, AddValidator)))
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_scoped_service_in_the_constructor_fails_the_start(bool validatesScopes) =>
+        (await Should.ThrowAsync<RaftSettingsException>(
+            () => Start<Captive<IValidator<Register>>>(validatesScopes, AddValidator)))
+            .Message.ShouldContain("a parameter of the handler");
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task So_does_an_indirect_scoped_service(bool validatesScopes) =>
+        (await Should.ThrowAsync<RaftSettingsException>(() =>
+            Start<Captive<Indirect>>(validatesScopes, services => AddValidator(services).AddTransient<Indirect>())))
             .Message.ShouldContain("a parameter of the handler");
 
     [Fact]
-    public async Task The_error_for_an_indirect_scoped_service_has_the_remedy_too()
-    {
-        await Start<Captive<Indirect>>(true, services => AddValidator(services).AddTransient<Indirect>());
-
-        await Warns("a parameter of the handler");
-    }
+    public async Task A_constructors_service_cannot_use_the_HTTP_request() =>
+        (await Should.ThrowAsync<RaftSettingsException>(() => Start<Captive<CurrentUser>>(validatesScopes: false,
+            services => services.AddHttpContextAccessor().AddSingleton<CurrentUser>())))
+            .Message.ShouldContain("CurrentUser, which depends on IHttpContextAccessor");
 
     [Fact]
-    public async Task A_scoped_service_in_the_constructor_still_works_elsewhere_with_a_warning()
+    public async Task A_node_refuses_to_start_if_a_handlers_service_uses_the_HTTP_request()
     {
-        var raft = await Start<Captive<IValidator<Register>>>(validatesScopes: false, AddValidator);
+        var raft = await Start<Audited>(true, services => services.AddHttpContextAccessor().AddScoped<CurrentUser>());
 
-        (await raft.Query<bool>("", timeout: HostedApp.Patience)).ShouldBeTrue();
-        await Warns("a parameter of the handler");
+        var group = await raft.GetGroup(HostedApp.Patience);
+
+        (await Should.ThrowAsync<Exception>(() => group.WhenReady.WaitAsync(HostedApp.Patience)))
+            .ToString().ShouldContain("CurrentUser, which depends on IHttpContextAccessor");
     }
 
     static async Task<string> SignUp(IRaft<Users> users)

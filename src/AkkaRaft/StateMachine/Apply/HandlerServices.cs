@@ -39,19 +39,14 @@ internal sealed class HandlerServices
         return () => Resolve(parameter);
     }
 
-    /// <summary>Names a missing registration; null if there is none. It creates no service.</summary>
-    public string? WhyIncomplete() =>
-        _parameters.Find(parameter => !parameter.IsOptional && !MayBeRegistered(parameter)) is { } missing
-            ? Explain(missing)
-            : null;
-
-    public void LogWarnings()
+    /// <summary>Names a missing or unusable service; null if there is none. It creates no service.</summary>
+    public string? WhyIncomplete()
     {
-        if (_parameters.Count == 0 || Provider?.GetService<IServiceReview>() is not { } review) return;
-        foreach (var warning in _parameters.DistinctBy(one => (one.Type, one.Key)).Select(review.WarningFor))
-        {
-            if (warning is not null) Log.Warning("{0}", warning);
-        }
+        if (_parameters.Find(parameter => !parameter.IsOptional && !MayBeRegistered(parameter)) is { } missing)
+            return Explain(missing);
+        return _parameters.Count > 0 && Provider?.GetService<IServiceReview>() is { } review
+            ? _parameters.Select(review.WhyUnusable).FirstOrDefault(why => why is not null)
+            : null;
     }
 
     /// <summary>Disposes the run's services. Call it after serializing the result, which may be lazy.</summary>
@@ -113,7 +108,7 @@ internal sealed class HandlerServices
 internal interface IServiceReview
 {
     /// <summary>Why the service will not work in a handler; null if nothing is known against it.</summary>
-    string? WarningFor(ServiceParameter parameter);
+    string? WhyUnusable(ServiceParameter parameter);
 }
 
 /// <summary>A handler was not run, because one of its services is missing or cannot be created.</summary>
