@@ -1,3 +1,4 @@
+using AkkaRaft.Client;
 using Microsoft.AspNetCore.Http;
 
 namespace AkkaRaft.AspNetCore;
@@ -11,16 +12,51 @@ namespace AkkaRaft.AspNetCore;
 /// <param name="RetryAfter">In whole seconds; null if a retry would not help.</param>
 internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryAfter = null)
 {
+    const string Refused = "Request refused";
+
     static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
 
     /// <summary>Tells answers with one status apart; null for the status code's own phrase.</summary>
     public string? Title { get; init; }
 
-    public static FailureAnswer Of(Exception error) => error switch
+    /// <summary>What is known about the request as a whole.</summary>
+    public RaftOutcome Outcome { get; init; }
+
+    /// <summary>Why a handler has refused the request, as an object.</summary>
+    public object? Data { get; init; }
+
+    public bool IsRefusal => Title == Refused;
+
+    // Clients and proxies repeat a request after these statuses by themselves.
+    bool InvitesRetry => Status is StatusCodes.Status408RequestTimeout or StatusCodes.Status429TooManyRequests
+        or >= StatusCodes.Status500InternalServerError;
+
+    /// <summary>The answer to a request that has sent these commands, and has then failed with this error.</summary>
+    public static FailureAnswer Of(Exception error, CommandEffects effects)
     {
-        RequestRefusedException refusal => new(refusal.Status, error.Message) { Title = "Request refused" },
-        CommandFailedException { DuplicateKey: not null } duplicate =>
-            new(StatusCodes.Status409Conflict, duplicate.ExceptionMessage) { Title = "Request refused" },
+        var outcome = error is OutcomeUnknownException { IsQuery: true } or ResultUnavailableException { IsQuery: true }
+            ? RaftOutcome.NotApplied
+            : ((IRaftFailure)error).Outcome;
+        var alone = OfOperation(error) with { Outcome = outcome };
+        var others = outcome == RaftOutcome.NotApplied ? effects.Count : effects.Count - 1;
+        if (others <= 0) return alone;
+
+        // A refusal is the application's own answer, and claims nothing about the rest of the request.
+        if (alone is { IsRefusal: true, InvitesRetry: false }) return alone with { Outcome = RaftOutcome.Unknown };
+        var retryAfter = effects.AreRepeatable ? alone.RetryAfter : null;
+        var advice = retryAfter is null ? "Check the state before you retry."
+            : "Retry it with the same idempotency key.";
+        return new(StatusCodes.Status504GatewayTimeout,
+            $"The request failed, and may have been partly applied. {advice}", retryAfter)
+            { Outcome = RaftOutcome.Unknown };
+    }
+
+    static FailureAnswer OfOperation(Exception error) => error switch
+    {
+        RequestRefusedException refusal =>
+            new(refusal.Status, error.Message) { Title = Refused, Data = refusal.Detail },
+        CommandFailedException { DuplicateKey: { } key } duplicate =>
+            new(StatusCodes.Status409Conflict, duplicate.ExceptionMessage) { Title = Refused, Data = key },
         CommandRejectedException { KeyError: IdempotencyKeyError.Invalid } => new(StatusCodes.Status400BadRequest,
             "Send one idempotency key of 1 to 255 characters, or none. Nothing was changed.")
             { Title = "Invalid idempotency key" },

@@ -15,8 +15,8 @@ public static class RaftApplicationExtensions
     /// <remarks>
     /// <para>An <see cref="IRaftFailure"/> that an endpoint does not catch becomes problem details: 503 with
     /// <c>Retry-After</c> where definitely nothing was changed, 504 where that is not known, and 500 where a retry
-    /// would not help. They describe the operation that failed: an endpoint that proposes several commands has to catch
-    /// errors itself.</para>
+    /// would not help. Once a command of the request may be applied, a later failure is a 504. The member
+    /// <c>outcome</c> is <c>not_applied</c>, <c>applied</c> or <c>unknown</c>.</para>
     /// <para>A handler's <see cref="RequestRefusedException"/> becomes 422 with its message. An idempotency key that is
     /// invalid gives 400, and one that came with another command 422.</para>
     /// <para>While the host drains, answers carry <c>Connection: close</c>. Then event streams and web sockets end:

@@ -1,3 +1,4 @@
+using AkkaRaft.Client;
 using AkkaRaft.Hosting.Stopping;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -10,16 +11,16 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
     public async Task InvokeAsync(HttpContext context)
     {
         context.Response.OnStarting(CloseIfDraining, context);
+        var effects = CommandEffects.Current.Value = new CommandEffects();
         try
         {
             await Answer(context).NoContext();
         }
         catch (Exception error) when (error is IRaftFailure && !context.Response.HasStarted)
         {
-            var answer = FailureAnswer.Of(error);
+            var answer = FailureAnswer.Of(error, effects);
             // A refusal is an ordinary answer. A reused key stays a warning: the endpoint may be its cause.
-            var level = error is RequestRefusedException or CommandFailedException { DuplicateKey: not null }
-                ? LogLevel.Debug : LogLevel.Warning;
+            var level = answer.IsRefusal ? LogLevel.Debug : LogLevel.Warning;
             if (log.IsEnabled(level))
                 log.Log(level, error, "{Method} {Path} is answered with {Status}.", context.Request.Method,
                     context.Request.Path, answer.Status);
@@ -27,7 +28,7 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
             if (answer.RetryAfter is { } wait)
                 context.Response.Headers.RetryAfter = wait.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
             await TypedResults.Problem(detail: answer.Detail, statusCode: answer.Status, title: answer.Title,
-                extensions: ProblemMembers.Of(error, context, log)).ExecuteAsync(context).NoContext();
+                extensions: ProblemMembers.Of(answer, context, log)).ExecuteAsync(context).NoContext();
         }
     }
 

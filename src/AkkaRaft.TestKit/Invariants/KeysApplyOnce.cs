@@ -1,12 +1,12 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// While an idempotency key is retained, only one command with it succeeds. Each repeat names that one, and has its
-/// result.
+/// While an idempotency key is retained, only one command of each user with it succeeds. Each repeat names that one,
+/// and has its result. So no user gets the result of another.
 /// </summary>
 internal sealed class KeysApplyOnce(CommittedLog committed) : ClusterInvariant
 {
-    readonly Dictionary<UInt128, (LogEntry Entry, Payload? Result)> _applied = [];
+    readonly Dictionary<(UInt128 Key, ulong Owner), (LogEntry Entry, Payload? Result)> _applied = [];
     LogIndex _seen;
 
     public override string Name => "Keys Apply Once";
@@ -26,7 +26,9 @@ internal sealed class KeysApplyOnce(CommittedLog committed) : ClusterInvariant
 
     void Check(LogEntry entry, UInt128 key, EvaluatedTransaction transaction, ClusterView cluster)
     {
-        var isKnown = _applied.TryGetValue(key, out var first);
+        var owner = entry.Moment.Format >= Formats.SafeDefaults ? transaction.KeyOwner : KeyOwners.Unknown;
+        var isKnown = _applied.TryGetValue((key, owner), out var first)
+            || _applied.TryGetValue((key, KeyOwners.Unknown), out first);
         if (transaction.Repeats is { } index)
         {
             // A large result is not stored with its key.
@@ -38,6 +40,6 @@ internal sealed class KeysApplyOnce(CommittedLog committed) : ClusterInvariant
 
         Holds(!isKnown || entry.Moment.Clock - first.Entry.Moment.Clock >= cluster.Transactions.KeyRetention, cluster,
             $"entry {entry.Id} applies a command whose idempotency key was applied at index {first.Entry.Index}");
-        _applied[key] = (entry, transaction.Result);
+        _applied[(key, owner)] = (entry, transaction.Result);
     }
 }

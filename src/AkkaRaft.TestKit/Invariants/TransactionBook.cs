@@ -51,6 +51,9 @@ internal sealed record EvaluatedTransaction
     /// <summary>The client's command; null for a timer or a delivery.</summary>
     public Payload? Command { get; init; }
 
+    /// <inheritdoc cref="Proposal.KeyOwner" />
+    public ulong KeyOwner { get; init; }
+
     public MachineNote? Cause { get; init; }
 
     public Payload? Result { get; init; }
@@ -81,6 +84,7 @@ internal sealed record EvaluatedTransaction
         return new EvaluatedTransaction
         {
             Command = proposal.Command,
+            KeyOwner = proposal.KeyOwner,
             Cause = read.Cause is { } cause ? NoteFormat.Read(cause) : null,
             Result = read.Result is { } result ? EntryFormat.Read(result, "result") : null,
             HasFailed = read.Failure is not null,

@@ -13,8 +13,8 @@ internal static class RepeatedKeys
     public static IEnumerable<Operation> Merge(IEnumerable<Operation> operations)
     {
         var byKey = operations.ToLookup(operation => operation.Input is IdempotentCommand keyed
-            ? (keyed.Key, keyed.Scope)
-            : ((string, string?)?)null);
+            ? (keyed.Key, keyed.Scope, keyed.User)
+            : ((string, string?, string?)?)null);
         return byKey.SelectMany(attempts => attempts.Key is null ? attempts : OfOneKey(attempts))
             .OrderBy(operation => operation.Number);
     }

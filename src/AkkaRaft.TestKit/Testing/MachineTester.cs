@@ -125,7 +125,8 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
                     + "was changed. Call Upgrade first.")
                 : new CommandRejectedException(IdempotencyFailures.Unsupported)
                     { KeyError = IdempotencyKeyError.Unsupported };
-        var result = Propose(new Proposal(1, payload)).Results[0];
+        var owner = (command as IdempotentCommand)?.Owner ?? KeyOwners.Unknown;
+        var result = Propose(new Proposal(1, payload) { KeyOwner = owner }).Results[0];
         if (result.Failure is { } failure) throw ReplyErrors.HandlerThrew(failure, result.Entry.Index);
         return Decode(result.Value, result.Error, result.AppliedAt ?? result.Entry.Index, isQuery: false);
     }

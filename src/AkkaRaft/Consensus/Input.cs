@@ -47,6 +47,9 @@ internal readonly record struct Proposal(long ProposalId, Payload? Command)
     /// <summary>Whether the command waits for its predecessor in the session. It is never stored.</summary>
     public bool IsOrdered { get; init; }
 
+    /// <summary>Whose idempotency key the command has. Only the leader's evaluation reads it.</summary>
+    public ulong KeyOwner { get; init; }
+
     public SessionRequest? Session { get; init; }
 
     public Capabilities? Agreement { get; init; }

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Security.Claims;
 using Akka.Hosting;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting.Tests.Groups;
@@ -15,6 +16,18 @@ public sealed class PaymentTests : HostedTest
     // Holds up the handler while it is closed.
     readonly ManualResetEventSlim _gate = new(initialState: true);
     TimeSpan _timeout = HostedApp.Patience;
+    int _outages;
+
+    public sealed class IdempotencyKeyHandler : DelegatingHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request,
+            CancellationToken cancellationToken)
+        {
+            if (!request.Headers.Contains("Idempotency-Key"))
+                request.Headers.Add("Idempotency-Key", Guid.NewGuid().ToString());
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
 
     public sealed record Pay(int Amount) : IRaftCommand<int>;
 
@@ -81,6 +94,101 @@ public sealed class PaymentTests : HostedTest
         (await _http.GetStringAsync("/ann")).ShouldBe("90");
     }
 
+    [Theory]
+    [InlineData("/pay/10/then/outage", 504, "unknown", "90")]
+    [InlineData("/pay/10/then/bug", 504, "unknown", "90")]
+    [InlineData("/pay/10/then/refusal", 422, "unknown", "90")]
+    [InlineData("/pay/10/then/busy", 504, "unknown", "90")]
+    [InlineData("/pay/101/then/outage", 503, "not_applied", "100")]
+    public async Task No_answer_denies_an_earlier_command_of_its_request(string path, int status, string outcome,
+        string balance)
+    {
+        await using var app = await Start();
+
+        using var answer = await Post(path);
+
+        var problem = (await answer.Content.ReadFromJsonAsync<ProblemDetails>())!;
+        (problem.Status, answer.Headers.RetryAfter is not null).ShouldBe((status, status == 503));
+        problem.Detail!.Contains("Nothing was changed").ShouldBe(status == 503);
+        $"{problem.Extensions["outcome"]}".ShouldBe(outcome);
+        (await _http.GetStringAsync("/ann")).ShouldBe(balance);
+    }
+
+    [Fact]
+    public async Task A_request_whose_commands_have_keys_may_be_retried_after_a_later_failure()
+    {
+        await using var app = await Start();
+
+        using var answer = await Post("/pay/10/then/outage", "a");
+
+        ((int)answer.StatusCode, answer.Headers.RetryAfter?.Delta).ShouldBe((504, TimeSpan.FromSeconds(1)));
+        (await BodyOf(Post("/pay/10", "a"))).ShouldBe("90");
+    }
+
+    [Theory]
+    [InlineData("/pay/13", "not_applied"), InlineData("/pay-for-text", "applied"), InlineData("/partly", "unknown")]
+    public async Task The_outcome_tells_the_meanings_of_500_apart(string path, string outcome)
+    {
+        await using var app = await Start();
+
+        using var answer = await Post(path);
+
+        var problem = (await answer.Content.ReadFromJsonAsync<ProblemDetails>())!;
+        (problem.Status, $"{problem.Extensions["outcome"]}").ShouldBe((500, outcome));
+    }
+
+    [Fact, Slow]
+    public async Task The_resilient_client_of_the_manual_pays_once_for_each_request()
+    {
+        await using var app = await Start();
+        var services = new ServiceCollection();
+        services.AddHttpClient("wallet")
+            .AddHttpMessageHandler(() => new IdempotencyKeyHandler())
+            .AddStandardResilienceHandler();
+        await using var provider = services.BuildServiceProvider();
+        using var http = provider.GetRequiredService<IHttpClientFactory>().CreateClient("wallet");
+        http.BaseAddress = _http.BaseAddress;
+        (await BodyOf(http.PostAsync("/pay/1", null))).ShouldBe("99");
+
+        (await BodyOf(http.PostAsync("/pay/10/then/one-outage", null))).ShouldBe("89");
+
+        _outages.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("sub=ann", "sub=bob"), InlineData("name=ann", "name=bob"), InlineData("sub=ann", "")]
+    [InlineData("", "sub=bob"), InlineData("sub=1&issuer=a", "sub=1&issuer=b")]
+    public async Task Each_user_has_keys_of_their_own(string first, string second)
+    {
+        await using var app = await Start();
+
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            (await BodyOf(Post($"/pay/10?{first}", "1"))).ShouldBe("90");
+            (await BodyOf(Post($"/pay/10?{second}", "1"))).ShouldBe("80");
+        }
+    }
+
+    [Fact]
+    public async Task An_explicit_scope_replaces_the_user()
+    {
+        await using var app = await Start();
+
+        (await BodyOf(Post("/pay/10?sub=ann&scope=shop", "1"))).ShouldBe("90");
+        (await BodyOf(Post("/pay/10?sub=bob&scope=shop", "1"))).ShouldBe("90");
+        (await BodyOf(Post("/pay/10?role=clerk&scope=shop", "1"))).ShouldBe("90");
+    }
+
+    [Fact]
+    public void The_key_of_a_signed_in_user_without_an_id_needs_a_scope()
+    {
+        var context = new DefaultHttpContext { User = new(new ClaimsIdentity([new("role", "clerk")], "test")) };
+        context.Request.Headers["Idempotency-Key"] = "1";
+
+        Should.Throw<ArgumentException>(() => new Pay(1).WithIdempotencyKey(context.Request.IdempotencyKey()))
+            .Message.ShouldContain("scope");
+    }
+
     [Fact]
     public void Two_headers_are_an_invalid_key()
     {
@@ -117,6 +225,41 @@ public sealed class PaymentTests : HostedTest
         return ((int)answer.StatusCode, (await answer.Content.ReadFromJsonAsync<ProblemDetails>())!.Detail!);
     }
 
+    // Each parameter of the query is a claim.
+    static Task SignIn(HttpContext context, RequestDelegate next)
+    {
+        var query = context.Request.Query;
+        var claims = query.Where(part => part.Key != "issuer")
+            .Select(part => new Claim(part.Key, $"{part.Value}", null, query["issuer"]));
+        if (query.Count > 0) context.User = new(new ClaimsIdentity(claims, "test", "name", "role"));
+        return next(context);
+    }
+
+    async Task<int> PayAndGoOn(int amount, string trouble, HttpRequest request, IRaft<Wallet> wallet)
+    {
+        try
+        {
+            await wallet.Propose(new Pay(amount).WithIdempotencyKey(request.IdempotencyKey()), _timeout);
+        }
+        catch (RequestRefusedException)
+        {
+            // The endpoint goes on without a payment.
+        }
+
+        if (trouble == "outage" || (trouble == "one-outage" && _outages == 0))
+        {
+            _outages++;
+            throw new NotLeaderException("No leader was found.");
+        }
+
+        return trouble switch
+        {
+            "bug" => await wallet.Propose(new Pay(13), _timeout),
+            "busy" => throw new RequestRefusedException("Try again later.") { Status = 503 },
+            _ => await wallet.Query(new BalanceOf(trouble == "refusal" ? "bob" : "ann"), timeout: _timeout),
+        };
+    }
+
     async Task<WebApplication> Start()
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -129,8 +272,13 @@ public sealed class PaymentTests : HostedTest
         var app = builder.Build();
         app.UseRaft();
         app.UseRouting();
-        app.MapPost("/pay/{amount}", (int amount, HttpRequest request, IRaft<Wallet> wallet) =>
-            wallet.Propose(new Pay(amount).WithIdempotencyKey(request.IdempotencyKey()), _timeout));
+        app.Use(SignIn);
+        app.MapPost("/pay/{amount}", (int amount, string? scope, HttpRequest request, IRaft<Wallet> wallet) =>
+            wallet.Propose(new Pay(amount).WithIdempotencyKey(request.IdempotencyKey(), scope), _timeout));
+        app.MapPost("/pay/{amount}/then/{trouble}", PayAndGoOn);
+        app.MapPost("/pay-for-text", (IRaft<Wallet> wallet) => wallet.Propose<string>((object)new Pay(1), _timeout));
+        app.MapPost("/partly", void () =>
+            throw new CommandFailedException(RaftOutcome.Unknown, "It threw.", new LogIndex(1), "T", "why"));
         app.MapGet("/{account}", (string account, IRaft<Wallet> wallet) =>
             wallet.Query(new BalanceOf(account), timeout: HostedApp.Patience));
         await app.StartAsync();

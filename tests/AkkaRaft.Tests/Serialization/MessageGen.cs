@@ -96,7 +96,8 @@ internal static class MessageGen
         });
 
     static readonly Gen<ClientRequest[]> Requests = Gen.Select(Gen.Long, Payload, Gen.Bool,
-        (id, p, traced) => new ClientRequest(id, p) { Trace = traced ? Messages.Span : default }).Array[0, 5];
+        (id, p, traced) => new ClientRequest(id, p)
+            { Trace = traced ? Messages.Span : default, KeyOwner = id % 2 == 0 ? (ulong)id : 0 }).Array[0, 5];
 
     static readonly Gen<ClientReply> Reply =
         Gen.Select(Gen.Long, Gen.Enum<ClientOutcome>(), Index, MaybePayload, Gen.String[0, 30], (id, o, i, v, e) =>

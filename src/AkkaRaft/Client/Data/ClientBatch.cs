@@ -27,6 +27,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
             requests.Add(new ClientRequest(id, operation.Body.For(format))
             {
                 Sequence = operation.SessionSequence,
+                KeyOwner = operation.Body.KeyOwner,
                 AnswerWithin = operation.AnswerWithin(now),
                 Retry = operation.Attempt is null ? 0 : operation.Retries + 1,
                 // A command of the maximum size is sent without its trace context, which would not fit.

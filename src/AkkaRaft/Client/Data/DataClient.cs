@@ -136,8 +136,11 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
         ArgumentNullException.ThrowIfNull(command);
         cancellation.ThrowIfCancellationRequested();
         var payload = _encoder.Encode(isCommand: true, command, channel.Open.Format);
-        return channel.Submit(new CommandOrQuery(true, payload, channel.LimitOf(timeout))
-            { Span = OperationMetrics.Trace(Settings, isCommand: true, command) }, cancellation);
+        var operation = new CommandOrQuery(true, payload, channel.LimitOf(timeout))
+            { Span = OperationMetrics.Trace(Settings, isCommand: true, command) };
+        return CommandEffects.Current.Value is { } effects
+            ? effects.Submit(channel, operation, cancellation)
+            : channel.Submit(operation, cancellation);
     }
 
     Task<StateAnswer> SubmitQuery(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation,

@@ -14,17 +14,14 @@ internal sealed class RequestEncoder(IPayloadCodec codec, RaftClientSettings set
     /// <summary>Serializes for a group that has at least this format.</summary>
     public EncodedRequest Encode(bool isCommand, object body, int format)
     {
-        EncodedRequest payload;
-        if (isCommand && body is IdempotentCommand keyed)
-        {
-            // A group that stores keys has the newest format, and any other rejects the command without reading it.
-            var command = Serialize(isCommand, body = keyed.Command, Formats.Newest,
-                IdempotentPayload.Overhead(keyed.Fingerprint is not null));
-            payload = new EncodedRequest(keyed.Wrap(command.Newest));
-        }
-        else payload = Serialize(isCommand, body, format, reserved: 0);
+        if (!isCommand || body is not IdempotentCommand keyed)
+            return Sendable(Serialize(isCommand, body, format, reserved: 0), isCommand, body.GetType(), settings);
 
-        return Sendable(payload, isCommand, body.GetType(), settings);
+        // A group that stores keys has the newest format, and any other rejects the command without reading it.
+        var command = Serialize(isCommand, keyed.Command, Formats.Newest,
+            IdempotentPayload.Overhead(keyed.Fingerprint is not null));
+        var wrapped = new EncodedRequest(keyed.Wrap(command.Newest));
+        return Sendable(wrapped, isCommand, keyed.Command.GetType(), settings) with { KeyOwner = keyed.Owner };
     }
 
     /// <summary>Replaces a request that exceeds a message by a reference, so that it is sent in pieces.</summary>

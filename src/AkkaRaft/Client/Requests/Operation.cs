@@ -129,7 +129,8 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public bool IsDirect => Route is DirectReads;
 
-    public override int Size => Body.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField);
+    public override int Size => Body.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField)
+        + (KeyOwners.IsUser(Body.KeyOwner) ? KeyOwners.SizeAsField : 0);
 
     public override int LargeBytes => Body.Large?.Size ?? 0;
 

@@ -143,6 +143,9 @@ internal readonly record struct ClientRequest(long RequestId, Payload Body)
 
     /// <summary>How often the client has sent this request id before.</summary>
     public int Retry { get; init; }
+
+    /// <summary>Whose idempotency key the command has: see <see cref="KeyOwners"/>.</summary>
+    public ulong KeyOwner { get; init; }
 }
 
 /// <summary>Node to client. The requests of one batch may be answered in different reply batches.</summary>

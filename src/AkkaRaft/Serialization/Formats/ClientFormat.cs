@@ -11,6 +11,7 @@ internal static class ClientFormat
     const uint RequestSequence = (Proto.ClientRequest.SequenceFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint RequestTrace = (Proto.ClientRequest.TraceFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
     const uint RequestWithin = (Proto.ClientRequest.AnswerWithinMsFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint RequestOwner = (Proto.ClientRequest.KeyOwnerFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint RequestRetry = (Proto.ClientRequest.RetryFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyRefused = (Proto.ClientReply.RefusedCopiesFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyRefusalData =
@@ -115,13 +116,14 @@ internal static class ClientFormat
             Trace = TraceFormat.Read(request.Trace.Span),
             AnswerWithin = TimeSpan.FromMilliseconds(request.AnswerWithinMs),
             Retry = request.Retry,
+            KeyOwner = request.KeyOwner,
         };
 
     // The fast path, for the layout that our writer produces: each field at most once, in order. Returns null for any
     // other layout, which the generated parser then reads.
     static ClientRequest? TryReadRequest(ReadOnlyMemory<byte> request, string what)
     {
-        var (id, sequence, within, retry) = (0L, 0L, 0u, 0);
+        var (id, sequence, within, retry, owner) = (0L, 0L, 0u, 0, 0UL);
         Payload? body = null;
         ActivityContext trace = default;
         var fields = new MessageFields(request);
@@ -147,6 +149,9 @@ internal static class ClientFormat
                 case RequestRetry:
                     retry = (int)fields.Int64();
                     break;
+                case RequestOwner:
+                    owner = (ulong)fields.Int64();
+                    break;
                 default:
                     return null;
             }
@@ -154,7 +159,10 @@ internal static class ClientFormat
 
         return body is not null && fields.AreInOrder
             ? new ClientRequest(id, body)
-                { Sequence = sequence, Trace = trace, AnswerWithin = TimeSpan.FromMilliseconds(within), Retry = retry }
+            {
+                Sequence = sequence, Trace = trace, AnswerWithin = TimeSpan.FromMilliseconds(within), Retry = retry,
+                KeyOwner = owner,
+            }
             : null;
     }
 
@@ -226,6 +234,7 @@ internal static class ClientFormat
 
     public static void Write(ref BackwardWriter writer, ClientRequest request)
     {
+        writer.Int64(RequestOwner, (long)request.KeyOwner);
         writer.Int64(RequestRetry, request.Retry);
         writer.Int64(RequestWithin, request.AnswerWithin.Ticks / TimeSpan.TicksPerMillisecond);
         if (request.Trace != default)

@@ -12,6 +12,9 @@ internal readonly record struct EncodedRequest(Payload Newest)
 
     public int Since { get; init; }
 
+    /// <inheritdoc cref="ClientRequest.KeyOwner" />
+    public ulong KeyOwner { get; init; }
+
     public int Size => Math.Max(Newest.Size, Older?.Size ?? 0);
 
     public Payload For(int format) => format >= Since ? Newest : Older ?? Newest;

@@ -46,9 +46,22 @@ internal sealed class IdempotencyTables(TableStore store)
         store.Declare(ByExpiry, KeyOfExpiry, typeof(ReadOnlyMemory<byte>), initial: null);
     }
 
-    /// <summary>The key's row; null if there is none, or if it has expired.</summary>
-    public Proto.IdempotencyRecord? FindLive(UInt128 key, TimeSpan now, TimeSpan retention) =>
-        Find(key) is { } stored && !HasExpired(PositionOf(stored), now, retention) ? stored : null;
+    /// <summary>The owner's live row for a key, if there is one, and the digest under which the row belongs.</summary>
+    /// <remarks>
+    /// The first owner of a key gets the key's own digest, where a client that names no owner looks. Each further
+    /// owner gets a digest that is derived from both.
+    /// </remarks>
+    public (UInt128 Digest, Proto.IdempotencyRecord? Known) FindLive(UInt128 key, ulong owner, TimeSpan now,
+        TimeSpan retention)
+    {
+        var derived = key ^ owner;
+        if (owner != KeyOwners.Unknown && Live(derived) is { } own) return (derived, own);
+        var first = Live(key);
+        return first is null || KeyOwners.Match(first.Owner, owner) ? (key, first) : (derived, null);
+
+        Proto.IdempotencyRecord? Live(UInt128 digest) =>
+            Find(digest) is { } stored && !HasExpired(PositionOf(stored), now, retention) ? stored : null;
+    }
 
     /// <summary>Adds a key with the time of its command, or replaces one that has expired.</summary>
     /// <returns>The bytes that the key takes.</returns>

@@ -55,7 +55,9 @@ internal sealed class IdempotentEvaluator(
     {
         var outcome = new HandlerOutcome(TypeNames.CurrentIn(entry.Command.Manifest));
         var limits = rules.Idempotency;
-        var known = _tables.FindLive(sent.Key, entry.Moment.Clock, limits.Retention);
+        // Before format 8, a leader of release 0.6 may get the repeat, and it would not find a derived digest.
+        var owner = entry.Moment.Format >= Formats.SafeDefaults ? candidate.Proposal.KeyOwner : KeyOwners.Unknown;
+        var (digest, known) = _tables.FindLive(sent.Key, owner, entry.Moment.Clock, limits.Retention);
         Usage = default;
         object command;
         Proto.CommandFingerprint fingerprint;
@@ -89,7 +91,7 @@ internal sealed class IdempotentEvaluator(
         }
 
         var added = outcome is not { Error: null, IdempotencyFailure: null } ? 0
-            : _tables.Put(sent.Key, ToStore(entry, fingerprint, outcome.Result), entry.Moment, limits.Retention);
+            : _tables.Put(digest, ToStore(entry, owner, fingerprint, outcome.Result), entry.Moment, limits.Retention);
         commands.Writes.AddRange(_tables.Writes);
         Usage = new IdempotencyUsage(hasOnlyLiveKeys ? _tables.Bytes : 0, added);
         return outcome;
@@ -101,9 +103,10 @@ internal sealed class IdempotentEvaluator(
         Result = known.Result is { } result ? EntryFormat.Read(result, "result") : null,
     };
 
-    static Proto.IdempotencyRecord ToStore(CommandEntry entry, Proto.CommandFingerprint command, Payload? result) =>
-        new()
+    static Proto.IdempotencyRecord ToStore(CommandEntry entry, ulong owner, Proto.CommandFingerprint command,
+        Payload? result) => new()
         {
+            Owner = owner,
             Index = entry.Index.Value,
             Command = command,
             Result = result?.Size <= MaxResultBytes ? EntryFormat.Write(result) : null,

@@ -20,7 +20,8 @@ internal static class HandlerRunId
     public static long Of(Proposal proposal) => proposal switch
     {
         { Command: { } command } when IdempotentPayload.In(command) is { Key: var key } =>
-            Hash([4, (long)(ulong)(key >> 64), (long)(ulong)key]),
+            Hash([4, (long)(ulong)(key >> 64),
+                (long)((ulong)key ^ (KeyOwners.IsUser(proposal.KeyOwner) ? proposal.KeyOwner : 0))]),
         { Stamp: var (session, sequence, _) } => Hash([1, session.Value, sequence]),
         { Note: TimerFired fired } => Hash(
             [2, fired.SetAt.Value, fired.Due, (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(fired.Name))]),

@@ -4,6 +4,9 @@ namespace AkkaRaft.Tests.StateMachine.Transactions;
 
 public sealed class KeyRetentionTests : CodecTest
 {
+    const ulong Ann = 0xA2;
+    const ulong Bob = 0xB2;
+
     static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     BareLeader _leader = null!;
@@ -66,6 +69,40 @@ public sealed class KeyRetentionTests : CodecTest
     }
 
     [Fact]
+    public void Each_owner_keeps_its_key_when_that_of_the_first_owner_expires()
+    {
+        Start(Formats.Newest);
+        Run(1, Ann).ShouldBe(1);
+        _leader.GroupClock = Hour;
+        (Run(1, Bob), Run(1, KeyOwners.Nobody), Run(1, Ann), Run(1, Bob)).ShouldBe((2, 3, 1, 2));
+
+        _leader.GroupClock = 24 * Hour;
+
+        (Run(1, Bob), Run(1, Ann), Run(1, Bob)).ShouldBe((2, 4, 2));
+    }
+
+    [Fact]
+    public void A_key_from_before_format_8_matches_its_retry_until_it_expires()
+    {
+        Start(Formats.Integrity);
+        Run(1, Ann).ShouldBe(1);
+
+        _leader.Format = Formats.SafeDefaults;
+        Run(1, Ann).ShouldBe(1);
+
+        _leader.GroupClock = 24 * Hour;
+        (Run(1, Ann), Run(1, Bob)).ShouldBe((2, 3));
+    }
+
+    [Theory, InlineData(KeyOwners.Unknown, Ann), InlineData(Ann, KeyOwners.Unknown)]
+    public void A_retry_is_applied_once_if_one_attempt_comes_from_a_client_without_owners(ulong first, ulong retry)
+    {
+        Start(Formats.Newest);
+
+        (Run(1, first), Run(1, retry)).ShouldBe((1, 1));
+    }
+
+    [Fact]
     public void Tables_on_disk_have_a_larger_default_limit()
     {
         var onDisk = RaftSettings.Default.WithTableStore(RaftTableStore.Disk);
@@ -100,9 +137,10 @@ public sealed class KeyRetentionTests : CodecTest
     int Fill() => Enumerable.Range(1, 50).First(key => Run(key) is null) - 1;
 
     /// <returns>The number of the run that answers for the key; null if the key is refused.</returns>
-    int? Run(int key)
+    int? Run(int key, ulong owner = KeyOwners.Unknown)
     {
-        _leader.Evaluate(new Proposal(1, new IdempotentPayload((UInt128)key, _command).ToPayload()));
+        var payload = new IdempotentPayload((UInt128)key, _command).ToPayload();
+        _leader.Evaluate(new Proposal(1, payload) { KeyOwner = owner });
         return (int?)_leader.Decode(_leader.Commit().Single());
     }
 }

@@ -85,7 +85,8 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             replies.RefuseLate(client, request, wait, isQuery: false);
         else if (FitsBuffer(client, request.RequestId))
             writes.Add(Pending(request, client, decoded, cost, batch.HighestFormat, terms: null),
-                new Proposal(_lastId, request.Body) { Stamp = StampOf(batch, request), IsOrdered = batch.IsOrdered });
+                new Proposal(_lastId, request.Body)
+                    { Stamp = StampOf(batch, request), IsOrdered = batch.IsOrdered, KeyOwner = request.KeyOwner });
     }
 
     /// <summary>Refuses an ordered command that would not be evaluated, since only that checks the order.</summary>
