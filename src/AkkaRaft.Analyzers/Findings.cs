@@ -2,9 +2,8 @@ using AkkaRaft.Analyzers.Flow;
 
 namespace AkkaRaft.Analyzers;
 
-/// <summary>Collects diagnostics, each once. Unless <c>strict</c> (the build property AkkaRaftStrict) is set, those in
-/// a handler without tables or typed results have the severity Info.</summary>
-internal sealed class Findings(bool strict)
+/// <summary>Collects diagnostics, each once.</summary>
+internal sealed class Findings
 {
     const int MaxQuoteLength = 60;
 
@@ -22,9 +21,7 @@ internal sealed class Findings(bool strict)
     public void Add(DiagnosticDescriptor rule, Handler handler, SyntaxNode at, string? subject = null, Fix? fix = null,
         bool certain = true)
     {
-        var severity = !strict && !handler.UsesNewApi ? DiagnosticSeverity.Info
-            : certain ? rule.DefaultSeverity
-            : DiagnosticSeverity.Warning;
+        var severity = certain ? rule.DefaultSeverity : DiagnosticSeverity.Warning;
         Add(Diagnostic.Create(rule, at.GetLocation(), severity, null, fix?.Properties,
             Quote(subject ?? at.ToString()), handler.Name, handler.Advice));
     }

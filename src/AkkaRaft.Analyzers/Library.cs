@@ -10,6 +10,7 @@ internal static class Library
     public const string Indexes = "AkkaRaft.TableIndexExtensions";
     public const string Range = "AkkaRaft.TableRange";
     public const string Entry = "AkkaRaft.EntryContext";
+    public const string Stored = "AkkaRaft.StoredAttribute";
     public const string ResultNow = "AkkaRaft.HandlerTasks.ResultNow";
     public const string TypedCommand = "AkkaRaft.IRaftCommand";
     public const string TypedQuery = "AkkaRaft.IRaftQuery";

@@ -62,20 +62,21 @@ internal static class Rules
         "An assignment has a value, so {1} sends all of '{0}' to the caller. Put the assignment in braces, or declare "
         + "the result type if that is intended.");
 
-    public static readonly DiagnosticDescriptor StateOutsideTables = Warning(
+    public static readonly DiagnosticDescriptor StateOutsideTables = Error(
         "AKR009", "A table machine keeps state outside its tables",
         "'{0}' is changed by {1}, but snapshots and rollback cover only tables and cells. Keep it in a table or a "
         + "cell.");
 
-    public static readonly DiagnosticDescriptor ChangeNotStored = Warning(
+    public static readonly DiagnosticDescriptor ChangeNotStored = Error(
         "AKR010", "A value from a table or cell is changed and not written back",
-        "'{0}' belongs to a copy that was read from a table or cell, so the change in {1} is lost. Write the value "
-        + "back afterwards, or use Update.");
+        "'{0}' is changed in place by {1}, but a value from a table or cell is stored only when it is written back. A "
+        + "transactional handler fails for that, and a deterministic one loses the change. Assign the value back, "
+        + "or declare a tracked table, which stores such changes: Table(name, (Row row) => row.Id). For a scratch "
+        + "copy, read it through AsNoTracking().");
 
-    public static readonly DiagnosticDescriptor ChangeNotCommitted = Variant(ChangeNotStored,
-        "'{0}' is changed by {1}, but a value from a table or cell is stored only when it is written back. Assign it "
-        + "to the table or cell afterwards, or declare a tracked table, which stores such changes: "
-        + "Table(name, (Row row) => row.Id).", DiagnosticSeverity.Error);
+    public static readonly DiagnosticDescriptor CopyNotStored = Variant(ChangeNotStored,
+        "'{0}' is a changed copy of a row, and {1} never writes that table. Write the copy back. If it is only a "
+        + "message or a result, give it a type of its own.", DiagnosticSeverity.Warning);
 
     public static readonly DiagnosticDescriptor WriteOutsideCommand = Error(
         "AKR011", "A query or OnMessage writes to a table or cell",
@@ -91,7 +92,11 @@ internal static class Rules
         "'{0}' in {1} overwrites the preceding update of that table if both keys are equal, because its row was read "
         + "before that update. Reject equal keys, or read each row after the other has been written.");
 
-    public static readonly DiagnosticDescriptor LocalCache = Warning(
+    public static readonly DiagnosticDescriptor OverwrittenUpdate = Variant(LostUpdate,
+        "'{0}' in {1} overwrites the preceding update of the same row, because the row was read before that update. "
+        + "Read the row once, or read it again after the update.", DiagnosticSeverity.Error);
+
+    public static readonly DiagnosticDescriptor LocalCache = Error(
         "AKR014", "A handler depends on a cache that is local to one node",
         "'{0}' in {1} is a cache, or is filled by a query or OnMessage, so its content differs between replicas. Read "
         + "the replicated state instead, or send the value in the command.");
@@ -105,25 +110,33 @@ internal static class Rules
         "During a rolling deployment, this build's handlers run on the old state before this step does, and the step "
         + "may overwrite what they wrote. Declare it with Migration, which runs first.");
 
-    public static readonly DiagnosticDescriptor LazyMember = Warning(
+    public static readonly DiagnosticDescriptor LazyMember = Error(
         "AKR016", "A stored member goes stale",
         "'{0}' is stored, and only a getter assigns it, so it keeps its first value for good. Compute the value at "
-        + "each call, or mark the field [NonSerialized], or a property [field: NonSerialized].");
+        + "each call, or mark the field [NonSerialized], or a property [field: NonSerialized]. If the value is meant "
+        + "to stay, mark it [Stored].");
 
     public static readonly DiagnosticDescriptor CopiedRow = Variant(LazyMember,
         "'{0}' stores a copy of a {1}, which is the row of another table. A change through it does not reach that "
-        + "table. Store the row's key instead, and mark a navigation property [field: NonSerialized].");
+        + "table. Store the row's key instead, and mark a navigation property [field: NonSerialized]. If a copy is "
+        + "intended, mark it [Stored].");
 
-    public static readonly DiagnosticDescriptor BehaviorChange = Warning(
+    public static readonly DiagnosticDescriptor BehaviorChange = Error(
         "AKR017", "A handler changes the actor's behavior",
         "'{0}' in {1} does not change how commands and queries are handled. It replaces OnMessage on one node, and is "
         + "neither replicated nor rolled back. Keep the mode in the replicated state, and branch on it.");
+
+    public static readonly DiagnosticDescriptor LocalTime = Warning(
+        "AKR018", "A command handler stores a local DateTime",
+        "'{0}' in {1} is a local time, which a node in another time zone would read as another time or day. Storing it "
+        + "fails, unless the process runs in UTC. Call ToUniversalTime() for an instant, use DateOnly for a day, or "
+        + "DateTimeOffset to keep the offset.");
 
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
     [
         Clock, Randomness, InputOutput, Concurrency, HashOrder, HashCode, Culture, StateReturned, StateOutsideTables,
         ChangeNotStored, WriteOutsideCommand, ResultType, LostUpdate, LocalCache, StepAfterHandlers, LazyMember,
-        BehaviorChange,
+        BehaviorChange, LocalTime,
     ];
 
     static DiagnosticDescriptor Variant(DiagnosticDescriptor rule, string message,

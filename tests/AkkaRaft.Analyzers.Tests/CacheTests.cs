@@ -32,7 +32,7 @@ public sealed class CacheTests
     [InlineData("Query<Ask>(q => _options.Value); Command<Do>(c => Console.WriteLine(_options.Value));")]
     public async Task Options_matter_only_to_a_deterministic_handler(string constructor)
     {
-        await ShouldWarn("AKR003", WithTables(constructor, Members));
+        await Snippet.ShouldReport("AKR003", WithTables(constructor, Members));
         await Snippet.ShouldReport("", Snippet.Unmarked(Transactional(constructor, Members)));
     }
 
@@ -47,7 +47,7 @@ public sealed class CacheTests
     [InlineData("Command<Do>(c => [|_number|]);", "protected override void OnMessage(object m) => _number = 1;")]
     public async Task Other_data_than_rows_may_be_cached_in_a_transactional_machine(string code, string members = "")
     {
-        await ShouldWarn("AKR014", WithTables(code, Members + members));
+        await Snippet.ShouldReport("AKR014", WithTables(code, Members + members));
         await Snippet.ShouldReport("", Snippet.Unmarked(Transactional(code, Members + members)));
     }
 
@@ -58,8 +58,8 @@ public sealed class CacheTests
     [InlineData("Query<Ask>(q => _number = _sums.Values.Sum() + 1); Command<Do>(c => [|_number|]);")]
     public async Task A_handler_must_not_read_cached_rows(string constructor)
     {
-        await ShouldWarn("AKR014", WithTables(constructor, Members));
-        await ShouldWarn("AKR014", Transactional(constructor, Members));
+        await Snippet.ShouldReport("AKR014", WithTables(constructor, Members));
+        await Snippet.ShouldReport("AKR014", Transactional(constructor, Members));
     }
 
     [Theory]
@@ -72,7 +72,7 @@ public sealed class CacheTests
     public async Task Only_deterministic_handlers_can_invalidate_the_cache_of_each_node(string constructor)
     {
         await Snippet.ShouldReport("", Snippet.Unmarked(WithTables(constructor, Members)));
-        await ShouldWarn("AKR014", Transactional(constructor, Members));
+        await Snippet.ShouldReport("AKR014", Transactional(constructor, Members));
     }
 
     [Theory]
@@ -84,11 +84,4 @@ public sealed class CacheTests
     [InlineData("Query<Ask>(q => new State().Hits++); Command<Do>(c => _state.IsBusy());")]
     public Task A_query_may_fill_what_no_handler_depends_on(string constructor, string members = "") =>
         Snippet.ShouldReport("", WithFields(constructor, Members + members));
-
-    static async Task ShouldWarn(string rule, string marked)
-    {
-        await Snippet.ShouldReport(rule, marked);
-        (await Snippet.Analyze(Snippet.Unmarked(marked)))
-            .ShouldAllBe(diagnostic => diagnostic.Severity == DiagnosticSeverity.Warning);
-    }
 }

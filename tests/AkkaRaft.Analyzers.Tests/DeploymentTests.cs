@@ -13,14 +13,14 @@ public sealed class DeploymentTests
         "static bool IsOpen(Wallet one) => one.Balance > [|DateTimeOffset.Now|].Year;")]
     [InlineData("_wallets.ExpireAt(one => [|DateTimeOffset.UtcNow|].AddDays(one.Balance));")]
     [InlineData("_wallets.ExpireAt(one => DateTimeOffset.UnixEpoch.AddDays(one.Balance));")]
-    public async Task A_selector_that_reads_the_clock_is_a_warning(string constructor, string members = "")
+    public async Task A_selector_that_reads_the_clock_is_an_error(string constructor, string members = "")
     {
         var source = Transactional(constructor, members);
 
         await Snippet.ShouldReport("AKR001", source);
 
         (await Snippet.Analyze(Snippet.Unmarked(source)))
-            .ShouldAllBe(found => found.Severity == DiagnosticSeverity.Warning);
+            .ShouldAllBe(found => found.Severity == DiagnosticSeverity.Error);
     }
 
     [Theory]

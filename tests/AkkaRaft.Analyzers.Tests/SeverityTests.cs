@@ -9,27 +9,75 @@ public sealed class SeverityTests
     const string Mistakes = "Use(DateTime.Now); Use(c.Text.ToUpper()); c.Actor.Tell(1);";
 
     [Fact]
-    public async Task A_machine_with_fields_gets_suggestions() =>
-        Severities(await Snippet.Analyze(Handling(Mistakes))).ShouldBe([Info, Info, Info]);
-
-    [Fact]
-    public async Task The_project_property_raises_them() =>
-        Severities(await Snippet.AnalyzeStrictly(Handling(Mistakes))).ShouldBe([Error, Warning, Warning]);
+    public async Task A_machine_with_fields_gets_errors_and_warnings() =>
+        Severities(await Snippet.Analyze(Handling(Mistakes))).ShouldBe([Error, Warning, Warning]);
 
     [Fact]
     public async Task A_table_machine_gets_errors_and_warnings() =>
         Severities(await Snippet.Analyze(HandlingWithTables(Mistakes))).ShouldBe([Error, Warning, Warning]);
 
     [Fact]
-    public async Task A_lost_change_is_only_a_warning_in_a_deterministic_machine() =>
+    public async Task A_lost_change_is_an_error_in_a_deterministic_machine_too() =>
         Severities(await Snippet.Analyze(HandlingWithTables("var a = _main.Value; a.Balance++; _feed.Publish(a);")))
-            .ShouldBe([Warning]);
+            .ShouldBe([Error]);
 
     [Fact]
     public async Task Shared_code_has_the_severity_of_its_strictest_handler() =>
         Severities(await Snippet.Analyze(WithFields(
-            "Command<Do>(c => Now()); Command((Typed c) => Now());", "long Now() => DateTime.Now.Ticks;")))
+            "Query<Ask>(q => Start()); Command<Do>(c => Start());", "int Start() => Task.Run(() => 1).Id;")))
         .ShouldBe([Error]);
+
+    [Theory]
+    [InlineData("Command<Do>(c => { _sums[c.Text] = ++_last; });", Error)]
+    [InlineData("Command<Do>(c => { _last++; }); Query<Ask>(q => _last);", Error)]
+    [InlineData("Command<Do>(c => { _seen[c.Text] = 1; }); Query<Ask>(q => _seen.Count);", Error)]
+    [InlineData("var next = 0; Command<Do>(c => ++next);", Error)]
+    [InlineData("Command<Do>(c => { _last++; Console.WriteLine(_last); });", Warning)]
+    [InlineData("Command<Do>(c => { _stats.Balance++; Use(_stats.Id); });", Warning)]
+    [InlineData("Command<Do>(c => { _name ??= Environment.MachineName; return _name; });", Warning)]
+    [InlineData("Command<Do>(c => { if (!_seen.TryGetValue(c.Text, out var n)) _seen[c.Text] = n = 1; });", Warning)]
+    [InlineData("Command<Do>(c => { _text.Append(c.Text); return _text.ToString(); });", Warning)]
+    public async Task A_changed_field_is_an_error_if_a_handler_depends_on_it(string code, DiagnosticSeverity severity)
+    {
+        var found = await Snippet.Analyze(Transactional(code, """
+            int _last;
+            string? _name;
+            readonly Account _stats = new();
+            readonly Dictionary<string, int> _seen = [];
+            readonly StringBuilder _text = new();
+            """));
+
+        found.Select(diagnostic => (diagnostic.Id, diagnostic.Severity)).ShouldBe([("AKR009", severity)]);
+    }
+
+    [Theory]
+    [InlineData("Command<Do>(c => _cache.GetOrCreate(c.Text, _ => c.Text.Length));", "AKR014", Warning)]
+    [InlineData("Command<Do>(c => _cache.GetOrCreate(c.Text, _ => _sums[c.Text]));", "AKR014", Error)]
+    [InlineData("Command<Do>(c => _cache.Get<int>(c.Text));", "AKR014", Error)]
+    [InlineData("Query<Ask>(q => _last = 1); Command<Do>(c => _last);", "AKR014", Error)]
+    [InlineData("Command<Do>(c => Become(_ => { }));", "AKR017", Error)]
+    [InlineData("Command<Do>(c => { var n = _sums[c.Text]; _sums[c.Text]--; _sums[c.Text] = n + 1; });", "AKR013",
+        Error)]
+    public async Task What_surely_gives_wrong_data_is_an_error(string code, string rule, DiagnosticSeverity severity)
+    {
+        var found = await Snippet.Analyze(WithTables(code, "int _last; readonly IMemoryCache _cache = null!;"));
+
+        found.Select(diagnostic => (diagnostic.Id, diagnostic.Severity)).ShouldBe([(rule, severity)]);
+    }
+
+    [Theory]
+    [InlineData("Command<Do>(c => _cache.GetOrCreate(c.Text, _ => _sums[c.Text]));", Error)]
+    [InlineData("Query<Ask>(q => _last = _sums.Count); Command<Do>(c => _last);", Error)]
+    [InlineData("Command<Do>(c => _cache.Get<Account>(c.Text));", Warning)]
+    public async Task Cached_rows_are_an_error_if_they_come_from_a_table(string code, DiagnosticSeverity severity) =>
+        Severities(await Snippet.Analyze(Transactional(code, "int _last; readonly IMemoryCache _cache = null!;")))
+            .ShouldBe([severity]);
+
+    [Theory, InlineData("public string Full => field ??= Id;"), InlineData("public Account? Customer { get; set; }")]
+    public async Task A_stale_member_is_an_error(string member) => Severities(await Snippet.Analyze($$"""
+        {{Transactional("""Table("rows", (Row row) => row.Id); Table("customers", (Account one) => one.Id);""")}}
+        public sealed class Row { public string Id { get; set; } = ""; {{member}} }
+        """)).ShouldBe([Error]);
 
     [Fact]
     public async Task One_of_several_implementations_gets_a_warning() =>

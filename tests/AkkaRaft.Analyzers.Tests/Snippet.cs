@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.RegularExpressions;
 using AkkaRaft.Analyzers.Fixes;
 using Microsoft.CodeAnalysis.CodeActions;
@@ -42,9 +41,7 @@ internal static class Snippet
         .AddDocument("Usings.cs", Usings).Project;
 
     /// <summary>The analyzer's diagnostics for source files that compile, in the order of the text.</summary>
-    public static Task<IReadOnlyList<Diagnostic>> Analyze(params string[] files) => Analyze(ProjectOf(files), false);
-
-    public static Task<IReadOnlyList<Diagnostic>> AnalyzeStrictly(string source) => Analyze(ProjectOf(source), true);
+    public static Task<IReadOnlyList<Diagnostic>> Analyze(params string[] files) => Analyze(ProjectOf(files));
 
     /// <summary>Asserts that the rule reports exactly the spans between [| and |], and no other rule reports.</summary>
     public static async Task ShouldReport(string rule, string marked)
@@ -60,7 +57,7 @@ internal static class Snippet
     public static async Task<string?> Fixed(string source)
     {
         var project = ProjectOf(source);
-        var diagnostic = (await Analyze(project, false)).ShouldHaveSingleItem();
+        var diagnostic = (await Analyze(project)).ShouldHaveSingleItem();
         var document = project.GetDocument(diagnostic.Location.SourceTree)!;
         List<CodeAction> actions = [];
         await new ReplacementFixProvider().RegisterCodeFixesAsync(
@@ -75,17 +72,15 @@ internal static class Snippet
 
     /// <summary>The diagnostics for text that may not compile, as while it is typed.</summary>
     public static Task<IReadOnlyList<Diagnostic>> AnalyzeBroken(string source) =>
-        Analyze(ProjectOf(source), false, mustCompile: false);
+        Analyze(ProjectOf(source), mustCompile: false);
 
     static Project ProjectOf(params string[] files) =>
         files.Index().Aggregate(Empty, (project, file) => project.AddDocument($"{file.Index}.cs", file.Item).Project);
 
-    static async Task<IReadOnlyList<Diagnostic>> Analyze(Project project, bool strict, bool mustCompile = true)
+    static async Task<IReadOnlyList<Diagnostic>> Analyze(Project project, bool mustCompile = true)
     {
         var compilation = (await project.GetCompilationAsync())!;
-        var all = await compilation
-            .WithAnalyzers([new StateMachineAnalyzer()], new AnalyzerOptions([], new BuildProperties(strict)))
-            .GetAllDiagnosticsAsync();
+        var all = await compilation.WithAnalyzers([new StateMachineAnalyzer()]).GetAllDiagnosticsAsync();
         var compiler = all.ToLookup(diagnostic => diagnostic.Id.StartsWith("CS", StringComparison.Ordinal));
         if (mustCompile) compiler[true].Where(found => found.Severity == DiagnosticSeverity.Error).ShouldBeEmpty();
         compiler[false].Where(found => found.Id == "AD0001").Select(crash => crash.ToString()).ShouldBeEmpty();
@@ -94,20 +89,4 @@ internal static class Snippet
 
     static string TextOf(Diagnostic diagnostic) =>
         diagnostic.Location.SourceTree!.GetText().ToString(diagnostic.Location.SourceSpan);
-
-    sealed class BuildProperties(bool strict) : AnalyzerConfigOptionsProvider
-    {
-        public override AnalyzerConfigOptions GlobalOptions { get; } =
-            new Options(strict ? new() { ["build_property.AkkaRaftStrict"] = "true" } : []);
-
-        public override AnalyzerConfigOptions GetOptions(SyntaxTree tree) => new Options([]);
-
-        public override AnalyzerConfigOptions GetOptions(AdditionalText textFile) => new Options([]);
-    }
-
-    sealed class Options(Dictionary<string, string> values) : AnalyzerConfigOptions
-    {
-        public override bool TryGetValue(string key, [NotNullWhen(true)] out string? value) =>
-            values.TryGetValue(key, out value);
-    }
 }

@@ -42,13 +42,13 @@ public sealed class TrackedTableTests
         """);
 
     [Fact]
-    public async Task The_error_names_tracked_tables_and_stays_a_warning_in_a_step()
+    public async Task The_error_names_tracked_tables_and_applies_to_a_step()
     {
         var inCommand = await Snippet.Analyze(InTransaction("_accounts[c.Text].Deposit(1);"));
         var inStep = await Snippet.Analyze(Transactional("""Migration(2, () => _accounts[""].Deposit(1));"""));
 
         inCommand.ShouldHaveSingleItem().GetMessage(CultureInfo.InvariantCulture).ShouldContain("tracked table");
-        inStep.ShouldHaveSingleItem().Severity.ShouldBe(Microsoft.CodeAnalysis.DiagnosticSeverity.Warning);
+        inStep.ShouldHaveSingleItem().Severity.ShouldBe(Microsoft.CodeAnalysis.DiagnosticSeverity.Error);
     }
 
     static Task ShouldReport(string rule, string handler) =>

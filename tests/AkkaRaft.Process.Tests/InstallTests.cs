@@ -21,11 +21,10 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
         await user.Shell(new ManualPage("README.md")["install"]);
         await new Manual.Tutorial(user, Report).Follow();
         await user.Shell(Page["packages"]);
-        // The analyzer's finding must not break a build with warnings as errors, until the project asks for it.
-        user.Save("seats/Ids.cs", Mistakes);
         await TheSeatsSurviveTheirLeader(user);
+        user.Save("seats/Ids.cs", Mistakes);
         user.Save("seats/.editorconfig", Analyzer["severity"]);
-        var findings = await FindingsWith(user, Analyzer["strict"]);
+        var findings = await FindingsWith(user, addedToProject: "");
         findings.ShouldContain("error AKR002");
         findings.ShouldContain("error AKR007");
     });
@@ -49,7 +48,7 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
             """);
         await TheSeatsSurviveTheirLeader(user);
         user.Save("seats/Ids.cs", Mistakes);
-        (await FindingsWith(user, Analyzer["strict"] + Analyzer["import"])).ShouldContain("error AKR002");
+        (await FindingsWith(user, Analyzer["import"])).ShouldContain("error AKR002");
     });
 
     static Task<string> FindingsWith(ReadmeUser user, string addedToProject)

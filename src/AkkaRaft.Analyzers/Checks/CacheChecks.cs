@@ -39,15 +39,31 @@ internal sealed class CacheChecks(SourceCode code, Mutations mutations, Logging 
         var fills = _fills.Where(fill => (isDeterministic || fill.HoldsRows) && handler.Kind != HandlerKind.Message
             && (handler.Kind == HandlerKind.Query || sites.All(site => site.Operation != fill.Change))
             && sites.Any(site => fill.Changed.Any(site.Operation.Variable().Is) && IsRead(site.Operation))).ToList();
+        // A handler that fills the cache itself may only memoize what every replica would compute alike.
+        var mayMemoize = sites.Any(site => site.Operation is IInvocationOperation call
+            && IsCache(call.Receiver()?.Type) && StoredBy(call).Any());
         foreach (var site in sites.Where(site => site.Reach != Reach.Setup))
         {
             var operation = site.Operation;
-            var isFound = operation is IInvocationOperation call && IsCache(call.Receiver()?.Type)
-                ? isDeterministic ? IsRead(call.Receiver()!) : CachesRows(call, handler)
-                : fills.Exists(fill => fill.Holder.Is(operation.Variable())) && IsRead(operation);
-            if (isFound && !logging.IsOnlyLogged(operation)) findings.Add(rule, site);
+            bool isFound, isCertain;
+            if (operation is IInvocationOperation call && IsCache(call.Receiver()?.Type))
+            {
+                var storesRows = StoredBy(call).Any(ComesFromTable);
+                isFound = isDeterministic ? IsRead(call.Receiver()!) : storesRows || NamesRowType(call, handler);
+                isCertain = storesRows || (isDeterministic && !mayMemoize);
+            }
+            else
+            {
+                isFound = isCertain = fills.Exists(fill => fill.Holder.Is(operation.Variable())) && IsRead(operation);
+            }
+
+            if (isFound && !logging.IsOnlyLogged(operation)) findings.Add(rule, site, certain: isCertain);
         }
     }
+
+    static IEnumerable<IOperation> StoredBy(IInvocationOperation call) => call.Arguments
+        .Where(argument => argument.Parameter is { Name: "value" or "factory", RefKind: RefKind.None })
+        .Select(argument => argument.Value);
 
     static bool IsCache(ITypeSymbol? type) => type.Supertypes().Any(supertype => supertype.FullName()
         is "Microsoft.Extensions.Caching.Memory.IMemoryCache" or "System.Runtime.Caching.ObjectCache"
@@ -79,10 +95,8 @@ internal sealed class CacheChecks(SourceCode code, Mutations mutations, Logging 
                 .OrderBy(variable => variable is ILocalSymbol).FirstOrDefault())
             .OfType<ISymbol>();
 
-    bool CachesRows(IInvocationOperation call, Handler handler) =>
-        call.Arguments.Any(argument => argument.Parameter?.Name is "value" or "factory"
-            && ComesFromTable(argument.Value))
-        || call.TargetMethod.TypeArguments.Any(cached => !cached.IsIn("System")
+    bool NamesRowType(IInvocationOperation call, Handler handler) =>
+        call.TargetMethod.TypeArguments.Any(cached => !cached.IsIn("System")
             && code.OperationsOf(handler.Machine).Any(operation => cached.Is(operation.Type.RowType())));
 
     // The arguments of calls are not followed: a rate that is looked up by a row's currency is not a row.

@@ -28,6 +28,14 @@ internal sealed class DeploymentChecks(SourceCode code, Logging logging, Finding
 
     static bool IsMutable(IFieldSymbol field) => !field.IsReadOnly;
 
+    // The attribute may be on the field, on its property, or on the constructor's parameter.
+    static bool IsMarkedStored(ISymbol member) => member.ContainingType.GetMembers()
+        .Concat(member.ContainingType.InstanceConstructors.SelectMany(constructor => constructor.Parameters))
+        .Where(other => string.Equals(((other as IFieldSymbol)?.AssociatedSymbol ?? other).Name.TrimStart('_'),
+            member.Name.TrimStart('_'), StringComparison.OrdinalIgnoreCase))
+        .SelectMany(other => other.GetAttributes())
+        .Any(attribute => attribute.AttributeClass.FullName() == Library.Stored);
+
     void CheckSelector(IInvocationOperation call, INamedTypeSymbol machine)
     {
         if (call.Arguments.FirstOrDefault(one => one.Parameter?.Type.TypeKind == TypeKind.Delegate) is not { } argument)
@@ -37,7 +45,7 @@ internal sealed class DeploymentChecks(SourceCode code, Logging logging, Finding
         foreach (var site in new HandlerWalk(code, logging, selector).Sites().Where(site => site.Reach != Reach.Setup))
         {
             if (site.Operation.Member() is { } member && ForbiddenApis.Find(member)?.Rule.Equals(Rules.Clock) == true)
-                findings.Add(Rules.ClockInSelector, site, certain: false);
+                findings.Add(Rules.ClockInSelector, site, certain: !logging.IsOnlyLogged(site.Operation));
         }
     }
 
@@ -75,7 +83,7 @@ internal sealed class DeploymentChecks(SourceCode code, Logging logging, Finding
 
     void Report(DiagnosticDescriptor rule, ISymbol member, string? row = null)
     {
-        if (member.Locations.FirstOrDefault(location => location.IsInSource) is { } at)
+        if (!IsMarkedStored(member) && member.Locations.FirstOrDefault(location => location.IsInSource) is { } at)
             findings.Add(Diagnostic.Create(rule, at, member.Name, row));
     }
 

@@ -24,7 +24,8 @@ internal sealed class LostUpdateChecks(SourceCode code, Mutations mutations, Fin
             // A transaction gives both reads one object, which then has both changes.
             if ((site.Handler.HasIdentityMap || _rows.NeedsNoWriteBack(write.Table, site))
                 && !StoresCopy(write) && !StoresCopy(other)) continue;
-            if (MayBeEqual(read, otherRead, site)) findings.Add(Rules.LostUpdate, site);
+            if (read.HasKeyOf(otherRead)) findings.Add(Rules.OverwrittenUpdate, site);
+            else if (MayBeEqual(read, otherRead, site)) findings.Add(Rules.LostUpdate, site);
         }
     }
 
@@ -60,10 +61,9 @@ internal sealed class LostUpdateChecks(SourceCode code, Mutations mutations, Fin
                 && !mutations.OriginsOf(value).Any(origin => origin.Type.IsTableOrCell()));
     }
 
-    // Keys count as equal only if they are spelled alike, or come from different variables that nothing compares.
+    // Keys may be equal only if they come from different variables that nothing compares.
     bool MayBeEqual(RowAccess first, RowAccess second, Site site)
     {
-        if (first.HasKeyOf(second)) return true;
         if (first.Key is null || second.Key is null || !ConstantsIn(first.Key).SequenceEqual(ConstantsIn(second.Key)))
             return false;
         var (one, other) = (VariablesIn(first.Key), VariablesIn(second.Key));

@@ -6,7 +6,7 @@ namespace AkkaRaft.Analyzers.Checks;
 /// For a state machine with tables: reports state changes that are not stored in a table, and table writes outside
 /// command handlers.
 /// </summary>
-internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings findings)
+internal sealed class TableChecks(SourceCode code, Mutations mutations, FieldChecks fields, Findings findings)
 {
     readonly WriteBackChecks _writeBacks = new(code, mutations, findings);
     readonly RowAccesses _rows = new(code, mutations);
@@ -51,7 +51,7 @@ internal sealed class TableChecks(SourceCode code, Mutations mutations, Findings
                 && !SnapshotsFields(site.Handler) && !AsksService(site, origins)
                 && !origins.Exists(origin => _rows.GivesTrackedRow(origin, site)))
             {
-                findings.Add(Rules.StateOutsideTables, site, subject);
+                fields.Add(site, mutation, origins);
             }
         }
     }

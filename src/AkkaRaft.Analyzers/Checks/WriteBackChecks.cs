@@ -11,10 +11,8 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
     public void CheckChange(Site site, string subject, List<IOperation> origins, IOperation table)
     {
         if (_rows.NeedsNoWriteBack(table, site) || IsWrittenBack(site, origins, table)) return;
-        if (!site.Handler.HasIdentityMap)
-            findings.Add(Rules.ChangeNotStored, site, subject);
-        else if (!IsReadAgainAndWritten(site, origins))
-            findings.Add(Rules.ChangeNotCommitted, site, subject, certain: !IsDoubtful(site, origins, table));
+        if (site.Handler.HasIdentityMap && IsReadAgainAndWritten(site, origins)) return;
+        findings.Add(Rules.ChangeNotStored, site, subject, certain: !IsDoubtful(site, origins, table));
     }
 
     /// <summary>
@@ -27,7 +25,7 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
             || mutations.OriginsOf(copy.Operand).FirstOrDefault(origin => origin.Type.IsTableOrCell()) is not { } table
             || !copy.Type.Is(table.Type.RowType())
             || code.OperationsOf(site).Any(operation => Writes(operation, table))) return;
-        if (!MayBeStored([copy], site, table)) findings.Add(Rules.ChangeNotStored, site);
+        if (!MayBeStored([copy], site, table)) findings.Add(Rules.CopyNotStored, site);
     }
 
     /// <summary>The table that got a new object just before this change, which is therefore not stored.</summary>

@@ -47,11 +47,6 @@ internal sealed record Handler(
         : TransactionalSince is null ? "The handlers of a TransactionalStateMachine do not have this restriction."
         : "This applies to all handlers that can run before the version in base(since: ...).";
 
-    /// <summary>
-    /// Whether it uses tables or typed results. Release 0.2 had neither, so an error here breaks no existing build.
-    /// </summary>
-    public bool UsesNewApi => HasTables || DeclaredResults.Count > 0;
-
     bool IsStep => Registration?.TargetMethod.Name is "Version" or "Migration";
 
     public static IEnumerable<Handler> AllIn(SourceCode code)
