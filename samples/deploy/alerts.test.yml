@@ -245,6 +245,9 @@ tests:
           akkaraft_cluster="c",akkaraft_group="g",akkaraft_outcome="canceled"}'
         values: 0+50x150
       - series: 'akkaraft_client_operation_duration_seconds_count{
+          akkaraft_cluster="c",akkaraft_group="g",akkaraft_outcome="refused"}'
+        values: 0+50x150
+      - series: 'akkaraft_client_operation_duration_seconds_count{
           akkaraft_cluster="c",akkaraft_group="g",akkaraft_outcome="unknown"}'
         values: 0x10 10+10x120 1210x20
     alert_rule_test:

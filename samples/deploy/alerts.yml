@@ -123,7 +123,7 @@ groups:
       - alert: RaftOperationsFail
         expr: >
           sum by (akkaraft_cluster, akkaraft_group)
-          (rate(akkaraft_client_operation_duration_seconds_count{akkaraft_outcome!~"ok|canceled"}[5m]))
+          (rate(akkaraft_client_operation_duration_seconds_count{akkaraft_outcome!~"ok|refused|canceled"}[5m]))
           / sum by (akkaraft_cluster, akkaraft_group)
           (rate(akkaraft_client_operation_duration_seconds_count[5m])) > 0.01
         for: 5m

@@ -52,7 +52,7 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
     {
         if (span is null) return;
         span.SetTag("akkaraft.outcome", OutcomeOf(error));
-        if (error is not (null or RequestRefusedException)) span.SetStatus(ActivityStatusCode.Error, error.Message);
+        if (error is not null && !IsRefusal(error)) span.SetStatus(ActivityStatusCode.Error, error.Message);
         RaftSpans.End(span);
     }
 
@@ -65,10 +65,14 @@ internal sealed class OperationMetrics(RaftClientSettings settings, OpenOperatio
             new("akkaraft.outcome", OutcomeOf(error)),
         ]);
 
+    static bool IsRefusal(Exception error) =>
+        error is RequestRefusedException or CommandFailedException { DuplicateKey: not null };
+
     static string OutcomeOf(Exception? error) => error switch
     {
         null => "ok",
         OperationCanceledException => "canceled",
+        _ when IsRefusal(error) => "refused",
         IRaftFailure { Outcome: RaftOutcome.NotApplied } => "not_applied",
         IRaftFailure { Outcome: RaftOutcome.Applied } => "applied",
         _ => "unknown",

@@ -76,13 +76,15 @@ internal sealed class TracedCommands(RaftSettings settings, Func<Instant> now)
         _uncommitted.Clear();
     }
 
-    public void Answered(TracedCommand command, ClientOutcome outcome)
+    public void Answered(TracedCommand command, ClientOutcome outcome, CommandFailure? failure = null)
     {
         var time = now().Utc;
         End(command.Commit, time);
         End(command.Apply, time);
-        command.Leader.SetTag("akkaraft.outcome", NodeMetrics.NameOf(outcome));
-        if (outcome != ClientOutcome.Ok) command.Leader.SetStatus(ActivityStatusCode.Error);
+        // A duplicate key has the data of a refusal too.
+        var isRefusal = failure?.Refusal is not null || failure?.Type == RequestRefusedException.TypeName;
+        command.Leader.SetTag("akkaraft.outcome", isRefusal ? "refused" : NodeMetrics.NameOf(outcome));
+        if (outcome != ClientOutcome.Ok && !isRefusal) command.Leader.SetStatus(ActivityStatusCode.Error);
         RaftSpans.End(command.Leader, time);
     }
 

@@ -69,6 +69,47 @@ public sealed class TraceTests : IDisposable
             && (string?)span.GetTagItem("akkaraft.outcome") == "not_applied");
     }
 
+    [Theory, InlineData(1, "refused"), InlineData(2, "refused"), InlineData(3, "not_applied")]
+    public async Task A_refusal_or_a_duplicate_key_is_no_error_and_a_bug_is(int seat, string outcome)
+    {
+        using var collector = new Collector("refusals");
+        await using var nodes = new LocalCluster(1, "refusals");
+        var group = nodes.Start<Seats>(1);
+        await group.WhenReady.WaitAsync(Patience);
+        await group.Propose(new Reserve(1), Patience);
+
+        var request = Request();
+        await Should.ThrowAsync<CommandFailedException>(group.Propose(new Reserve(seat), Patience));
+        request.Stop();
+
+        foreach (var name in new[] { "akkaraft.command", "akkaraft.leader" })
+        {
+            var span = (await Eventually.Holds(name, () => Task.FromResult(Of(request, name)),
+                spans => spans.Count == 1))![0];
+            (span.Status == ActivityStatusCode.Error).ShouldBe(outcome != "refused", name);
+            Equals(span.GetTagItem("akkaraft.outcome"), "refused").ShouldBe(outcome == "refused", name);
+        }
+
+        await Eventually.Holds("the metric", () => collector.Collect("akkaraft.client.operation.duration")
+            .ContainsKey($"group=default operation=command outcome={outcome}"));
+    }
+
+    public sealed record Reserve(int Seat);
+
+    public sealed class Seats : TransactionalStateMachine
+    {
+        public Seats()
+        {
+            var taken = Table("taken", (Reserve reserve) => reserve.Seat);
+            Command((Reserve reserve) =>
+            {
+                if (reserve.Seat == 2) throw new RequestRefusedException("The seat is blocked.");
+                if (reserve.Seat == 3) throw new InvalidOperationException("A bug.");
+                taken.Add(reserve);
+            });
+        }
+    }
+
     static async Task<LocalCluster> Started()
     {
         var nodes = new LocalCluster(2, "traced");

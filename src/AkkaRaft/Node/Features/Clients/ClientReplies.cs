@@ -64,7 +64,7 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
     public void Fail(PendingRequest request, ClientReply reply)
     {
         request.HasFailed = true;
-        if (request.Trace is { } trace) context.Traced.Answered(trace, reply.Outcome);
+        if (request.Trace is { } trace) context.Traced.Answered(trace, reply.Outcome, reply.Failure);
         Batches.AddOrDrop(request.Client, reply);
     }
 
