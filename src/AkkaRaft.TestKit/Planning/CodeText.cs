@@ -19,7 +19,8 @@ internal static class CodeText
             $"{value.GetType().Name}.Parse(\"{((IFormattable)value).ToString("O", CultureInfo.InvariantCulture)}\", "
             + "null, DateTimeStyles.RoundtripKind)",
         ITuple tuple => $"({string.Join(", ", Enumerable.Range(0, tuple.Length).Select(i => Of(tuple[i])))})",
-        IdempotentCommand keyed => $"{Of(keyed.Command)}.WithIdempotencyKey({Of(keyed.Key)}"
+        IdempotentCommand keyed => $"{Of(keyed.Command)}.WithIdempotencyKey("
+            + (keyed.User is { } user ? Of(new RequestKey(keyed.Key, user)) : Of(keyed.Key))
             + (keyed.Fingerprint is { } fingerprint ? $", {Of(keyed.Scope)}, {Of(fingerprint)})"
                 : keyed.Scope is { } scope ? $", {Of(scope)})" : ")"),
         Enum named => Name(named),

@@ -109,6 +109,24 @@ public sealed class TransactionalClusterTests
         CodeText.Of(command).ShouldBe("""new Increase(5).WithIdempotencyKey("order 1", "ann")""");
     }
 
+    [Fact]
+    public void Users_who_choose_one_key_have_a_command_each_through_a_failover()
+    {
+        using var cluster = Serving();
+        object[] commands = [OfUser("ann"), OfUser("bob"), OfUser(null)];
+
+        var first = Array.ConvertAll(commands, command => cluster.SendUntilDone(command).Result!.Output);
+        cluster.CrashLeader();
+        var retried = Array.ConvertAll(commands, command => cluster.SendUntilDone(command).Result!.Output);
+
+        first.ShouldBe([5L, 10L, 15L]);
+        retried.ShouldBe(first);
+        cluster.Check(history => Linearizability.Of(history, Counter));
+        CodeText.Of(commands[0]).ShouldBe("""new Increase(5).WithIdempotencyKey(new RequestKey("1", "ann"))""");
+
+        static object OfUser(string? user) => new Increase(5).WithIdempotencyKey(new RequestKey("1", user));
+    }
+
     [Theory, InlineData(5L, true), InlineData(0L, false), InlineData(10L, false)]
     public void The_repeats_of_a_key_take_effect_once_in_a_history(long read, bool isLinearizable)
     {

@@ -112,6 +112,15 @@ public sealed class TransactionInvariantTests
         _world.ShouldBreak("entry 3/1", "applied at index 2");
     }
 
+    [Fact]
+    public void A_repeat_with_the_result_of_another_user_is_reported()
+    {
+        Begin(committed => new KeysApplyOnce(committed));
+        var first = Commit(new() { Command = Keyed, KeyOwner = 2, Result = Receipt });
+        Commit(new() { Command = Keyed, KeyOwner = 6, Result = Receipt, Repeats = first.Index });
+        _world.ShouldBreak("does not have the result");
+    }
+
     [Theory, InlineData(1, "receipt"), InlineData(2, "other"), InlineData(2, null)]
     public void A_repeat_with_another_index_or_result_is_reported(long index, string? result)
     {
@@ -188,7 +197,7 @@ public sealed class TransactionInvariantTests
     {
         var entry = new CommandEntry(World.Entry(_world[1].State!.Log.Last.Index.Value + 1, 1),
             DateTimeOffset.UnixEpoch, new Payload(Payload.TransactionId, "deposit", "writes"u8.ToArray()))
-            { Moment = new LogMoment(Formats.Transactions, seconds.Seconds()) };
+            { Moment = new LogMoment(Formats.Newest, seconds.Seconds()) };
         _world.View.Transactions.Add(entry.Id, null, entry.Command, transaction);
         Append(entry);
         return entry;

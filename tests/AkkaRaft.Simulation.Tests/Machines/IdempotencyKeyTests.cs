@@ -197,6 +197,15 @@ public sealed class IdempotencyKeyTests : IDisposable
     }
 
     [Fact]
+    public void Each_user_has_own_keys_also_if_they_are_derived_as_text()
+    {
+        RequestKey[] keys = [new("1", "ann"), new("1", "bob"), new("1", "ann")];
+
+        keys.Select(key => _till.Apply(new Charge(1).WithIdempotencyKey(key))).ToList().ShouldBe([1, 2, 1]);
+        keys.Select(key => _till.Apply(new Charge(1).WithIdempotencyKey($"{key}-fee"))).ToList().ShouldBe([3, 4, 3]);
+    }
+
+    [Fact]
     public void Copies_in_one_batch_and_behind_an_unapplied_one_run_once()
     {
         var codec = TesterSystem.NewTypes().Codec;
