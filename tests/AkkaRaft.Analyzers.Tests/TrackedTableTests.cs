@@ -21,6 +21,7 @@ public sealed class TrackedTableTests
     [InlineData("Table<string, Account> plain = tracked; plain[c.Text].Deposit(1);")]
     [InlineData("repository.Get(c.Text).Deposit(1);")]
     [InlineData("_accounts.AsNoTracking().Values.First().Deposit(1);")]
+    [InlineData("_accounts.AsNoTracking()[string.Empty].Deposit(1); _main.AsNoTracking().Value.Deposit(1);")]
     [InlineData("records.Update(records[c.Text] with { Balance = 1 });")]
     [InlineData("_feed.Publish([|records[c.Text] with { Balance = 1 }|]);")]
     public Task Only_a_copy_needs_a_write_back(string body) =>
