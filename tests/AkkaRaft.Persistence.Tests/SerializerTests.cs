@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Runtime.Serialization;
 using Akka.Streams;
@@ -28,16 +29,52 @@ public sealed class SerializerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_type_that_cannot_be_read_back_is_refused_and_one_that_loses_a_field_is_reported()
+    public async Task A_type_that_cannot_be_read_back_is_refused()
     {
-        var node = _group.Node(1, Warnings.On);
-        var (entity, warning) = (new Entity(node), Warnings.Next(node, "stored as JSON"));
+        var entity = new Entity(_group.Node());
 
         (await entity.TryWrite(new Ambiguous(1))).ShouldBeOfType<Rejected>().Cause.Message.ShouldContain("Ambiguous");
         (await entity.Do(puppet => puppet.SaveSnapshot(new Ambiguous(1)))).ShouldBeOfType<SaveSnapshotFailure>();
-        await entity.Write(new Handshake(entity.Actor), new Deposited(1), new Secret("word"));
+    }
 
-        (await warning).ShouldContain("Secret.word");
+    [Fact]
+    public async Task Each_value_that_JSON_would_change_is_refused_with_the_name_of_the_field()
+    {
+        var entity = await new Entity(_group.Node()).Write(new Paid(0, ""));
+        (object Value, string Field)[] changed =
+        [
+            (new Paid(30, ""), "Paid.Amount"),
+            (new Paid(30, new string('x', 70_000)), "Paid.Amount"),
+            (new Holder<Basket>(new Basket { Owner = "ann" }), "Basket.Owner"),
+            (new Holder<HashSet<string>>(new(StringComparer.OrdinalIgnoreCase) { "a" }), "Holder`1.Value"),
+        ];
+
+        foreach (var (value, field) in changed)
+        {
+            (await entity.TryWrite(value)).ShouldBeOfType<Rejected>().Cause.Message.ShouldContain(field);
+            (await entity.Do(puppet => puppet.SaveSnapshot(value))).ShouldBeOfType<SaveSnapshotFailure>();
+        }
+
+        (await entity.Again().State()).Events.Count().ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task Caches_actor_references_and_the_order_of_a_dictionary_are_no_change()
+    {
+        var node = _group.Node();
+        var (entity, gone) = (new Entity(node), node.ActorOf(Props.Empty));
+        await gone.GracefulStop(Entity.Patience);
+        var prices = new ConcurrentDictionary<int, decimal>(1, 1009);
+        for (var id = 0; id < 50; id++) prices[id * 97] = id;
+        var cached = new Cached("ann");
+        cached.Shout().ShouldBe("ANN");
+
+        await entity.Write(new Handshake(entity.Actor), new Handshake(gone), cached,
+            new Holder<ConcurrentDictionary<int, decimal>>(prices),
+            new Holder<ImmutableHashSet<string>>(["a", "b"]), new Holder<IReadOnlyList<int>>(new[] { 1, 2 }),
+            new Holder<(Guid, DateTime, Uri)>((Guid.NewGuid(), DateTime.UtcNow, new Uri("urn:a"))));
+
+        (await entity.Again().State()).Events.Count().ShouldBe(7);
     }
 
     [Fact]
@@ -72,6 +109,32 @@ public sealed class SerializerTests : IAsyncLifetime
             Dictionary<int, object> graph = new(capacity) { [1] = (new Secret(word), default(ImmutableArray<int>)) };
             return graph[2] = graph;
         }
+    }
+
+    public sealed record Holder<T>(T Value);
+
+    /// <summary>JSON finds no value for the parameter, whose name is not that of the property.</summary>
+    public sealed class Paid(int euros, string note)
+    {
+        public int Amount { get; } = euros;
+
+        public string Note { get; } = note;
+    }
+
+    /// <summary>JSON writes only the items.</summary>
+    public sealed class Basket : List<string>
+    {
+        public string? Owner { get; set; }
+    }
+
+    public sealed class Cached(string name)
+    {
+        [NonSerialized]
+        string? _shout;
+
+        public string Name { get; } = name;
+
+        public string Shout() => _shout ??= Name.ToUpperInvariant();
     }
 
     /// <summary>JSON cannot choose a constructor.</summary>

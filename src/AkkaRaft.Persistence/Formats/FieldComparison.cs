@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Util;
@@ -6,39 +7,40 @@ using Akka.Util;
 namespace AkkaRaft.Persistence.Formats;
 
 /// <summary>Compares objects by their fields, and so sees what their serializer leaves out.</summary>
+/// <remarks>Fields with <see cref="NonSerializedAttribute"/> do not count.</remarks>
 internal static class FieldComparison
 {
     const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>Bounds the comparison, since a field may hold an endless sequence.</summary>
-    const int MaxValues = 1_000_000;
+    const int MaxLazyItems = 1_000_000;
+
+    static readonly ConcurrentDictionary<Type, Shape> Shapes = [];
 
     /// <returns>The name of a field that differs, or null.</returns>
     public static string? Difference(object one, object other)
     {
         Stack<(object?, object?, FieldInfo?)> open = new([(one, other, null)]);
         HashSet<object> seen = new(ReferenceEqualityComparer.Instance);
-        while (seen.Count < MaxValues && open.TryPop(out var next))
+        while (open.TryPop(out var next))
         {
             var (left, right, field) = next;
-            if (ReferenceEquals(left, right)) continue;
+            // A reference to an actor that has stopped is read as another class.
+            if (ReferenceEquals(left, right) || (left is ISurrogated && right is ISurrogated)) continue;
             if (left is null || right is null) return NameOf(field);
             if (left is byte[] bytes && right is byte[] otherBytes)
             {
                 if (!bytes.AsSpan().SequenceEqual(otherBytes)) return NameOf(field);
             }
-            else if (IsScalar(left))
+            else if (ShapeOf(left) is { IsScalar: true })
             {
                 if (!left.Equals(right)) return NameOf(field);
             }
             else if (seen.Add(left))
             {
-                if (left.GetType() != right.GetType() && !(left is IEnumerable && right is IEnumerable))
-                    return NameOf(field);
-                var (ours, theirs) = (PartsOf(left), PartsOf(right));
-                if (ours.Count != theirs.Count) return NameOf(field);
-                foreach (var (our, their) in ours.Zip(theirs)) open.Push((our.Value, their.Value, our.Field ?? field));
+                if (PartsOf(left, right, field) is not { } parts) return NameOf(field);
+                foreach (var part in parts) open.Push(part);
             }
         }
 
@@ -49,36 +51,99 @@ internal static class FieldComparison
         ? "the value"
         : $"{field.DeclaringType!.Name}.{field.Name.TrimStart('<').Split('>')[0]}";
 
-    static bool IsScalar(object value) =>
-        value is Enum or Uri || (value is IComparable and not ITuple && IsOfRuntime(value.GetType()));
+    static Shape ShapeOf(object value) => Shapes.GetOrAdd(value.GetType(), static type => new Shape(type));
 
-    static bool IsOfRuntime(Type type) => $"{type.Namespace}.".StartsWith("System.", StringComparison.Ordinal);
-
-    /// <summary>An object's items or fields, without the internals of actor references and runtime classes.</summary>
-    static List<(FieldInfo? Field, object? Value)> PartsOf(object value)
+    /// <returns>The pairs of fields and items to compare; null if the objects differ anyway.</returns>
+    static IEnumerable<(object?, object?, FieldInfo?)>? PartsOf(object left, object right, FieldInfo? field)
     {
-        if (value is IEnumerable items) return ItemsOf(items);
-        List<(FieldInfo?, object?)> parts = [];
-        if (value is ISurrogated) return parts;
-        for (var type = value.GetType(); type is not null; type = type.BaseType)
-        {
-            if (!IsOfRuntime(type) || value is ITuple || type.Name == typeof(KeyValuePair<,>).Name)
-                parts.AddRange(type.GetFields(Declared).Select(field => ((FieldInfo?)field, field.GetValue(value))));
-        }
+        var (shape, otherShape) = (ShapeOf(left), ShapeOf(right));
+        var fields = shape.Fields.Select(one => (one.GetValue(left), one.GetValue(right), (FieldInfo?)one));
+        if (left is not IEnumerable sequence || right is not IEnumerable copy)
+            return shape == otherShape ? fields : null;
 
-        return parts;
+        // A collection may come back as another kind, unless it has more than its items.
+        if ((shape != otherShape && shape.Fields.Length > 0)
+            || !Equals(shape.ComparerOf(left), otherShape.ComparerOf(right))) return null;
+        var (ours, theirs) = (ItemsOf(sequence), ItemsOf(copy));
+        if (ours.Count != theirs.Count) return null;
+        if (shape.IsUnordered && otherShape.IsUnordered) theirs = InOrderOf(ours, theirs);
+        return fields.Concat(ours.Zip(theirs, (our, their) => (our, their, field)));
     }
 
-    static List<(FieldInfo?, object?)> ItemsOf(IEnumerable items)
+    static List<object?> ItemsOf(IEnumerable items)
     {
         try
         {
-            return [.. items.Cast<object?>().Take(MaxValues).Select(item => ((FieldInfo?)null, item))];
+            return [.. items.Cast<object?>().Take(items is ICollection all ? all.Count : MaxLazyItems)];
         }
         catch (Exception)
         {
             // Such as a default ImmutableArray.
             return [];
+        }
+    }
+
+    // Keys without an equality of their own can only be paired by their positions.
+    static List<object?> InOrderOf(List<object?> ours, List<object?> theirs)
+    {
+        var byKey = theirs.ToLookup(KeyOf);
+        return ours.TrueForAll(item => byKey[KeyOf(item)].Count() == 1)
+            ? ours.ConvertAll(item => byKey[KeyOf(item)].First())
+            : theirs;
+
+        static object? KeyOf(object? item) =>
+            item is not null && ShapeOf(item).Key is { } key ? key.GetValue(item) : item;
+    }
+
+    /// <summary>What is compared of a type. That excludes the internals of collections and runtime classes.</summary>
+    sealed class Shape
+    {
+        readonly PropertyInfo? _comparer;
+
+        public Shape(Type type)
+        {
+            var (isTuple, isPair) = (type.IsAssignableTo(typeof(ITuple)), type.Name == typeof(KeyValuePair<,>).Name);
+            var isSequence = type.IsAssignableTo(typeof(IEnumerable));
+            IsScalar = type.IsEnum || type == typeof(Uri)
+                || (type.IsAssignableTo(typeof(IComparable)) && !isTuple && IsOfRuntime(type));
+            IsUnordered = type.IsAssignableTo(typeof(IDictionary))
+                || Array.Exists(type.GetInterfaces(), one => one.Name == typeof(ISet<>).Name);
+            Key = isPair ? type.GetProperty("Key") : null;
+            _comparer = !IsUnordered ? null
+                : Array.Find(type.GetProperties(), property => property.Name is "Comparer" or "KeyComparer");
+            Fields =
+            [
+                .. from owner in Lineage(type)
+                where !IsOfRuntime(owner) || isTuple || isPair
+                from field in owner.GetFields(Declared)
+                where !field.IsDefined(typeof(NonSerializedAttribute))
+                    && (!isSequence || field.Name.EndsWith(">k__BackingField", StringComparison.Ordinal))
+                select field,
+            ];
+        }
+
+        public bool IsScalar { get; }
+
+        public bool IsUnordered { get; }
+
+        /// <summary>Null unless it is an item of a dictionary.</summary>
+        public PropertyInfo? Key { get; }
+
+        public FieldInfo[] Fields { get; }
+
+        /// <summary>What identifies the comparer of a set or a dictionary; null for the default.</summary>
+        public object? ComparerOf(object collection) => _comparer?.GetValue(collection) switch
+        {
+            StringComparer texts => texts.Equals(StringComparer.Ordinal) ? null : texts,
+            { } own when !IsOfRuntime(own.GetType()) => own.GetType(),
+            _ => null,
+        };
+
+        static bool IsOfRuntime(Type type) => $"{type.Namespace}.".StartsWith("System.", StringComparison.Ordinal);
+
+        static IEnumerable<Type> Lineage(Type? type)
+        {
+            for (; type is not null; type = type.BaseType) yield return type;
         }
     }
 }

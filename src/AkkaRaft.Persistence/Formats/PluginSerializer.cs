@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
 using Akka.Serialization;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
@@ -12,9 +11,6 @@ namespace AkkaRaft.Persistence.Formats;
 /// <summary>Serializes as a plug-in's setting <c>serializer</c> says: it applies to types without a binding.</summary>
 internal sealed class PluginSerializer
 {
-    /// <summary>The largest payload to compare with its copy, since other requests wait meanwhile.</summary>
-    const int MaxComparedBytes = 64 * 1024;
-
     readonly ConcurrentDictionary<Type, bool> _checked = [];
 
     /// <summary>
@@ -56,19 +52,23 @@ internal sealed class PluginSerializer
             state.Serializer.Identifier, AkkaSerialization.ManifestFor(state.Serializer, state.Value),
             state.Serializer.ToBinary(state.Value)));
 
-    /// <summary>Serializes, and reads back the first value of each type. Reading all would double the cost.</summary>
-    /// <exception cref="SerializationException">It cannot be read.</exception>
+    /// <summary>
+    /// Serializes, and compares each value in JSON with its copy: a type gets JSON by accident, and whether that loses
+    /// a field depends on the value. Of other serializers, only the first value of each type is read back.
+    /// </summary>
+    /// <exception cref="SerializationException">It cannot be read, or is read as something else.</exception>
     public Payload WriteChecked(object value)
     {
         var (payload, type) = (Write(value), value.GetType());
-        if (_checked.ContainsKey(type)) return payload;
+        var isJson = Find(value) is NewtonSoftJsonSerializer;
+        if (!isJson && _checked.ContainsKey(type)) return payload;
         var copy = ReadBack(payload, type);
-        // JSON is what a type gets by accident. The field may be a cache, so this is no reason to refuse the value.
-        if (_checked.TryAdd(type, true) && payload.Bytes.Length <= MaxComparedBytes
-            && Find(value) is NewtonSoftJsonSerializer && FieldComparison.Difference(value, copy) is { } field)
-            Logging.GetLogger(_system, typeof(RaftPersistence)).Warning("{0} is stored as JSON, and {1} reads back "
-                + "with another value. Unless it is transient, a recovery loses data: make it a public property that "
-                + "can be set, bind the type to a serializer, or set {2}.", type, field, Key);
+        if (!isJson) _checked.TryAdd(type, true);
+        else if (FieldComparison.Difference(value, copy) is { } field)
+            throw new SerializationException($"A {type} was not stored, because {field} reads back from JSON as "
+                + "something else, so a recovery would lose data. Make it a public property that can be set, or mark "
+                + "it [NonSerialized] if it is only a cache. JSON also loses the comparer of a collection. Or bind the "
+                + $"type to a serializer, or set {Key}.");
         return payload;
     }
 
