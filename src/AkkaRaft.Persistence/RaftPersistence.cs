@@ -34,6 +34,7 @@ public sealed class RaftPersistence : IExtension
         var terminated = new CancellationTokenSource();
         system.RegisterOnTermination(terminated.Cancel);
         var declared = DeclaredGroup.ReadAll(system.Settings.Config);
+        if (declared.Count > 1) RememberedEntities.RefuseIn(system.Settings.Config);
         // Now, because the journal actor would change the configuration while other extensions start and do the same.
         if (declared.Count > 1) JournalRouter.Declare(system, JournalPluginId, declared.Count);
         foreach (var group in declared)

@@ -22,6 +22,7 @@ internal sealed class Replay(RaftPersistence shared, IActorRef actor, string id)
     {
         if (id == StoredRange.Id)
             throw new ArgumentException($"The persistence id \"{id}\" is reserved. Give the actor another one.");
+        if (shared.All.Count > 1) RememberedEntities.RefuseRecovery(actor, id);
         _group.Outage.ThrowIfDown();
         return shared.EventLanes.Run(id, () => ReadHead(after, cancel));
     }
