@@ -32,6 +32,50 @@ public sealed class SilentPeerTests(ITestOutputHelper output) : NodeTestKit(outp
         Reconnected.ShouldBe([Address(2)]);
     }
 
+    /// <summary>After two nodes have dialed each other at once, one of them may read nothing of the other.</summary>
+    [Fact]
+    public void A_peer_that_asks_for_votes_and_reads_nothing_gets_another_connection_within_a_few_elections()
+    {
+        var node = StartNode(Settings(3), address => address == Address(2) ? new Unread() : Peers[address].Ref);
+        OpenChildren();
+        Recover(Settings(3));
+
+        for (var election = 0; election < 5; election++)
+        {
+            foreach (var peer in (int[])[2, 3]) node.Tell(PreVoteOf(peer));
+            Pass(seconds: 1);
+        }
+
+        Reconnected.ShouldBe([Address(2)], "node 3 asks as often, but its actor system answers");
+    }
+
+    [Fact]
+    public void Requests_that_arrive_together_after_a_pause_replace_no_connection()
+    {
+        var node = StartNode(Settings(3), _ => new Unread());
+        OpenChildren();
+        Recover(Settings(3));
+        Pass(seconds: 2);
+
+        for (var election = 0; election < 10; election++) node.Tell(PreVoteOf(2));
+
+        Reconnected.ShouldBeEmpty();
+    }
+
+    /// <summary>Neither of two nodes may read the other.</summary>
+    [Fact]
+    public void A_candidate_replaces_the_connection_of_a_peer_that_has_fallen_silent()
+    {
+        var node = StartNode(Settings(3), address => address == Address(2) ? new Unread() : Peers[address].Ref);
+        OpenChildren();
+        Recover(Settings(3));
+        node.Tell(PreVoteOf(2));
+
+        Pass(seconds: 25);
+
+        Reconnected.ShouldBe([Address(2)]);
+    }
+
     [Fact]
     public void An_outage_gets_one_warning_and_a_reminder_after_ten_minutes()
     {
@@ -47,6 +91,9 @@ public sealed class SilentPeerTests(ITestOutputHelper output) : NodeTestKit(outp
             });
         }
     }
+
+    static PeerMessage PreVoteOf(int peer) =>
+        FromPeer(peer, new VoteRequest(Node(peer), Term.Zero, ElectionKind.PreVote, 1, EntryId.Zero));
 
     void Pass(int seconds)
     {

@@ -14,6 +14,9 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
     const int MaxDroppedKinds = 64;
 
+    /// <summary>See <see cref="OnCampaign"/>. Two probes go unanswered in that time.</summary>
+    const int CampaignsBeforeReconnect = 4;
+
     /// <summary>The longest that a learner waits for its leader after the network has healed.</summary>
     static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
 
@@ -243,7 +246,11 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
             log.Warning("{0} This is logged once; further ones are counted.", message);
     }
 
-    public void OnTick(TimeSpan now, bool leading, IActorRef self)
+    /// <param name="now">The monotonic time.</param>
+    /// <param name="leading">Whether this node leads.</param>
+    /// <param name="campaigningFor">For a candidate, the time since it last had a leader; else zero.</param>
+    /// <param name="self">The sender of handshakes and probes.</param>
+    public void OnTick(TimeSpan now, bool leading, TimeSpan campaigningFor, IActorRef self)
     {
         foreach (var (id, peer) in _peers)
         {
@@ -258,6 +265,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
             {
                 // Followers do not talk to each other.
                 if (!peer.IsLost) peer.SilentSince = now;
+                if (campaigningFor >= ProbeInterval && now - peer.HeardAt >= ProbeInterval)
+                    ProbeConnection(id, peer, now, self);
                 continue;
             }
 
@@ -270,8 +279,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
                 publish(new PeerUnreachable(id, peer.Address, silence));
             }
 
-            if (silence >= ProbeInterval && now - peer.ProbedAt >= ProbeInterval)
-                ProbeConnection(id, peer, now, self);
+            if (silence >= ProbeInterval) ProbeConnection(id, peer, now, self);
 
             if (!peer.IsWarned && silence > settings.PeerUnreachableWarningAfter)
             {
@@ -279,8 +287,11 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
                 log.Warning("Node {0} cannot reach node {1} at {2} for {3} s. That node is down, the network is "
                     + "partitioned, or its canonical address is different: Akka.Remote drops messages whose host:port "
                     + "is not exactly the receiver's public-hostname:public-port. TLS on only one of the two, or a "
-                    + "refused certificate, looks the same: then both logs say so.",
-                    me.Node, id, peer.Address, (long)silence.TotalSeconds);
+                    + "refused certificate, looks the same: then both logs say so.{4}",
+                    me.Node, id, peer.Address, (long)silence.TotalSeconds,
+                    admission is { HasData: false, InitialMembers: not 0 }
+                        ? " This node has no data, and a group's first election needs all initial members."
+                        : "");
                 if (!peer.IsLost) publish(new PeerUnreachable(id, peer.Address, silence));
             }
             else if (peer.IsWarned && now - peer.WarnedAt >= ReminderInterval)
@@ -299,18 +310,47 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     /// </summary>
     void ProbeConnection(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {
+        if (now - peer.ProbedAt < ProbeInterval) return;
         if (peer.IsProbePending && now - peer.ProbedAt < ReconnectAfter - ProbeInterval) return;
         peer.ProbedAt = now;
-        if (!peer.IsProbePending) Bundler.TellNow(NodeAt(RouteTo(id, peer)), new Identify(ProbePrefix + id), self);
+        if (!peer.IsProbePending) Probe(id, peer, self);
         else Reconnect(RouteTo(id, peer));
         peer.IsProbePending = !peer.IsProbePending;
     }
+
+    /// <summary>
+    /// A peer campaigns while this node has no leader either. If the two have dialed each other at the same time,
+    /// Akka.Remote may have left their connection one-way. A peer that keeps sending is not paused, so its connection
+    /// is replaced after a few probes without an answer, long before <see cref="ReconnectAfter"/>.
+    /// </summary>
+    public void OnCampaign(NodeId id, TimeSpan now, IActorRef self)
+    {
+        if (!_peers.TryGetValue(id, out var peer)) return;
+        // Requests that were queued during a pause arrive together, and leave no time for an answer.
+        var interval = now - peer.CampaignedAt;
+        if (interval < settings.ElectionTimeoutMin / 2) return;
+        peer.CampaignedAt = now;
+        peer.Campaigns = interval < ProbeInterval ? peer.Campaigns + 1 : 1;
+        if (peer.Campaigns == CampaignsBeforeReconnect)
+        {
+            peer.Campaigns = 0;
+            log.Info("peer {0} campaigns, but its ActorSystem answers nothing: the connection to {1} is replaced", id,
+                RouteTo(id, peer));
+            Reconnect(RouteTo(id, peer));
+        }
+        // Most elections end with their first campaign.
+        else if (peer.Campaigns > 1) Probe(id, peer, self);
+    }
+
+    void Probe(NodeId id, Peer peer, IActorRef self) =>
+        Bundler.TellNow(NodeAt(RouteTo(id, peer)), new Identify(ProbePrefix + id), self);
 
     /// <summary>Returns false if the answer is not to a probe of a peer.</summary>
     public bool OnProbeAnswered(object messageId)
     {
         if (messageId is not string probe || !probe.StartsWith(ProbePrefix, StringComparison.Ordinal)) return false;
-        if (_peers.TryGetValue(new NodeId(probe[ProbePrefix.Length..]), out var peer)) peer.IsProbePending = false;
+        if (_peers.TryGetValue(new NodeId(probe[ProbePrefix.Length..]), out var peer))
+            (peer.IsProbePending, peer.Campaigns) = (false, 0);
         return true;
     }
 
@@ -417,6 +457,11 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
         /// <summary>Its ActorSystem has not answered the last probe yet.</summary>
         public bool IsProbePending { get; set; }
+
+        public TimeSpan? CampaignedAt { get; set; }
+
+        /// <summary>Its campaigns in a row since it last answered a probe.</summary>
+        public int Campaigns { get; set; }
 
         public bool EverHeard { get; set; }
 

@@ -15,7 +15,13 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
 
     public void Start() => peers.SendHandshakes(node.ReadySince, context.Self);
 
-    public void OnTick() => peers.OnTick(context.Now.Monotonic, node.State.Role == RaftRole.Leader, context.Self);
+    public void OnTick()
+    {
+        var (state, now) = (node.State, context.Now.Monotonic);
+        var isCandidate = state.Role is RaftRole.PreCandidate or RaftRole.Candidate;
+        peers.OnTick(now, state.Role == RaftRole.Leader, isCandidate ? now - state.LeaderContact : TimeSpan.Zero,
+            context.Self);
+    }
 
     public bool OnMessage(object message, IActorRef sender)
     {
@@ -58,6 +64,8 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
         admission.OnAccepted(header, message);
         if (!history.AdoptHistory(header, message)) return;
         memory.Hear(header, message);
+        if (message is VoteRequest { Kind: ElectionKind.PreVote } && !node.State.LeaderIsAlive)
+            peers.OnCampaign(header.From, context.Now.Monotonic, context.Self);
         node.Step(admission.IsUnnamed(header) ? message with { FromStorage = header.FromStorage } : message);
     }
 
