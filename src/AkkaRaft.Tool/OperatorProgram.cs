@@ -21,7 +21,7 @@ public record OperatorProgram(string Name, int BasePort)
     /// <summary>An <c>akka.raft</c> block with defaults for what neither the command line nor a file sets.</summary>
     internal Config Defaults { get; init; } = Config.Empty;
 
-    internal string Joining => ServesAnyGroup ? "akka.raft.join = on and members = []" : "--join";
+    internal string Joining => ServesAnyGroup ? "akka.raft.join = on" : "--join";
 }
 
 /// <summary>How a program finds the nodes if <c>--peers</c> is not given.</summary>

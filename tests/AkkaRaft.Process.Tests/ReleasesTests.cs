@@ -49,6 +49,38 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         }
     });
 
+    /// <summary>Release 0.6 holds a group's first election with a majority of its initial members.</summary>
+    [FactWith(Needs.Shell | Needs.History), Slow]
+    public Task A_group_whose_third_member_has_never_started_upgrades_and_then_admits_it() =>
+        WithCluster(3, async cluster =>
+    {
+        var released = await ReleasedPrograms.Of("Hashmap");
+        var (early, late) = (cluster.Nodes.Take(2).ToList(), cluster.Nodes[2]);
+        foreach (var node in early)
+        {
+            node.Program = released;
+            node.Start();
+        }
+
+        await using var client = Statuses.Client(cluster);
+        await Patiently.Put(client, "0.6", "1");
+
+        foreach (var node in early)
+        {
+            (await node.Stop().WaitAsync(Patience)).ShouldBe(0);
+            node.Program = null;
+            node.Start();
+            await Patiently.Put(client, $"upgraded {node.Id}", "1");
+        }
+
+        late.Start();
+        await StoresFormat(Release.NewestFormat, cluster, late.Id);
+        await early[0].Kill();
+
+        await Patiently.Put(client, "with the late member", "1");
+        (await Patiently.Get(client, "0.6")).ShouldBe("1");
+    });
+
     [FactWith(Needs.Shell | Needs.History), Slow]
     public Task A_node_with_its_journals_in_a_database_upgrades_and_rolls_back() => WithFolder(async folder =>
     {

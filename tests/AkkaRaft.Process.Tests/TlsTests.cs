@@ -81,6 +81,11 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
     public Task Node_that_the_others_refuse_takes_no_part_and_they_continue_without_it(bool speaksTls) =>
         WithTls(async (cluster, authority) =>
     {
+        // The first election needs all three.
+        await cluster.Start(Patience);
+        await Put();
+        await Task.WhenAll(cluster.Nodes.Select(node => node.Stop()));
+
         using var foreign = new TestAuthority(cluster.DataFolder, "foreign");
         var stranger = cluster["3"];
         if (speaksTls)
@@ -99,10 +104,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
 
         foreach (var node in cluster.Nodes) node.Start();
         await Task.WhenAll(cluster["1"].WhenReady(Patience), cluster["2"].WhenReady(Patience));
-        var put = await Eventually.Holds("a write",
-            () => Hashmap.Run("put", "k", "1", "--peers", cluster.Peers, "--config", cluster.ConfigFile!.FullName),
-            run => run.ExitCode == 0);
-        put.ExitCode.ShouldBe(0, $"{put}");
+        await Put();
 
         foreach (var id in new[] { "1", "2" })
         {
@@ -123,6 +125,10 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
             line.Contains("peer 1 found") || line.Contains("peer 2 found") || line.Contains("leads term"));
         cluster["1"].IsAlive.ShouldBeTrue();
         cluster["2"].IsAlive.ShouldBeTrue();
+
+        Task Put() => Eventually.Holds("a write",
+            () => Hashmap.Run("put", "k", "1", "--peers", cluster.Peers, "--config", cluster.ConfigFile!.FullName),
+            run => run.ExitCode == 0);
     });
 
     [Fact, Slow]

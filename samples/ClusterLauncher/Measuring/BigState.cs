@@ -8,7 +8,7 @@ namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
 /// <summary>
 /// Measures snapshots of a large state on nodes with only 400 MB of spare heap. The leader sends a snapshot to a node
-/// that starts late, and again when that node returns with a stale state.
+/// that has no state yet, and again when that node returns with a stale state.
 /// </summary>
 internal sealed class BigState(int megabytes)
 {
@@ -33,7 +33,6 @@ internal sealed class BigState(int megabytes)
             Say($"the state: {_values.Count} values of {ValueBytes} bytes, {_values.Count * (double)ValueBytes / 1e6:0} MB, which take {state / 1e6:0} MB of a heap; each node's heap is limited to {(state + Beside) / 1e6:0} MB");
             return new MeasuredCluster
             {
-                Started = 2,
                 ConfigOf = _ => "akka.raft.snapshot.trailing-entries = 1000",
                 Environment = new Dictionary<string, string>
                     { ["DOTNET_GCHeapHardLimit"] = (state + Beside).ToString("X", CultureInfo.InvariantCulture) },
@@ -43,6 +42,8 @@ internal sealed class BigState(int megabytes)
 
     public async Task Run(HashmapCluster cluster, ClusterClient client, CancellationToken cancellationToken)
     {
+        await client.WhenCaughtUp(Late, _ => { }, s_limit, cancellationToken);
+        await cluster[Late].Stop();
         await Fill(cluster, client, 0, _values.Count, cancellationToken);
         Show(cluster, $"filled, in {_clock.Elapsed.TotalSeconds:0} s");
 
@@ -59,7 +60,7 @@ internal sealed class BigState(int megabytes)
             Show(cluster, $"node {node.Id} was started again, and was restored from its snapshot after {clock.Elapsed.TotalSeconds:0.0} s");
         }
 
-        await Send(cluster, client, "has started for the first time", cancellationToken);
+        await Send(cluster, client, "has returned without any values", cancellationToken);
         var had = (await client.WaitFor(Late, "to answer", _ => true, s_limit, cancellationToken)).LastEntry.Index;
         await cluster[Late].Kill();
         await Outrun(cluster, client, had, cancellationToken);

@@ -8,7 +8,7 @@ namespace AkkaRaft.Samples.ClusterLauncher.Measuring;
 
 /// <summary>
 /// Many writes to a bounded map, with a report of disk and memory use. A node must catch up from a snapshot under load,
-/// at its first start and after downtime.
+/// once without any values, and once with stale ones.
 /// </summary>
 internal sealed partial class LongRun(long entries, long away)
 {
@@ -22,7 +22,6 @@ internal sealed partial class LongRun(long entries, long away)
     /// </summary>
     public MeasuredCluster Cluster => new()
     {
-        Started = 2,
         ConfigOf = _ => away < Raft.DefaultConfig().GetLong("akka.raft.snapshot.entries")
             ? $"akka.raft.snapshot {{ entries = {Math.Max(away, 1000)}, trailing-entries = {away / 10} }}"
             : "",
@@ -30,6 +29,8 @@ internal sealed partial class LongRun(long entries, long away)
 
     public async Task Run(HashmapCluster cluster, ClusterClient client, CancellationToken cancellationToken)
     {
+        await client.WhenCaughtUp(Late, _ => { }, s_limit, cancellationToken);
+        await cluster[Late].Stop();
         await using var writers = new CountingWriters(client);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         writers.Start();
@@ -38,7 +39,7 @@ internal sealed partial class LongRun(long entries, long away)
         var leader = (await client.FindLeader(s_limit, cancellationToken)).Node.Value;
         var compacted = await client.WaitFor(leader, "to compact its log", status => status.BaseIndex > LogIndex.Zero,
             s_limit, cancellationToken);
-        Say($"the leader, node {leader}, has compacted its log up to {compacted.BaseIndex}; node {Late} starts for the first time");
+        Say($"the leader, node {leader}, has compacted its log up to {compacted.BaseIndex}; node {Late} returns without any values");
         cluster[Late].Start();
         await CatchUp(cluster, client, writers.Tally, LogIndex.Zero, cancellationToken);
 

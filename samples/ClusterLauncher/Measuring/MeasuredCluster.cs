@@ -7,9 +7,6 @@ internal sealed record MeasuredCluster
     /// <summary>HOCON for a node's id.</summary>
     public Func<string, string> ConfigOf { get; init; } = _ => "";
 
-    /// <summary>How many nodes start at first; null for all.</summary>
-    public int? Started { get; init; }
-
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
     public static MeasuredCluster Of(string config) => new() { ConfigOf = _ => config };
@@ -23,9 +20,8 @@ internal sealed record MeasuredCluster
             node.MoreArguments.AddRange(["--config", FileOf(node)]);
         }
 
-        var started = cluster.Nodes.Take(Started ?? cluster.Nodes.Count).ToList();
-        foreach (var node in started) node.Start();
-        await Task.WhenAll(started.Select(node => node.WhenReady(timeout, cancellationToken)));
+        foreach (var node in cluster.Nodes) node.Start();
+        await Task.WhenAll(cluster.Nodes.Select(node => node.WhenReady(timeout, cancellationToken)));
     }
 
     /// <summary>For the node's next start.</summary>

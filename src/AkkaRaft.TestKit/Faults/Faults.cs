@@ -146,7 +146,7 @@ public enum FaultKinds
     /// <summary>A starting node cannot read its journals.</summary>
     ReadErrors = 1 << 19,
 
-    /// <summary>Nodes are down, or start late, until they need a snapshot; some crash while they get it.</summary>
+    /// <summary>Nodes start late, or are down until they need a snapshot; some crash while they get it.</summary>
     LongAbsence = 1 << 20,
 
     /// <summary>All faults of disks.</summary>

@@ -1,8 +1,8 @@
 namespace AkkaRaft.TestKit.Invariants;
 
 /// <summary>
-/// A term has at most one leader (Raft figure 3), with durable votes of a majority (Raft 5.2). A crash ends a
-/// leadership.
+/// A term has at most one leader (Raft figure 3), with durable votes of a majority (Raft 5.2). A leader without a
+/// log has those of all initial members. A crash ends a leadership.
 /// </summary>
 internal sealed class ElectionSafety : ClusterInvariant
 {
@@ -46,7 +46,16 @@ internal sealed class ElectionSafety : ClusterInvariant
         if (state.Quorum.Lacking(votes.Contains) is { } lacking)
             cluster.Report(Name, $"{leadership} leads term {term} with {lacking.Voters.Count(votes.Contains)} durable "
                 + $"votes of {lacking.Voters.Length} voters; a majority is {lacking.Size}");
+        if (BeginsTheGroup(state))
+            Holds(state.Quorum.Voters.All(votes.Contains), cluster,
+                $"{leadership} begins the log in term {term} with the durable votes of {votes.Count} of "
+                + $"{state.Quorum.Voters.Length} initial members; another one may have the group's data");
     }
+
+    // A first configuration with storage ids is one of auto-join, which OneCluster checks.
+    static bool BeginsTheGroup(NodeState state) =>
+        state is { Storage: not null, Leadership.FirstIndex.Value: 1 }
+        && state.Configurations.CommittedAt(LogIndex.Zero).Members.All(member => member.Storage is null);
 
     HashSet<NodeId> VotersFor(NodeId candidate, Term term, ClusterView cluster) =>
         cluster.IdsOf(voter => _past[voter].Votes.TryGetValue(term, out var vote) && vote == candidate);

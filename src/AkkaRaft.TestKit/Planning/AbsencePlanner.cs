@@ -14,7 +14,7 @@ internal sealed class AbsencePlanner(SimulationRandom random, int nodes, TimeSpa
         if (Random.Chance(0.4))
         {
             at = Share(0.1, 0.5);
-            // A crash before the node's actors run makes it start later with an empty disk.
+            // A crash before the node's actors run makes it start later. The first election must wait for it.
             var late = AnyNode();
             yield return [Crash(TimeSpan.Zero, late), Restart(at, late)];
         }

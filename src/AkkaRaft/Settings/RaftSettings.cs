@@ -51,14 +51,20 @@ public sealed class RaftSettings
     /// <inheritdoc cref="NodeId" />
     public RaftSettings WithNodeId(NodeId value) => With(SettingKeys.NodeId, value);
 
-    /// <summary>All initial members, identical on every node. Required unless <see cref="Join"/>.</summary>
+    /// <summary>
+    /// All initial members, identical on every node. A new group begins once all of them run. Required unless
+    /// <see cref="Join"/>.
+    /// </summary>
     public IReadOnlyList<RaftMember> Members => Get(SettingKeys.Members);
 
     /// <inheritdoc cref="Members" />
     public RaftSettings WithMembers(params IEnumerable<RaftMember> value) =>
         With(SettingKeys.Members, value.ToList().AsReadOnly());
 
-    /// <summary>Whether the node waits until <c>RaftClient.AddMember</c> adds it to a group. Default false.</summary>
+    /// <summary>
+    /// Whether an empty node waits until <c>RaftClient.AddMember</c> adds it to a group, whatever <see cref="Members"/>
+    /// lists. Default false.
+    /// </summary>
     public bool Join => Get(SettingKeys.Join);
 
     /// <inheritdoc cref="Join" />
@@ -647,7 +653,7 @@ public sealed class RaftSettings
 
     /// <summary>The node and its group, for logs.</summary>
     public override string ToString() => $"node {NodeId} of group {GroupId} in cluster {ClusterId}: "
-        + (Members.Count > 0 ? $"members {string.Join(", ", Members)}" : Join ? "waits to be added" : "no members")
+        + (Join ? "waits to be added" : Members.Count > 0 ? $"members {string.Join(", ", Members)}" : "no members")
         + (AutoJoin ? "; auto-join" : "")
         + (DataDir.Length > 0 ? $"; data-dir {DataDir}" : "")
         + (JournalPluginId.Length > 0 ? $"; journal {JournalPluginId}" : "");
@@ -703,8 +709,9 @@ public sealed class RaftSettings
         SnapshotWindowBytes = SnapshotWindowBytes,
     };
 
-    internal Configuration ToFirstConfiguration(ulong recoveryEpoch = 0) =>
-        new(Members.Select(member => new Member(member.Id, member.Address))) { RecoveryEpoch = recoveryEpoch };
+    internal Configuration ToFirstConfiguration(ulong recoveryEpoch = 0) => Join
+        ? Configuration.Empty
+        : new(Members.Select(member => new Member(member.Id, member.Address))) { RecoveryEpoch = recoveryEpoch };
 
     internal ulong ElectionSeed(Func<ulong> entropy)
     {

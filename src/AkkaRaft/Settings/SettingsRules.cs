@@ -48,17 +48,8 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
 
     void CheckMembers()
     {
-        if (!WasRead(SettingKeys.Members) || (settings.AutoJoin && (settings.Join || settings.Members.Count == 0)))
+        if (!WasRead(SettingKeys.Members) || settings.Join || (settings.AutoJoin && settings.Members.Count == 0))
             return;
-        if (settings.Join && settings.Members.Count > 0)
-        {
-            Error(SettingKeys.Join, "on",
-                $"a node that joins learns the members from the others; {settings.PathOf(SettingKeys.Members)} must be "
-                + "[] then.");
-            return;
-        }
-
-        if (settings.Join) return;
         if (settings.Members.Count == 0)
         {
             Error(SettingKeys.Members, "[]",
@@ -104,8 +95,8 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
 
     /// <summary>The error for too many members in the first configuration, or null.</summary>
     /// <remarks>A group that an earlier release bootstrapped may exceed the limit, and must still start.</remarks>
-    internal static string? TooManyMembers(RaftSettings settings) => settings.Members.Count <= Configuration.MaxMembers
-        ? null
+    internal static string? TooManyMembers(RaftSettings settings) =>
+        settings.Join || settings.Members.Count <= Configuration.MaxMembers ? null
         : $"{settings.PathOf(SettingKeys.Members)} = [{settings.Members.Count} members]: a group has at most "
             + $"{Configuration.MaxMembers} members. Bootstrap it with three, five or seven, and add others as "
             + "learners.";

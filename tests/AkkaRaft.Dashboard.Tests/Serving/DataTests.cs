@@ -21,7 +21,8 @@ public sealed class DataTests
     public async Task The_data_report_the_leader_and_silent_nodes()
     {
         await using var cluster = new LocalCluster(3, "dashboard-data");
-        foreach (var node in new[] { 1, 2 }) cluster.Start(node);
+        await cluster.StartAll<Tally>();
+        await cluster.Stop(3);
         await cluster.Groups[1].Client.FindLeader(s_patience);
         await using var page = await ServedPage.Start(options => options.Clients.Add(cluster.Groups[1].Client));
 

@@ -53,7 +53,7 @@ internal sealed partial class OrdersCluster : IAsyncDisposable
         _nodes[node] = (system, Raft.Get(system).Start(Props.Create<Bookings>(), RaftSettings.Create(system)));
     }
 
-    public void Join(int node, int? host = null) => Start(node, host, "join = on, members = []");
+    public void Join(int node, int? host = null) => Start(node, host, "join = on");
 
     public async Task Stop(params int[] nodes)
     {

@@ -166,9 +166,6 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         foreach (var node in cluster.Nodes.Take(2))
             await node.Process!.Errors.WaitFor($"the word of node {node.Id}", IsRefusal, Patience);
 
-        // These two are a majority of their three initial members.
-        await using var client = Statuses.Client(cluster);
-        await Patiently.Put(client, "k", "1");
         stranger.Errors.Lines.ShouldNotContain(line => line.Contains(" leads term ", StringComparison.Ordinal));
 
         static bool IsRefusal(string line) => line.Contains("was bootstrapped with a different list of members",

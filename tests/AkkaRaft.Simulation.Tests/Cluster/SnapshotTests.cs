@@ -15,14 +15,15 @@ public sealed class SnapshotTests
             Settings = settings => settings.WithSnapshotEntries(4).WithSnapshotTrailingEntries(0)
                 .WithSnapshotChunkBytes(2000).WithSnapshotStoreChunkBytes(64),
         });
-        cluster.Restart(1);
-        cluster.Restart(2);
+        cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);
+        var away = (cluster.Leader!.Value % 3) + 1;
+        cluster.Crash(away);
         cluster.SendUntilDone(new AddLine(new string('x', 2100)));
         for (var line = 0; line < 10; line++) cluster.SendUntilDone(new AddLine("y"));
         cluster.RunFor(5.Seconds());
 
-        cluster.Restart(3);
+        cluster.Restart(away);
         cluster.RunUntil(Conditions.Converged);
 
         cluster.Counters.SnapshotsInstalled.ShouldBe(1);

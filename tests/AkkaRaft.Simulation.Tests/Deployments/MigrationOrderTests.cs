@@ -269,11 +269,12 @@ public sealed class MigrationOrderTests
     }
 
     [Fact]
-    public void A_new_group_migrates_without_its_late_member()
+    public void A_new_group_migrates_without_a_member_that_has_failed_after_the_first_election()
     {
         using var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = Counted });
         cluster.Start();
-        cluster.Crash(3);
+        cluster.RunUntil(Conditions.LeaderElected);
+        cluster.Crash((cluster.Leader!.Value % 3) + 1);
         cluster.RunFor(2.Seconds());
 
         cluster.SendUntilDone(new Place(1, "ann", 5));

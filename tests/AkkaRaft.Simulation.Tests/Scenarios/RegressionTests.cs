@@ -136,16 +136,15 @@ public sealed class RegressionTests
     }
 
     [Fact]
-    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_was_never_met()
+    public void No_disk_is_wiped_while_a_majority_needs_a_member_that_has_no_entry()
     {
         using var cluster = new SimulatedCluster(1, new ClusterOptions { StateMachine = () => new CounterMachine() });
         cluster.Start();
-        cluster.Crash(3);
         cluster.RunUntil(LeaderElected);
         var leader = cluster.Leader!.Value;
         cluster.StatusOf(leader)!.CommitIndex.ShouldBe(LogIndex.Zero, "so even an empty disk lacks no committed entry");
 
-        cluster.WipeDisk(3 - leader);
+        cluster.WipeDisk((leader % 3) + 1);
 
         cluster.Counters.DisksWiped.ShouldBe(0);
     }

@@ -16,12 +16,13 @@ public sealed class DeadLettersTests : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
 
-    /// <summary>Node 3 was never started; node 1 blocks node 2, which then stops.</summary>
+    /// <summary>Node 3 is down; node 1 blocks node 2, which then stops.</summary>
     [Fact]
     public async Task Messages_to_an_unreachable_peer_are_not_dead_letters()
     {
-        _cluster.Start(1);
-        _cluster.Start(2);
+        await _cluster.StartAll<Tally>();
+        await _cluster.Lead(1);
+        await _cluster.Stop(3);
         (await _cluster.Groups[1].Propose<long>(new Increase(1), Patience)).ShouldBe(1);
         var system = _cluster.SystemOf(1);
         var (letters, suppressed) = (new ConcurrentQueue<DeadLetter>(), new ConcurrentQueue<SuppressedDeadLetter>());

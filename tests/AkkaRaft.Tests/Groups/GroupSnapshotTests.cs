@@ -32,10 +32,12 @@ public sealed class GroupSnapshotTests
 
     [Fact]
     [Trait("RaftBug", "B62"), Slow]
-    public async Task A_node_that_was_away_while_the_others_compacted_gets_a_snapshot_and_so_does_one_that_starts_for_the_first_time()
+    public async Task A_node_that_was_away_while_the_others_compacted_gets_a_snapshot()
     {
         await using var cluster = new LocalCluster(3);
-        foreach (var node in new[] { 1, 2 }) cluster.Start(node, Often);
+        foreach (var node in new[] { 1, 2, 3 }) cluster.Start(node, Often);
+        await cluster.UsesNewestFormat(3);
+        await cluster.Stop(3);
         for (var i = 1; i <= 300; i++) await cluster.Groups[1].Propose<long>(new Increase(1), Patience);
 
         var late = cluster.Start(3, Often);

@@ -89,10 +89,12 @@ public sealed class SwitchTests
     public async Task An_empty_member_of_the_wrong_kind_stops_and_says_what_to_write()
     {
         await using var group = new DeployedGroup(3);
-        foreach (var node in new[] { 1, 2 }) await Deploy(group, node, () => new Deterministic());
+        foreach (var node in new[] { 1, 2 })
+            await Deploy(group, node, () => new Deterministic(), own => own.WithMembers(own.Members.Take(2)));
         await group.Client.Propose(new Pay(1));
 
-        var late = await Deploy(group, 3, () => new Switched());
+        var late = await Deploy(group, 3, () => new Switched(), own => own.WithJoin(true));
+        await group.Client.AddMember(group.Member(3), learner: true);
 
         (await late.WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull().Message.ShouldContain(HowToSwitch);
         (await group.Client.Propose(new Pay(1))).ShouldBe(2);
@@ -102,9 +104,7 @@ public sealed class SwitchTests
     public async Task A_transactional_group_stays_one(string data)
     {
         await using var group = new DeployedGroup(data == "recovery" ? 3 : 1);
-        await Deploy(group, 1, () => new Switched());
-        // Two of three members cannot agree on anything, and accept commands all the same.
-        if (data == "recovery") await Deploy(group, 2, () => new Switched());
+        foreach (var node in data == "recovery" ? Nodes : [1]) await Deploy(group, node, () => new Switched());
         await group.Client.Propose(new Pay(1));
         if (data == "backup") await BackUpAndRestore(group);
         if (data == "recovery") await Recover(group);
@@ -197,6 +197,7 @@ public sealed class SwitchTests
     static async Task Recover(DeployedGroup group)
     {
         await group.Cluster.Lead(1);
+        await group.Cluster.Stop(3);
         await group.Cluster.Stop(2);
         await group.Cluster.Stop(1);
         await group.Cluster.Offline(1, async (system, settings) =>

@@ -5,15 +5,6 @@ public sealed class TableGroupTests
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task A_new_group_does_not_wait_for_a_late_initial_member()
-    {
-        await using var cluster = new LocalCluster(3);
-        cluster.Start<Bank>(1);
-
-        (await cluster.Start<Bank>(2).Propose(new Open("ann", 1), Patience)).ShouldBeTrue();
-    }
-
-    [Fact]
     public async Task Tables_refuse_to_start_where_a_setting_forbids_their_format()
     {
         await using var cluster = new LocalCluster(1, more: "akka.raft.max-format = 4");

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tests.Groups;
 
-/// <summary>Node 1 was bootstrapped alone. Nodes 2 and 3 have a list of three, of which they are a majority.</summary>
+/// <summary>Node 1 was bootstrapped alone. Nodes 2 and 3 have another list of initial members.</summary>
 public sealed class TwoClustersTests
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -32,10 +32,12 @@ public sealed class TwoClustersTests
         await using var cluster = new LocalCluster(3);
         await StartAlone(cluster).Propose<long>(new Increase(1), Patience);
         await cluster.Stop(1);
+        cluster.Configure($"akka.raft.members = [\"2={cluster.AddressOf(2)}\", \"3={cluster.AddressOf(3)}\"]");
         cluster.Start(2);
         await cluster.Start(3).Propose<long>(new Increase(2), Patience);
 
         StartAlone(cluster);
+        await cluster.Groups[2].Client.AddMember(RaftMember.Parse($"1={cluster.AddressOf(1)}"), timeout: Patience);
 
         foreach (var group in cluster.Groups.Values)
         {

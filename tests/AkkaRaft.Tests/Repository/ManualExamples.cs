@@ -133,7 +133,7 @@ public sealed class ManualExamples
         await using var cluster = new LocalCluster(5, more: Patient);
         cluster.Configure($"akka.raft.members = [\"1={cluster.AddressOf(1)}\", \"2={cluster.AddressOf(2)}\"]");
         var (group, _) = (cluster.Start(1), cluster.Start(2));
-        cluster.Configure("akka.raft { join = on, members = [] }");
+        cluster.Configure("akka.raft.join = on");
         foreach (var node in (int[])[4, 5]) cluster.Start(node);
         await group.Propose<long>(new Increase(1));
         using var inbox = Inbox.Create(group.System);

@@ -293,12 +293,11 @@ public sealed class RaftSettingsTests
 
     /// <summary>Thesis 4.4.</summary>
     [Fact]
-    public void A_joining_node_lists_no_members_and_an_initial_member_lists_some()
+    public void A_joining_node_needs_no_members_and_an_initial_member_lists_some()
     {
         From($"{Complete}\nmembers = [], join = on").Errors().ShouldBeEmpty();
         From($"{Complete}\nmembers = [], join = on").Join.ShouldBeTrue();
-        From($"{Complete}\njoin = on").Errors().ShouldHaveSingleItem().ShouldStartWith(
-            "akka.raft.join = on: a node that joins learns the members from the others");
+        From($"{Complete}\njoin = on").Errors().ShouldBeEmpty();
         From($"{Complete}\nmembers = []").Errors().ShouldHaveSingleItem().ShouldContain("or join = on");
     }
 

@@ -2,8 +2,9 @@ namespace AkkaRaft.Consensus;
 
 /// <summary>
 /// Guards a group's first election, which initial members with empty logs hold among themselves. If their cluster
-/// exists already, with other initial members, that makes a second cluster of the same id, and both accept writes. So a
-/// node that has seen the existing one takes no part in such an election. It still follows a leader.
+/// exists already, that makes a second cluster of the same id, and both accept writes. So the election needs all
+/// initial members, and a node that has seen a cluster with other initial members takes no part in it. Such a node
+/// still follows a leader.
 /// </summary>
 internal static class Bootstrapping
 {
@@ -28,6 +29,19 @@ internal static class Bootstrapping
         node.Configurations.Restart(LogIndex.Zero, bootstrap.Configuration);
         node.ElectionDeadline = node.Now.Monotonic;
     }
+
+    /// <summary>
+    /// Whether this node's campaign needs the vote of every initial member. A majority of empty logs may be wiped
+    /// disks, while another member still has the group's data. That member votes for no empty log (Raft 5.4.1). With
+    /// auto-join, all have agreed before the campaign.
+    /// </summary>
+    public static bool NeedsAllVotes(NodeState node) =>
+        node.Log.Last == EntryId.Zero && node.Storage is not null && MemberStorages.IsBootstrapping(node);
+
+    public static VoteOutcome CountAllVotes(NodeState node) =>
+        node.Quorum.Voters.Any(node.VotesRefused.Contains) ? VoteOutcome.Lost
+        : node.Quorum.Voters.All(node.VotesGranted.Contains) ? VoteOutcome.Won
+        : VoteOutcome.Pending;
 
     public static bool IsRefused(NodeState node) => node.HasHeardOfCluster && node.Log.Last == EntryId.Zero;
 }

@@ -176,7 +176,8 @@ internal static class Election
 
     static void Decide(NodeState node, Effects effects)
     {
-        switch (node.Quorum.Count(node.VotesGranted, node.VotesRefused))
+        var needsAll = Bootstrapping.NeedsAllVotes(node);
+        switch (needsAll ? Bootstrapping.CountAllVotes(node) : node.Quorum.Count(node.VotesGranted, node.VotesRefused))
         {
             case VoteOutcome.Won when node.Role == RaftRole.PreCandidate:
                 RoleChanges.BecomeCandidate(node, "a majority would vote for it", effects);
@@ -184,6 +185,9 @@ internal static class Election
             case VoteOutcome.Won:
                 RoleChanges.BecomeLeader(node, $"a majority voted for it: {string.Join(", ", node.VotesGranted)}",
                     effects);
+                break;
+            case VoteOutcome.Lost when needsAll:
+                RoleChanges.BecomeFollower(node, node.Term, "an initial member would not vote for it", effects);
                 break;
             case VoteOutcome.Lost:
                 RoleChanges.BecomeFollower(node, node.Term, "a majority would not vote for it", effects);

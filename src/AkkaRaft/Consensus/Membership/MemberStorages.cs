@@ -12,6 +12,9 @@ internal static class MemberStorages
     /// </summary>
     public static void OnMet(NodeState node, InitialMemberSeen met)
     {
+        // The first election needs this node's vote. Until then the former disk has acknowledged nothing, and refusing
+        // the new one would prevent that election.
+        if (node.Term == Term.Zero && Bootstrapping.NeedsAllVotes(node)) node.MetInitialMembers.Remove(met.Node);
         if (IsBootstrapping(node) && node.Configuration.Find(met.Node) is { Storage: null })
             node.MetInitialMembers.TryAdd(met.Node, met.Storage);
     }

@@ -6,14 +6,13 @@ internal static class ClustersDiagnosis
     public const string InsteadOfBootstrap =
         "If the node is an initial member of that cluster, it only has to wait for the leader, provided that "
         + "akka.raft.members is the list that the cluster was bootstrapped with. Else empty its folder, start it with "
-        + "akka.raft.join = on and members = [], and add it as a member. For a separate cluster, choose another "
+        + "akka.raft.join = on, and add it as a member. For a separate cluster, choose another "
         + "cluster id. If that cluster was a mistake and is gone, restart this node.";
 
     public const string ToMerge =
         "Decide which cluster to keep, and stop the nodes of the other; take a backup first if it has writes that you "
-        + "need. Then empty their folders, start them with akka.raft.join = on and members = [], and add them as "
-        + "members. On the nodes that you keep, akka.raft.members must stay the list that the cluster was "
-        + "bootstrapped with.";
+        + "need. Then empty their folders, start them with akka.raft.join = on, and add them as members. On the nodes "
+        + "that you keep, akka.raft.members must stay the list that the cluster was bootstrapped with.";
 
     /// <summary>The finding that there are two clusters; null if nothing shows a second one.</summary>
     public static RaftAnswer? Of(GroupEvidence group)

@@ -18,7 +18,8 @@ internal static class LeaderDiagnosis
             return new RaftAnswer($"Node {unreached.Leader} leads, but cannot be reached from here.",
                 [unreached.Finding]);
 
-        List<RaftFinding> findings = [.. NoMajority(group), .. HeldUp(group), .. Refused(group)];
+        List<RaftFinding> findings =
+            [.. NoFirstElection(group) is { } first ? [first] : NoMajority(group), .. HeldUp(group), .. Refused(group)];
         if (RepairDiagnosis.NoCompleteLog(group) is { } floors)
             findings = [floors, .. findings.Where(finding => finding.Cause != RaftCause.LogBehind)];
         if (findings.Count == 0) findings.Add(InProgress(group));
@@ -80,11 +81,29 @@ internal static class LeaderDiagnosis
         var there = lacking.Voters.Length - missing.Count;
         yield return new RaftFinding(RaftCause.NoMajority,
             $"Of {lacking.Voters.Length} voters {lacking.Size} are needed, and {there} "
-            + $"{(there == 1 ? "takes" : "take")} part.", ToDo(group, missing),
-            [.. missing.SelectMany(voter => group.Of(voter) is { } inactive
-                ? [new RaftEvidence(voter, Inactive(inactive))]
-                : group.SilenceOf(voter))]);
+            + $"{(there == 1 ? "takes" : "take")} part.", ToDo(group, missing), AbsenceOf(group, missing));
     }
+
+    /// <summary>Null unless empty initial members wait for the rest (<see cref="Bootstrapping"/>).</summary>
+    static RaftFinding? NoFirstElection(GroupEvidence group)
+    {
+        var active = group.Active.Select(answer => answer.Status).ToList();
+        var missing = group.Voters.Except(active.Select(status => status.Node)).ToList();
+        if (missing.Count == 0 || active.Count == 0
+            || active.Exists(status => status.LastEntry != EntryId.Zero || status.Bootstrap.Checksum is null))
+            return null;
+        return new RaftFinding(RaftCause.NoMajority,
+            $"No node that takes part has data, and the first election needs all {group.Voters.Count} initial members.",
+            $"{ToDo(group, missing)} If the group has run before, these nodes have lost their data folders: bring "
+            + "those back, or run recover on a node with data (docs/recovery.md).", AbsenceOf(group, missing));
+    }
+
+    static List<RaftEvidence> AbsenceOf(GroupEvidence group, List<NodeId> missing) =>
+    [
+        .. missing.SelectMany(voter => group.Of(voter) is { } inactive
+            ? [new RaftEvidence(voter, Inactive(inactive))]
+            : group.SilenceOf(voter)),
+    ];
 
     static string ToDo(GroupEvidence group, List<NodeId> missing)
     {

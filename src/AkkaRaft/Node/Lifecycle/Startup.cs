@@ -296,7 +296,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
                 $"{settings.Refusal} {tooMany} Nothing was changed.");
         // A node with an identity may have moved (thesis 4.1). An initial member must be at the address that the others
         // expect.
-        if (settings.Self is { } self && self.Address != address)
+        if (settings is { Join: false, Self: { } self } && self.Address != address)
         {
             throw new RaftNodeException(RaftNodeFailure.RefusedToStart, $"Node \"{settings.NodeId}\" refuses to start: "
                 + $"{settings.PathOf(SettingKeys.Members)} has \"{self}\", but the ActorSystem's own address is "
@@ -332,8 +332,7 @@ internal sealed class Startup(RaftSettings settings, string address, string data
         throw stored.FirstConfiguration.Members.IsEmpty
             ? Refuse("it joined its cluster, but the configuration says that it bootstrapped one with the members "
                 + $"{configured}",
-                $"Set {settings.PathOf(SettingKeys.Join)} = on, and members to []; or set "
-                + $"{settings.PathOf(SettingKeys.AutoJoin)} = on.")
+                $"Set {settings.PathOf(SettingKeys.Join)} = on, or {settings.PathOf(SettingKeys.AutoJoin)} = on.")
             : Refuse($"its cluster was bootstrapped with the members {stored.FirstConfiguration}, but the "
             + $"configuration says {configured}",
             "List the cluster's initial members, identically on every node; the log has the current members and their "

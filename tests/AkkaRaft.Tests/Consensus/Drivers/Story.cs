@@ -13,6 +13,22 @@ internal static class Story
         return cluster;
     }
 
+    /// <summary>Node 1 of three wins the first election, and its first entries reach only one of the others.</summary>
+    public static void ElectedWithoutReaching(CoreCluster cluster, int cutOff)
+    {
+        cluster.Step(cluster[1], Campaign.Instance);
+        for (var round = 0; round < 10 && !cluster[1].IsLeader; round++)
+        {
+            cluster.Stabilize([cluster[2], cluster[3]]);
+            foreach (var reply in cluster.InFlight.Where(sent => sent.To == 1).ToList()) cluster.Deliver(reply);
+            cluster.PersistTerm(cluster[1]);
+        }
+
+        cluster.InFlight.RemoveAll(sent => sent.To == cutOff);
+        Isolate(cluster, cutOff);
+        Passes(cluster, 200, () => false);
+    }
+
     public static void Change(CoreCluster cluster, int[] voters, int[]? learners = null, int[]? promote = null, JointUse joint = JointUse.WhenNeeded)
     {
         var leader = cluster.Leader.ShouldNotBeNull();

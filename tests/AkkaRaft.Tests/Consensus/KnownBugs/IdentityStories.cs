@@ -106,14 +106,12 @@ public sealed class IdentityStories
         Passes(cluster, 2000, () => cluster[3].State.Configuration.IsVoter(cluster[3].Id) && cluster[3].Machine.Count == cluster[1].Machine.Count).ShouldBeTrue("it gets everything, and votes");
     }
 
-    /// <summary>One initial member was always partitioned, another lost its disk.</summary>
+    /// <summary>One initial member has only voted, another lost its disk.</summary>
     [Fact, Trait("RaftBug", "B71")]
     public void A_wiped_node_that_waits_to_be_added_does_not_bootstrap_the_cluster_again()
     {
         var cluster = new CoreCluster(3, storages: true);
-        Partition(cluster, [1, 3], [2]);
-        cluster.Step(cluster[1], Campaign.Instance);
-        Passes(cluster, 200, () => false);
+        ElectedWithoutReaching(cluster, 2);
         Committed(cluster, "kept");
         cluster[2].Disk.Last.ShouldBe(EntryId.Zero);
 

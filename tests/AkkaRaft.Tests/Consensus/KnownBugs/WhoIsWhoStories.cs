@@ -12,9 +12,7 @@ public sealed class WhoIsWhoStories
         foreach (var node in cluster.Nodes)
             foreach (var other in cluster.Nodes)
                 if (other != node) cluster.Step(node, new InitialMemberSeen(other.Id, other.Storage!.Value));
-        Partition(cluster, [1, 2], [3]);
-        cluster.Step(cluster[1], Campaign.Instance);
-        Passes(cluster, 200, () => false);
+        ElectedWithoutReaching(cluster, 3);
         Committed(cluster, "kept");
         cluster[3].Disk.Last.ShouldBe(EntryId.Zero);
 

@@ -174,9 +174,9 @@ public sealed class ArchivingTests
         await using var group = new ArchivedCluster(3);
         // Only node 1 reaches the store.
         group.Plan = group.Plan with { Store = new FaultyStore(group.Store) { Fault = FaultyStore.Down } };
-        await group.Start<Bank>(2, 3);
+        var others = group.Start<Bank>(2, 3);
         group.Plan = group.Plan with { Store = group.Store };
-        await group.Start<Bank>(1);
+        await Task.WhenAll(others, group.Start<Bank>(1));
         await group.Cluster.Lead(1);
         await group.OpenAccounts("ann");
         TaskCompletionSource listing = new();
