@@ -32,18 +32,21 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
         or >= StatusCodes.Status500InternalServerError;
 
     /// <summary>The answer to a request that has sent these commands, and has then failed with this error.</summary>
-    public static FailureAnswer Of(Exception error, CommandEffects effects)
+    public static FailureAnswer Of(Exception error, string method, CommandEffects effects)
     {
         var outcome = error is OutcomeUnknownException { IsQuery: true } or ResultUnavailableException { IsQuery: true }
             ? RaftOutcome.NotApplied
             : ((IRaftFailure)error).Outcome;
         var alone = OfOperation(error) with { Outcome = outcome };
         var others = outcome == RaftOutcome.NotApplied ? effects.Count : effects.Count - 1;
-        if (others <= 0) return alone;
+        // The request may have sent earlier commands through the actor too, unless it only reads.
+        var mayHaveUncounted = outcome == RaftOutcome.NotApplied && CommandEffects.IsUncounted(error)
+            && !HttpMethods.IsGet(method) && !HttpMethods.IsHead(method);
+        if (others <= 0 && !mayHaveUncounted) return alone;
 
         // A refusal is the application's own answer, and claims nothing about the rest of the request.
         if (alone is { IsRefusal: true, InvitesRetry: false }) return alone with { Outcome = RaftOutcome.Unknown };
-        var retryAfter = effects.AreRepeatable ? alone.RetryAfter : null;
+        var retryAfter = effects.AreRepeatable && !mayHaveUncounted ? alone.RetryAfter : null;
         var advice = retryAfter is null ? "Check the state before you retry."
             : "Retry it with the same idempotency key.";
         return new(StatusCodes.Status504GatewayTimeout,

@@ -18,7 +18,7 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
         }
         catch (Exception error) when (error is IRaftFailure && !context.Response.HasStarted)
         {
-            var answer = FailureAnswer.Of(error, effects);
+            var answer = FailureAnswer.Of(error, context.Request.Method, effects);
             // A refusal is an ordinary answer. A reused key stays a warning: the endpoint may be its cause.
             var level = answer.IsRefusal ? LogLevel.Debug : LogLevel.Warning;
             if (log.IsEnabled(level))

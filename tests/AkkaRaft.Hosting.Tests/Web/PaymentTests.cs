@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Security.Claims;
 using Akka.Hosting;
+using Akka.Streams.Dsl;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting.Tests.Groups;
 using Microsoft.AspNetCore.Hosting;
@@ -99,11 +100,15 @@ public sealed class PaymentTests : HostedTest
     [InlineData("/pay/10/then/bug", 504, "unknown", "90")]
     [InlineData("/pay/10/then/refusal", 422, "unknown", "90")]
     [InlineData("/pay/10/then/busy", 504, "unknown", "90")]
+    [InlineData("/ask/10/13", 504, "unknown", "90")]
+    [InlineData("/ask/10/101", 422, "unknown", "90")]
+    [InlineData("/stream/10/13", 504, "unknown", "90")]
     [InlineData("/pay/101/then/outage", 503, "not_applied", "100")]
     public async Task No_answer_denies_an_earlier_command_of_its_request(string path, int status, string outcome,
         string balance)
     {
         await using var app = await Start();
+        (await _http.GetStringAsync("/ann")).ShouldBe("100");   // the group has its leader
 
         using var answer = await Post(path);
 
@@ -276,6 +281,14 @@ public sealed class PaymentTests : HostedTest
         app.MapPost("/pay/{amount}", (int amount, string? scope, HttpRequest request, IRaft<Wallet> wallet) =>
             wallet.Propose(new Pay(amount).WithIdempotencyKey(request.IdempotencyKey(), scope), _timeout));
         app.MapPost("/pay/{amount}/then/{trouble}", PayAndGoOn);
+        app.MapPost("/ask/{first}/{second}", async (int first, int second, IRequiredActor<Wallet> wallet) =>
+        {
+            await wallet.ActorRef.Ask<int>(new Pay(first), _timeout);
+            return await wallet.ActorRef.Ask<int>(new Pay(second), _timeout);
+        });
+        app.MapPost("/stream/{first}/{second}", (int first, int second, IRaft<Wallet> wallet, ActorSystem system) =>
+            Source.From([new Pay(first), new Pay(second)]).Via(wallet.ProposeFlow<Pay>())
+                .RunWith(Sink.Seq<Pay>(), system));
         app.MapPost("/pay-for-text", (IRaft<Wallet> wallet) => wallet.Propose<string>((object)new Pay(1), _timeout));
         app.MapPost("/partly", void () =>
             throw new CommandFailedException(RaftOutcome.Unknown, "It threw.", new LogIndex(1), "T", "why"));
