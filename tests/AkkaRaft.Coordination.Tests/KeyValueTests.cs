@@ -40,6 +40,14 @@ public sealed class KeyValueTests(CoordinationHost host) : IClassFixture<Coordin
     }
 
     [Fact]
+    public async Task Both_branches_of_a_transaction_may_have_one_operation()
+    {
+        var (get, isMissing) = (KeyOperation.Get("twice"), KeyCondition.IsMissing("twice"));
+
+        (await _keys.Transact([isMissing, isMissing], [get], [get])).Succeeded.ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task A_watch_delivers_complete_revisions_and_the_largest_value()
     {
         var large = new byte[1536 * 1024];

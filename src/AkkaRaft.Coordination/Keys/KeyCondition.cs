@@ -2,6 +2,7 @@ namespace AkkaRaft.Coordination;
 
 /// <summary>A condition on a key that must hold for a <see cref="KeyValueStore.Transact">transaction</see> to
 /// succeed.</summary>
+[Stored]   // a transaction may list one object twice
 public sealed class KeyCondition : IPortableData
 {
     readonly byte[]? _value;

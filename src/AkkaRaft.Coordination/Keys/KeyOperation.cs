@@ -1,6 +1,7 @@
 namespace AkkaRaft.Coordination;
 
 /// <summary>A step of a <see cref="KeyValueStore.Transact">transaction</see>. It sees the steps before it.</summary>
+[Stored]   // a transaction may list one object twice
 public sealed class KeyOperation : IPortableData
 {
     /// <summary>A special lease id: the key keeps its current lease.</summary>

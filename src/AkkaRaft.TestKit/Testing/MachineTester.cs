@@ -224,7 +224,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
             if (result is not null && Machine.Definition.Commands.Find(result) is null)
                 throw OutboxDelivery.NoCommand(result);
-            var command = result is null ? null : _codec.Encode(result, Formats.Newest);
+            var command = result is null ? null : EncodeResult(result);
             if (command?.Bytes.Length > Limits.MaxCommandSize)
                 throw OutboxDelivery.TooLarge(command, Limits.MaxCommandSize);
             Propose(new Proposal { Note = new DeliveryEnded(ordinal, command, error) });
@@ -510,6 +510,12 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         ActionRows.MessageIn(View.Outbox.Rows.Find(ordinal.Key)) is { HasKey: true, Key: var key }
         && View.Outbox.Rows.Scan().TakeWhile(row => ActionOrdinal.Of(row.Key) != ordinal)
             .Any(row => ActionRows.MessageIn(row) is { HasKey: true } earlier && earlier.Key == key);
+
+    Payload EncodeResult(object command)
+    {
+        using var rules = ValueRules.OfThisProcess.Use();
+        return _codec.Encode(command, Formats.Newest);
+    }
 
     object ReadDetail(Payload detail, Type? expected) => _codec.Decode(detail);
 

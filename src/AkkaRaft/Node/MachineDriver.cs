@@ -76,7 +76,7 @@ internal sealed class MachineDriver(NodeContext context)
     {
         try
         {
-            context.Options.Codec.Admit(machine.Types);
+            new TypeAdmission(machine, context.Options.Codec).Admit();
         }
         catch (ArgumentException refused)
         {

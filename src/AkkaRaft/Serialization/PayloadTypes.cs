@@ -2,7 +2,6 @@ using System.Runtime.Serialization;
 using AkkaRaft.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
 using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft;
@@ -35,7 +34,6 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     readonly Lazy<PayloadCodec> _codec;
     readonly Lazy<PayloadBindings> _bindings;
     readonly ExtendedActorSystem _system;
-    readonly bool _isCopy;
     volatile RegisteredTypes _registered = RegisteredTypes.None;
     ImmutableHashSet<Type> _explicit = [];
 
@@ -58,7 +56,7 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
 
     PayloadTypes(PayloadTypes original, RegisteredTypes registered)
     {
-        (_system, _bindings, _registered, _isCopy) = (original._system, original._bindings, registered, true);
+        (_system, _bindings, _registered) = (original._system, original._bindings, registered);
         _codec = new Lazy<PayloadCodec>(() => new PayloadCodec(_system, this, _bindings.Value));
     }
 
@@ -103,6 +101,12 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     /// <inheritdoc cref="SharedValues" />
     internal SharedValues Shared => _registered.Shared;
 
+    /// <inheritdoc cref="RepeatedObjects" path="/summary" />
+    internal RepeatedObjects Repeats => _registered.Repeats;
+
+    /// <inheritdoc cref="RegisteredTypes.Roots"/>
+    internal IEnumerable<Type> Roots => _registered.Roots;
+
     PayloadTypeSet IAdmittedTypes.Compatible => Compatible;
 
     /// <summary>Registers a type and the declared types of its fields. Registering it again changes nothing.</summary>
@@ -111,8 +115,7 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
 
     /// <summary>Registers types and the declared types of their fields. Repeating it changes nothing.</summary>
     /// <remarks>A class that implements <see cref="IPayloadConverter{T, TStored}"/> is registered as a converter; it
-    /// must come before the types that need it, or in the same call. A member that would not come back as it was is
-    /// logged as a warning.</remarks>
+    /// must come before the types that need it, or in the same call.</remarks>
     /// <returns>This registry.</returns>
     /// <exception cref="ArgumentException">A type, or the declared type of a field inside it, is not plain data:
     /// object, a delegate, an exception, an actor reference ... The message names the field. Nothing was
@@ -133,7 +136,7 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     /// <summary>Registers types because a client or a state machine uses them.</summary>
     internal void Admit(IEnumerable<Type> types)
     {
-        lock (_registering) Install(_registered.With(types, IsBoundByUser));
+        lock (_registering) _registered = _registered.With(types, IsBoundByUser);
     }
 
     /// <summary>An independent registry of the types that the application has registered explicitly.</summary>
@@ -147,11 +150,12 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
         data.SetEquals(Data.Types) && bound.SequenceEqual(Bound)
             ? this : new PayloadTypes(this, _registered.Exactly(data, bound));
 
-    /// <summary>Adds attributes about older data to a type whose source cannot be changed.</summary>
+    /// <summary>Adds attributes about stored data to a type whose source cannot be changed.</summary>
     /// <remarks>Call it before the node starts, the same on every node and client.</remarks>
     /// <param name="type">The present type; of a generic type any closed one, or its definition.</param>
     /// <param name="member">The present name of the member; null for the type itself.</param>
-    /// <param name="changes"><see cref="FormerlyAttribute"/> or <see cref="RemovedAttribute"/>.</param>
+    /// <param name="changes"><see cref="FormerlyAttribute"/>, <see cref="RemovedAttribute"/> or
+    /// <see cref="StoredAttribute"/>.</param>
     /// <returns>This registry.</returns>
     /// <exception cref="ArgumentException">The type has no such member, or the changes contradict each other. Nothing
     /// was registered.</exception>
@@ -159,21 +163,8 @@ public sealed class PayloadTypes : IExtension, IAdmittedTypes
     {
         ArgumentNullException.ThrowIfNull(type);
         ArgumentNullException.ThrowIfNull(changes);
-        lock (_registering) Install(_registered.With(Contracts.With(type, member, changes)));
+        lock (_registering) _registered = _registered.With(Contracts.With(type, member, changes));
         return this;
-    }
-
-    void Install(RegisteredTypes registered)
-    {
-        var (before, contracts) = (Data.Types, registered.Contracts);
-        _registered = registered;
-        if (_isCopy) return;   // the original logs the warnings
-        var warnings =
-            from type in registered.Data.Types
-            where !before.Contains(type) && !type.IsEnum && contracts.Converters.Find(type) is null
-            from warning in contracts.Of(type).Warnings
-            select warning;
-        foreach (var warning in warnings) Logging.GetLogger(_system, typeof(PayloadTypes)).Warning("{0}", warning);
     }
 
     /// <summary>Whether objects of exactly this type may be payloads.</summary>

@@ -22,7 +22,7 @@ internal sealed class HostedMachine : IDisposable
         (_system, _actor) = (system, system.ActorOf(Props.CreateBy(new MachineProducer(() => Make(make, made)))));
         (Machine, _cell) = made.Task.GetAwaiter().GetResult();
         Started = _actor.Ask<MachineStarted>(start, TimeSpan.FromMinutes(1)).GetAwaiter().GetResult();
-        start.Codec.Admit(Started.Types);
+        new TypeAdmission(Started, start.Codec).Admit();
         if (Started.WhyNoSnapshots is { } why)
             throw new InvalidOperationException($"The state of {Machine.GetType()} cannot be stored: {why}");
         if (MachineKinds.WhyInvalid(Started) is { } invalid)

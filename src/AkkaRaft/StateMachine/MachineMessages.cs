@@ -53,6 +53,9 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     /// <summary>The keys of the declared tables and cells.</summary>
     public IReadOnlyList<DeclaredKeys> Tables { get; init; } = [];
 
+    /// <summary>Their values.</summary>
+    public IReadOnlyList<DeclaredRows> Rows { get; init; } = [];
+
     public Type Type { get; init; } = typeof(RaftStateMachine);
 
     public bool HasTrackedTables { get; init; }

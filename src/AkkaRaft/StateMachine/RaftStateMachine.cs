@@ -411,7 +411,6 @@ public abstract partial class RaftStateMachine : UntypedActor
                 cause.Message);
         if (output.Fault is { } fault) throw fault;
         Replica.Renames.Prepare();
-        foreach (var warning in Replica.Trial.TakeWarnings()) Context.GetLogger().Warning("{0}", warning);
         Sender.Tell(new EntriesApplied(Replicated.Applied, output.Results)
         {
             Agreed = Replicated.Agreed,

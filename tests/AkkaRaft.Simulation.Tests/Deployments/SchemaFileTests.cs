@@ -94,7 +94,7 @@ public sealed class SchemaFileTests : IDisposable
                 Id: Int32  # default 0
                 Name formerly Title: String  # default ""
                 Pays: Payment  # default null
-                Shouted: String  # only its getter assigns it, so it goes stale  # default null
+                Shouted: String  # default null
                 _securityCode: Int32?  # default null
               type Payment
                 has the subtype Card
@@ -109,13 +109,13 @@ public sealed class SchemaFileTests : IDisposable
                 Id: Int32  # default 0
                 Name formerly Title: String  # default ""
                 Pays: Payment  # default null
-                Shouted: String  # only its getter assigns it, so it goes stale  # default null
+                Shouted: String  # default null
                 _securityCode: Int32?  # default null
               type Payment
                 has the subtype Card
                 is abstract
               type Purchase
-                Buyer: Customer, required  # a copy of a row of "customers", which goes stale
+                Buyer: Customer, required
 
             """.ReplaceLineEndings("\n"));
         File.WriteAllText(_path, File.ReadAllText(_path).ReplaceLineEndings("\r\n"));
@@ -210,7 +210,7 @@ public sealed class SchemaFileTests : IDisposable
 
     public sealed record Card(string Number) : Payment;
 
-    public sealed record Purchase(Customer Buyer);
+    public sealed record Purchase([Stored] Customer Buyer);
 
     public sealed class Defaulted
     {
@@ -290,6 +290,7 @@ public sealed class SchemaFileTests : IDisposable
 
         public Payment? Pays { get; set; }
 
+        [Stored]
         public string Shouted => field ??= Name.ToUpperInvariant();
 
         public bool Remember(int code) => (_securityCode ??= code) == code;

@@ -15,7 +15,7 @@ public sealed record Item(int Id)
 
 public sealed record Shift(int Id, DateTime Day);
 
-public sealed record Archived(Item Item);
+public sealed record Archived([Stored] Item Item);
 
 public record BusEvent;
 

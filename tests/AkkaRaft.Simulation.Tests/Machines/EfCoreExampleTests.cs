@@ -130,7 +130,7 @@ public sealed class EfCoreExampleTests
     }
 
     [Fact]
-    public void Returning_an_error_commits_and_a_navigation_property_keeps_its_old_copy()
+    public void Returning_an_error_commits_and_a_stored_copy_keeps_its_old_value()
     {
         using var habits = new MachineTester<Habits>();
 
@@ -145,7 +145,7 @@ public sealed class EfCoreExampleTests
 
     public sealed record PointsOfRowAndCopy : IRaftQuery<int[]>;
 
-    public sealed record Player(string Name, Team Team);
+    public sealed record Player(string Name, [Stored] Team Team);
 
     public sealed record Team(string Name)
     {

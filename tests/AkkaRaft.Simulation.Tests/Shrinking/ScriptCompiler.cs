@@ -58,7 +58,7 @@ static class ScriptCompiler
         }
     }
 
-    static Assembly Compile(string code)
+    public static Assembly Compile(string code)
     {
         var options = new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary,
             nullableContextOptions: NullableContextOptions.Enable);

@@ -48,6 +48,7 @@ internal sealed class RequestEncoder(IPayloadCodec codec, RaftClientSettings set
             var whole = settings.MaxCommandSize - reserved;
             var most = Math.Max(whole, settings.MaxPayloadSize - reserved);
             using var limit = PayloadLimit.ForMessage(most);
+            using var rules = (isCommand ? ValueRules.OfThisProcess : ValueRules.OfThisProcess.ForReading).Use();
             // A group with an older log format cannot take a request in pieces, but a shorter encoding may fit.
             var payload = EncodedRequest.Of(codec, body, format, format < Formats.Tables ? whole : most);
             return format < Formats.Tables && payload.Size > whole && most > whole

@@ -64,7 +64,8 @@ internal static class ClientErrors
     public static RaftException NotSerializable(bool isCommand, Type type, Exception cause)
     {
         var message = $"The {type} cannot be serialized: {QuotedError.WithoutOutcome(cause.Message)} Nothing was "
-            + "sent, and it would fail again." + (Serialization.PayloadLimit.HasCaused(cause) ? ""
+            + "sent, and it would fail again." + (Serialization.PayloadLimit.HasCaused(cause)
+                || Serialization.ValueRules.HaveCaused(cause) ? ""
                 : " Register the type with PayloadTypes, or bind a serializer to it.");
         return isCommand ? new CommandRejectedException(message, cause) : new QueryFailedException(message, cause);
     }

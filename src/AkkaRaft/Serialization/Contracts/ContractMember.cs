@@ -75,6 +75,11 @@ internal sealed class ContractMember
         field.Name != NameOf(field) ? field.DeclaringType!.GetProperties(Own)
             .FirstOrDefault(property => property.Name == NameOf(field)) : null;
 
+    /// <summary>Like <see cref="PropertyOf"/>, and also "Pin" for the handwritten field "_pin".</summary>
+    public static PropertyInfo? AccessorOf(FieldInfo field) => PropertyOf(field)
+        ?? field.DeclaringType!.GetProperties(Own).FirstOrDefault(property =>
+            NameOf(field).AsSpan().TrimStart('_').Equals(property.Name, StringComparison.OrdinalIgnoreCase));
+
     public static bool CanBeNull(Type type) => !type.IsValueType || Nullable.GetUnderlyingType(type) is not null;
 
     public static IEnumerable<FieldInfo> FieldsOf(Type type)

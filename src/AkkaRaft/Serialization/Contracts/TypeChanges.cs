@@ -3,7 +3,7 @@ using System.Reflection;
 namespace AkkaRaft.Serialization;
 
 /// <summary>
-/// The renames and removals that attributes and <see cref="PayloadTypes.Changed"/> declare for types.
+/// The renames, removals and marks that attributes and <see cref="PayloadTypes.Changed"/> declare for types.
 /// </summary>
 internal sealed class TypeChanges(ImmutableDictionary<(Type, string?), ImmutableArray<Attribute>> registered)
 {
@@ -25,13 +25,9 @@ internal sealed class TypeChanges(ImmutableDictionary<(Type, string?), Immutable
         if (ContractMember.PropertyOf(field) is { } property) former =
             former.Concat(property.GetCustomAttributes<FormerlyAttribute>(inherit: false));
 
-        // An attribute on a record's parameter is not copied to its property.
-        var parameters = declaring.IsEnum ? [] : declaring.GetConstructors(ContractMember.Own)
-            .SelectMany(constructor => constructor.GetParameters());
         return
         [
-            .. former.Concat(parameters
-                .Where(parameter => ContractConstructor.Fits(parameter, name))
+            .. former.Concat(ParametersFor(declaring, name)
                 .SelectMany(parameter => parameter.GetCustomAttributes<FormerlyAttribute>(inherit: false)))
                 .DistinctBy(attribute => (attribute.Name, attribute.Type)),
         ];
@@ -39,6 +35,23 @@ internal sealed class TypeChanges(ImmutableDictionary<(Type, string?), Immutable
 
     public IEnumerable<RemovedAttribute> Removed(Type type) =>
         type.AndBaseTypes().SelectMany(declaring => Of<RemovedAttribute>(declaring, declaring, null));
+
+    /// <summary>Whether the field, its property or its parameter has <see cref="StoredAttribute"/>.</summary>
+    public bool IsMarkedStored(FieldInfo field)
+    {
+        var (declaring, name) = (field.DeclaringType!, ContractMember.NameOf(field.Name));
+        return Of<StoredAttribute>(field, declaring, name).Any()
+            || ContractMember.AccessorOf(field)?.IsDefined(typeof(StoredAttribute)) == true
+            || ParametersFor(declaring, name).Any(parameter => parameter.IsDefined(typeof(StoredAttribute)));
+    }
+
+    public bool IsMarkedStored(Type type) =>
+        type.AndBaseTypes().Any(declaring => Of<StoredAttribute>(declaring, declaring, null).Any());
+
+    // An attribute on a record's parameter is not copied to its property.
+    static IEnumerable<ParameterInfo> ParametersFor(Type declaring, string member) => declaring.IsEnum ? []
+        : declaring.GetConstructors(ContractMember.Own).SelectMany(constructor => constructor.GetParameters())
+            .Where(parameter => ContractConstructor.Fits(parameter, member));
 
     IEnumerable<T> Of<T>(MemberInfo source, Type type, string? member) where T : Attribute =>
         source.GetCustomAttributes<T>(inherit: false)

@@ -15,7 +15,6 @@ internal sealed class TypeContract
     readonly FrozenSet<string> _removed;
     readonly FrozenSet<string> _known;
     readonly Lazy<IReadOnlyList<ContractConstructor>> _constructors;
-    readonly Lazy<IReadOnlyList<string>> _warnings;
     readonly ContractConstructor? _parameterless;
     readonly FieldInfo[] _unstored;
 
@@ -28,7 +27,6 @@ internal sealed class TypeContract
         _removed = changes.Removed(type).Select(removed => removed.Name).ToFrozenSet();
         _known = Members.SelectMany(member => member.FormerNames.Prepend(member.Name)).Concat(_removed).ToFrozenSet();
         _constructors = new(() => ContractConstructor.Of(type, Members));
-        _warnings = new(() => [.. TypeWarnings.Of(this)]);
         _parameterless = ContractConstructor.Parameterless(type);
         _unstored = [.. Type.AllFields().Except(Members.Select(member => member.Field))];
         RejectContradictions();
@@ -42,8 +40,6 @@ internal sealed class TypeContract
     public bool StoresAllFields => _unstored.Length == 0;
 
     public IReadOnlyCollection<string> Removed => _removed;
-
-    public IReadOnlyList<string> Warnings => _warnings.Value;
 
     /// <summary>Whether the type has or had a member of this name.</summary>
     public bool Knows(string storedName) => _known.Contains(storedName);

@@ -29,10 +29,11 @@ internal sealed class TypeContracts(TypeChanges changes, PayloadConverters conve
     {
         foreach (var change in changes)
         {
-            if (change is not FormerlyAttribute && (change is not RemovedAttribute || member is not null))
+            if (change is not (FormerlyAttribute or StoredAttribute)
+                && (change is not RemovedAttribute || member is not null))
                 throw new ArgumentException(
-                    $"{change} says nothing about {type}{(member is null ? "" : "." + member)}. Use Formerly, or "
-                    + "Removed for the type itself.");
+                    $"{change} says nothing about {type}{(member is null ? "" : "." + member)}. Use Formerly or "
+                    + "Stored, or Removed for the type itself.");
         }
 
         if (member is not null && !HasMember(type, member))

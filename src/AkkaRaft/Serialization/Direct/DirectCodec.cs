@@ -23,6 +23,7 @@ internal sealed class DirectCodec
     readonly PayloadTypes _types;
     readonly PayloadTypeSet _registered;
     readonly bool _isPossible;
+    bool? _mayRepeat;
     Attempts _writes;
     Attempts _reads;
 
@@ -43,15 +44,20 @@ internal sealed class DirectCodec
     /// <summary>False after a further registration, which may change how the type is stored.</summary>
     public bool IsCurrent => ReferenceEquals(_registered, _types.Data);
 
+    bool MayRepeat => _mayRepeat ??= _types.Repeats.ArePossibleIn(_type);
+
     // Lazy, so that the general path reports a failure to create it.
     JsonForm Form => field ??= JsonForms.Of(_types.Contracts).Exact(_type);
 
+    /// <param name="value">Of exactly this codec's type.</param>
+    /// <param name="declinesRepeats">See <see cref="ValueRules.RefusesRepeats"/>.</param>
     /// <returns>The JSON, which is valid until this thread writes another value; empty to decline.</returns>
-    public ReadOnlySpan<byte> Write(object value)
+    public ReadOnlySpan<byte> Write(object value, bool declinesRepeats = true)
     {
         if (!_isPossible || !_writes.IsDue()) return [];
         var buffer = (_buffer ??= new byte[MaxWrittenBytes]).AsSpan(0, Math.Min(MaxWrittenBytes, PayloadLimit.Bytes));
-        var writer = new DirectWriter(buffer, _types);
+        using var seen = declinesRepeats && MayRepeat ? new SeenObjects(_types.Repeats) : null;
+        var writer = new DirectWriter(buffer, _types) { Seen = seen };
         bool isWritten;
         try
         {

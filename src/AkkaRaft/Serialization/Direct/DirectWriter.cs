@@ -12,6 +12,9 @@ internal ref struct DirectWriter(Span<byte> buffer, PayloadTypes types)
 
     public PayloadTypes Types { get; } = types;
 
+    /// <inheritdoc cref="JsonWriting.Seen" />
+    public SeenObjects? Seen { get; init; }
+
     /// <summary>Keeps the bytes that the caller has put into <see cref="Free"/>.</summary>
     /// <returns>True, so that it can end a chain of conditions.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

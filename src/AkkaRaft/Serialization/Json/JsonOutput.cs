@@ -44,6 +44,11 @@ internal sealed class JsonOutput : IBufferWriter<byte>
 
     public IdentityWriter? Identities => _writing.Identities;
 
+    public ValueRules Rules => _writing.Rules;
+
+    /// <inheritdoc cref="JsonWriting.Seen" />
+    public SeenObjects? Seen => _writing.Seen;
+
     /// <summary>
     /// Whether flags without a name for 0 write that value as a number. False where the bytes must equal those of
     /// release 0.3, whose nodes hash "canonical" bytes to compare replicas, and decide the outcome of commands.
@@ -85,7 +90,7 @@ internal sealed class JsonOutput : IBufferWriter<byte>
 
     /// <summary>The bytes of a field, for comparison only.</summary>
     public byte[] BytesOf<T>(FieldForm<T> field, ref T owner) =>
-        Write(_writing with { Identities = null }, _depth, (field, owner),
+        Write(_writing with { Identities = null, Seen = null }, _depth, (field, owner),
             static (output, written) => written.field.Write(output, ref written.owner)).Bytes;
 
     /// <summary>Wraps the member names in an array. Otherwise an object would look like a list of strings.</summary>

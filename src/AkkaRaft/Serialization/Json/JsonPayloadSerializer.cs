@@ -39,11 +39,13 @@ internal sealed class JsonPayloadSerializer : SerializerWithStringManifest
     public Payload Write(object value, in JsonWriting writing)
     {
         if (writing is { Readers: null, ExtraOf: null, Identities: null } && DirectFor(value.GetType()) is var direct
-            && direct.Write(value) is { IsEmpty: false } json) return new Payload(Id, direct.Manifest, json.ToArray());
+            && direct.Write(value, writing.Rules.RefusesRepeats) is { IsEmpty: false } json)
+            return new Payload(Id, direct.Manifest, json.ToArray());
         var root = RootOf(value);
         if (writing.IsLossless) StandIn.RequireLossless(value, root.Type);
-        return PayloadOf(root, writing,
-            JsonOutput.Write(writing, root, static (output, root) => output.WriteExact(root.Form, root.Value)));
+        using var seen = writing.Rules.RefusesRepeats ? SeenObjects.For(root.Type, writing.Types) : null;
+        return PayloadOf(root, writing, JsonOutput.Write(
+            writing with { Seen = seen }, root, static (output, root) => output.WriteExact(root.Form, root.Value)));
     }
 
     /// <summary>Like <see cref="Write"/>, but an object that is reachable twice is read as one.</summary>

@@ -23,6 +23,11 @@ internal readonly record struct JsonWriting(PayloadTypes Types, PayloadFormat Fo
     /// <summary>Is called for each object of a class, and gives the unknown members to write with it.</summary>
     public Func<object, ExtraMembers?>? ExtraOf { get; init; }
 
+    public ValueRules Rules { get; init; }
+
+    /// <summary>Null if the value may hold an object twice, or cannot.</summary>
+    public SeenObjects? Seen { get; init; }
+
     /// <summary>Tracks shared objects; null if an object that is reachable twice is written twice.</summary>
     public IdentityWriter? Identities { get; init; }
 }

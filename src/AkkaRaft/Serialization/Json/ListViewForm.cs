@@ -11,10 +11,12 @@ internal sealed class ListViewForm<TView, T>(JsonForms forms, Func<IList<T>, TVi
 
     static readonly Func<TView, IList<T>> ListOf = StandardConverters.Inner<TView, IList<T>>("Items");
 
+    readonly bool _isView = RepeatedObjects.IsView(typeof(TView));
     readonly SequenceForm<TView, T> _elements = new(forms.Declared<T>(), items => wrap(items));
 
     public override void Write(JsonOutput output, TView value)
     {
+        if (output.Seen?.WouldSplit(ListOf(value), _isView) == true) throw new RepeatedObjectException(ListOf(value));
         if (output.Identities is { } identities && ListOf(value) is var list && output.Types.Data.Admits(list.GetType())
             && identities.IsShared(list)) output.WriteNamed(Of, forms.Declared<IList<T>>(), list);
         else _elements.Write(output, value);
@@ -25,7 +27,7 @@ internal sealed class ListViewForm<TView, T>(JsonForms forms, Func<IList<T>, TVi
     public override bool TryWrite(ref DirectWriter writer, TView value) =>
         ListOf(value).GetType() is var list
         && (list == typeof(List<T>) || list.IsArray || list.IsDefined(typeof(CompilerGeneratedAttribute), false))
-        && _elements.TryWrite(ref writer, value);
+        && writer.Seen?.WouldSplit(ListOf(value), _isView) != true && _elements.TryWrite(ref writer, value);
 
     public override bool TryRead(ref DirectReader reader, out TView value) => _elements.TryRead(ref reader, out value);
 

@@ -15,6 +15,7 @@ internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T
         forms.Contracts.Converters.Find(typeof(T)) is null ? CollectionNames.DefaultFor(typeof(T)) : typeof(T);
 
     readonly bool _isCollection = PlainTypes.IsPlain(typeof(T));
+    readonly bool _isView = RepeatedObjects.IsView(typeof(T));
     readonly ConcurrentDictionary<Type, (JsonEncodedText Name, JsonForm Form)> _others = new();
 
     // Lazy, because a type may have members of its own type.
@@ -25,6 +26,7 @@ internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T
     public override void Write(JsonOutput output, T? value)
     {
         if (value is null) output.Writer.WriteNullValue();
+        else if (output.Seen?.WouldSplit(value, _isView) == true) throw new RepeatedObjectException(value);
         else if (value.GetType() == _default) output.WriteExact(DefaultForm, value);
         else WriteWithName(output, value);
     }
@@ -49,8 +51,9 @@ internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T
     }
 
     public override bool TryWrite(ref DirectWriter writer, T? value) => value is null ? writer.PutAll("null"u8)
-        : value.GetType() == _default ? DefaultForm.TryWriteObject(ref writer, value)
-        : TryWriteWithName(ref writer, value);
+        : writer.Seen?.WouldSplit(value, _isView) != true && (value.GetType() == _default
+            ? DefaultForm.TryWriteObject(ref writer, value)
+            : TryWriteWithName(ref writer, value));
 
     public override bool TryRead(ref DirectReader reader, out T? value)
     {

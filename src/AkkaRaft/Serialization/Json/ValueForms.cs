@@ -40,7 +40,10 @@ internal sealed class GuidForm : JsonForm<Guid>
     }
 }
 
-/// <summary>Writes local times as UTC. Otherwise a node in another time zone would read a different instant.</summary>
+/// <summary>
+/// Writes a local time as UTC, unless the <see cref="ValueRules"/> refuse it. Otherwise a node in another time zone
+/// would read a different instant.
+/// </summary>
 internal sealed class DateTimeForm : JsonForm<DateTime>
 {
     /// <summary>Grows whenever this thread writes a local time, which then reads back as another value.</summary>
@@ -49,6 +52,7 @@ internal sealed class DateTimeForm : JsonForm<DateTime>
 
     public override void Write(JsonOutput output, DateTime value)
     {
+        if (output.Rules.Refuses(value)) throw new LocalTimeException();
         if (value.Kind == DateTimeKind.Local) (value, Conversions) = (value.ToUniversalTime(), Conversions + 1);
         output.Writer.WriteStringValue(output.IsNormalized ? DateTime.SpecifyKind(value, DateTimeKind.Utc) : value);
     }

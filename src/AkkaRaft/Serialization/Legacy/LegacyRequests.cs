@@ -16,7 +16,7 @@ internal static class LegacyRequests
         {
             json = codec.Encode(body, PayloadFormat.Current.Number);
         }
-        catch (PayloadUnwritableException cause) when (!PayloadLimit.HasCaused(cause))
+        catch (PayloadUnwritableException cause) when (!PayloadLimit.HasCaused(cause) && !ValueRules.HaveCaused(cause))
         {
             if (LegacyPayloads.TryHyperion(codec, () => body) is { } only) return new EncodedRequest(only);
             throw;

@@ -73,6 +73,9 @@ internal interface IPayloadCodec
     /// <summary>The registered types that a member of this type can hold.</summary>
     IEnumerable<Type> TypesAssignableTo(Type type) => [];
 
+    /// <inheritdoc cref="RegisteredTypes.Roots" />
+    IEnumerable<Type> Registered => [];
+
     TypeContracts Contracts => TypeContracts.Shared;
 
     /// <summary>Whether everything reachable from a value of this declared type is immutable.</summary>

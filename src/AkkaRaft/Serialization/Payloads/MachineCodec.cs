@@ -96,6 +96,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public IEnumerable<Type> TypesAssignableTo(Type type) => Own.Codec.TypesAssignableTo(type);
 
+    public IEnumerable<Type> Registered => Own.Roots;
+
     public TypeContracts Contracts => Own.Contracts;
 
     public Payload Encode(object value, int format) => _process.Encode(value, format);

@@ -96,7 +96,10 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             if (serializer == _json)
             {
                 var writing = new JsonWriting(types, format)
-                    { Readers = others, IsLossless = isStored && format.IsLossless, ExtraOf = extraOf };
+                {
+                    Readers = others, IsLossless = isStored && format.IsLossless, ExtraOf = extraOf,
+                    Rules = ValueRules.Current,
+                };
                 return keepsIdentity ? _json.WriteGraph(value, writing) : _json.Write(value, writing);
             }
 
@@ -214,6 +217,8 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public bool IsBound(Type type) => types.Bound.Contains(type) && !PlainTypes.IsPlain(type);
 
     public IEnumerable<Type> TypesAssignableTo(Type type) => types.Data.Types.Where(type.IsAssignableFrom);
+
+    public IEnumerable<Type> Registered => types.Roots;
 
     public TypeContracts Contracts => types.Contracts;
 

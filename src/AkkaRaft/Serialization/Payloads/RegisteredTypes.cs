@@ -50,7 +50,12 @@ internal sealed class RegisteredTypes
     /// <summary>The union of <see cref="Data"/> and <see cref="Bound"/>.</summary>
     public PayloadTypeSet All { get; }
 
+    /// <summary>The types that were registered by name, and that AkkaRaft's serializers write.</summary>
+    public IEnumerable<Type> Roots => _roots;
+
     public SharedValues Shared => field ??= new SharedValues(this);
+
+    public RepeatedObjects Repeats => field ??= new RepeatedObjects(this);
 
     /// <inheritdoc cref="RoundTripProof" path="/summary" />
     public bool AlwaysReadsBack(Type type) =>

@@ -24,6 +24,10 @@ internal static class TypeExtensions
         type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
             .Where(field => field.FieldType.IsAssignableTo(type));
 
+    /// <summary>Whether F# has compiled the type. It compares by value, whatever its fields look like.</summary>
+    public static bool IsOfFSharp(this Type type) => type.AndBaseTypes().SelectMany(owner => owner.CustomAttributes)
+        .Any(attribute => attribute.AttributeType.FullName == "Microsoft.FSharp.Core.CompilationMappingAttribute");
+
     /// <summary>Closes a generic type; null if the arguments' number is wrong or a constraint is violated.</summary>
     public static Type? ClosedOrNull(this Type definition, Type[] arguments)
     {

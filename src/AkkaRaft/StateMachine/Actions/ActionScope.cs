@@ -35,7 +35,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         var key = Encoding.UTF8.GetBytes(RaftSelection.Checked(name));
         var timer = new Proto.Timer
         {
-            Command = Encode(command, command.GetType()),
+            Command = Encode(command, command.GetType(), ValueUse.State),
             SetAt = entry.Index.Value,
             Due = at?.UtcTicks ?? entry.GroupClock.Ticks + Math.Max(0, delay.Ticks),
             IsWall = at is not null,
@@ -58,7 +58,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         var ordinal = new ActionOrdinal(entry.Index.Value, _staged.Count);
         var stored = new Proto.OutboxMessage
         {
-            Message = Encode(message, machine.Actions.OutboxOf(message)!),
+            Message = Encode(message, machine.Actions.OutboxOf(message)!, ValueUse.Message),
             Seed = state.ShortSeed,
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         };
@@ -73,7 +73,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         var row = ActionRows.Of(new ActionOrdinal(entry.Index.Value, _staged.Count).Key, new Proto.Change
         {
             // The row copies it at once.
-            Change_ = Encode(change, machine.Actions.Feeds[feed], borrows: true),
+            Change_ = Encode(change, machine.Actions.Feeds[feed], ValueUse.Message, borrows: true),
             Clock = entry.GroupClock.Ticks,
             TimeMs = entry.Time.ToUnixTimeMilliseconds(),
         });
@@ -142,11 +142,11 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
             $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
             + "akka.raft.max-format before a handler does it.");
 
-    Proto.Payload Encode(object value, Type declared, bool borrows = false)
+    Proto.Payload Encode(object value, Type declared, ValueUse use, bool borrows = false)
     {
         ArgumentNullException.ThrowIfNull(value);
         _values ??= new StoredValues(Codec!, scope, state);
-        var payload = _values.Write(value, borrows);
+        var payload = _values.Write(value, borrows, use: use);
         if (payload.Bytes.Length > MaxBytes)
             throw new ArgumentException($"This {value.GetType()} has {payload.Bytes.Length} bytes, and timers, outbox "
                 + $"messages and changes may have {MaxBytes}. Keep the data in the state, and refer to it by its key.");

@@ -91,6 +91,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
             if (request.MayShare && _codec.MayShare(answer, _maxBytes))
                 return new QueryAnswered(request.ReadId, State.Applied, null, null) { Shared = answer };
             using var limit = PayloadLimit.ForMessage(_maxBytes);
+            using var rules = ValueRules.OfThisProcess.ForReading.Use();
             var encoded = _codec.EncodeAnswer(answer, State.Format);
             // An oversized answer is dropped here, because the node gets the answers of a whole batch at once.
             if (encoded.Size > _maxBytes) encoded = EncodedResult.Of(_codec, encoded, Formats.Newest, _maxBytes);

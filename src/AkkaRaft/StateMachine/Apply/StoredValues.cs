@@ -19,16 +19,24 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
     bool RunsOnEachNode =>
         scope.Transaction is null || (scope.Transaction.IsMigration && state.Format < Formats.Migrations);
 
+    // A query of a transactional machine writes a cell's initial value, outside of any transaction.
+    ValueRules Rules => RunsOnEachNode && (scope.IsRunning || !state.IsTransactional)
+        ? ValueRules.OfReplicas(state.Format)
+        : ValueRules.OfThisProcess with { Agreed = state.Agreed };
+
     /// <param name="value">Not null.</param>
     /// <param name="borrows">Whether the result may share the application's array; then copy it at once.</param>
     /// <param name="extraOf">See <see cref="JsonWriting.ExtraOf"/>.</param>
     /// <param name="allowance">The size of a row that it is compared with. A step may have stored a larger row than a
     /// command can write, and a command must still be able to read it.</param>
+    /// <param name="use">What must come back unchanged.</param>
     /// <exception cref="PayloadUnwritableException">The value is refused.</exception>
-    public Payload Write(object value, bool borrows, Func<object, ExtraMembers?>? extraOf = null, int allowance = 0)
+    public Payload Write(object value, bool borrows, Func<object, ExtraMembers?>? extraOf = null, int allowance = 0,
+        ValueUse use = ValueUse.State)
     {
         try
         {
+            using var rules = RulesFor(use).Use();
             return Encode(value, borrows, extraOf, allowance);
         }
         catch (PayloadUnwritableException refused)
@@ -36,6 +44,16 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
             FailCommand(refused);
             throw;
         }
+    }
+
+    /// <summary>Throws if the key of a new or changed row would come back as another time.</summary>
+    public void CheckKey(StoredTable table, object key)
+    {
+        if (!table.KeyType!.TimesIn(key).Any(Rules.Refuses)) return;
+        var refused = new PayloadUnwritableException(key.GetType(),
+            $"The row was not stored in \"{table.Name}\": its key {LocalTimeException.Explanation}.");
+        FailCommand(refused);
+        throw refused;
     }
 
     /// <summary>The codec for a row that needs none of the checks of this class; null for any other.</summary>
@@ -73,6 +91,13 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         value.GetType(), $"A {value.GetType()} was not stored, because it would come back as a {read.GetType()}, which "
         + $"is not a {declared}. Use the declared type, keep the elements of a sequence in a member, or register an "
         + "IPayloadConverter for the type on every node.");
+
+    ValueRules RulesFor(ValueUse use) => use switch
+    {
+        ValueUse.Message => Rules.ForReading,
+        ValueUse.Comparison => new ValueRules { Agreed = Rules.Agreed },
+        _ => Rules,
+    };
 
     Payload Encode(object value, bool borrows, Func<object, ExtraMembers?>? extraOf, int allowance)
     {
@@ -121,4 +146,17 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
         throw scope.Poison(new IncompatibleStateException($"the group has agreed to store values of {type}, and this "
             + $"node cannot. {PayloadTypes.HowToRegister("the type or its converter")}, before the node starts"));
     }
+}
+
+/// <summary>Why a handler's value is serialized. That decides its <see cref="ValueRules"/>.</summary>
+internal enum ValueUse
+{
+    /// <summary>A handler gets it back, and may change it: a row, or a timer's command.</summary>
+    State,
+
+    /// <summary>It leaves the machine, through the outbox or a feed.</summary>
+    Message,
+
+    /// <summary>The bytes only show whether an object has changed.</summary>
+    Comparison,
 }

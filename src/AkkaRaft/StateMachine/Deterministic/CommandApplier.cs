@@ -227,6 +227,7 @@ internal sealed class CommandApplier(
         try
         {
             using var limit = PayloadLimit.ForReplicas(entry.Moment.Format);
+            using var rules = ValueRules.OfReplicas(entry.Moment.Format).ForReading.Use();
             return new SessionResult(entry.Index, codec.Encode(result, entry.Moment.Format), null);
         }
         catch (Exception cause)

@@ -20,7 +20,6 @@ internal sealed class BuildTrial(
     readonly HashSet<string> _filled = [];
     readonly HashSet<string> _passed = [];
     (bool IsTransactional, int Version, int Format) _assessed;
-    bool _hasWarned;
 
     public MachineSchema Schema => field ??= new MachineSchema(machine, start.Codec);
 
@@ -36,14 +35,6 @@ internal sealed class BuildTrial(
     bool Records => start.IsOfNode && state.Format >= Formats.Migrations;
 
     SchemaRecord Record => machine.Tables!.Record;
-
-    /// <summary>The <see cref="MachineSchema.Warnings"/>, once for each machine of a node.</summary>
-    public IReadOnlyCollection<string> TakeWarnings()
-    {
-        if (_hasWarned || !state.IsTransactional) return [];
-        _hasWarned = true;
-        return Schema.Warnings;
-    }
 
     public void OnApplied(ApplyOutput output)
     {

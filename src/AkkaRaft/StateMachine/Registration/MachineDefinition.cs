@@ -94,6 +94,8 @@ internal sealed class MachineDefinition(Type type)
             Indexes = Tables?.Indexes.Capabilities ?? [],
             Expiries = [.. Tables?.Indexes.Tables.Select(table => table.Expiry?.Entries?.Name).OfType<string>() ?? []],
             Tables = [.. Tables?.All.Select(table => table.Keys!) ?? []],
+            Rows = [.. Tables?.All.Where(table => table.ValueType is not null)
+                .Select(table => new DeclaredRows(table.Name, table.ValueType!, table.IsTracked)) ?? []],
         };
     }
 

@@ -18,12 +18,11 @@ internal sealed class MachineSchema
     public MachineSchema(MachineDefinition machine, IPayloadCodec codec)
     {
         _codec = codec;
-        var writer = new SectionWriter(machine.Tables!, codec);
+        var writer = new SectionWriter(codec);
         Tables = [.. machine.Tables!.All.Where(table => table.Keys is not null && !StoredTable.IsHidden(table.Name))
             .Select(table => (table, writer.Write(table)))];
         Versions = new SchemaSection(string.Join('\n', machine.Versions.Numbers.Prepend(1)
             .Select(number => string.Create(CultureInfo.InvariantCulture, $"{SchemaSection.Step}{number}"))));
-        Warnings = writer.Warnings;
         Text = string.Join("\n", Tables.Select(one => TextOf($"{TableTitle}\"{one.Table.Name}\"", one.Section))
             .Prepend(TextOf(StepsTitle, Versions)));
     }
@@ -32,9 +31,6 @@ internal sealed class MachineSchema
     public IReadOnlyList<(StoredTable Table, SchemaSection Section)> Tables { get; }
 
     public SchemaSection Versions { get; }
-
-    /// <inheritdoc cref="SectionWriter.Warnings" />
-    public IReadOnlyCollection<string> Warnings { get; }
 
     public MemberDefaults Defaults => new(_codec);
 

@@ -4,13 +4,10 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>Writes the <see cref="SchemaSection"/> of a table. The order of declarations does not change it.</summary>
-internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec)
+internal sealed class SectionWriter(IPayloadCodec codec)
 {
     readonly TypeContracts _contracts = codec.Contracts;
     readonly SortedDictionary<string, List<string>> _types = new(StringComparer.Ordinal);
-
-    /// <summary>The members that hold a copy of another table's row.</summary>
-    public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
     public static string TitleOf(IndexDefinition index) => index.Kind switch
     {
@@ -31,26 +28,26 @@ internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec)
         ];
         _types.Clear();
         if (codec.IsBound(type)) lines.Add(SchemaSection.OwnSerializer);
-        else Add(type, table);
+        else Add(type);
         return new SchemaSection(string.Join('\n', lines.Concat(_types.Values.SelectMany(block => block))));
     }
 
-    void Add(Type type, StoredTable table)
+    void Add(Type type)
     {
         var converter = _contracts.Converters.Find(type);
         if (converter is null && PlainTypes.IsPlain(type))
         {
-            foreach (var part in PayloadTypeClosure.PartsOf(type)) Add(part, table);
+            foreach (var part in PayloadTypeClosure.PartsOf(type)) Add(part);
             return;
         }
 
         List<string> block = [(type.IsEnum ? StoredType.Enum : StoredType.Class) + StoredType.TextOf(NamesOf(type))];
         if (!_types.TryAdd(TypeText.Of(type), block)) return;
         var lines = type.IsEnum ? EnumMembers(type)
-            : converter is null ? Subtypes(type, table).Concat(Members(type, table))
+            : converter is null ? Subtypes(type).Concat(Members(type))
             : [StoredType.Converted + TypeText.Of(converter.Stored)];
         block.AddRange(lines.Order(StringComparer.Ordinal).Select(line => SchemaSection.Indent + line));
-        if (converter is not null) Add(converter.Stored, table);
+        if (converter is not null) Add(converter.Stored);
         if (type.IsDefined(typeof(FlagsAttribute), inherit: false)) block.Add(FlagsLine.Of(type));
     }
 
@@ -61,16 +58,16 @@ internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec)
         let former = _contracts.Changes.FormerNames(field, field.Name).Select(one => one.Name)
         select StoredType.TextOf(former.Prepend(field.Name).Distinct());
 
-    IEnumerable<string> Subtypes(Type type, StoredTable table)
+    IEnumerable<string> Subtypes(Type type)
     {
         foreach (var subtype in codec.TypesAssignableTo(type).Where(other => other != type && !other.IsAbstract))
         {
-            Add(subtype, table);
+            Add(subtype);
             yield return StoredType.Case + TypeText.Of(subtype);
         }
     }
 
-    IEnumerable<string> Members(Type type, StoredTable table)
+    IEnumerable<string> Members(Type type)
     {
         if (type.IsAbstract)
         {
@@ -82,26 +79,10 @@ internal sealed class SectionWriter(TableStore tables, IPayloadCodec codec)
         foreach (var removed in contract.Removed) yield return StoredType.Removed + removed;
         foreach (var (index, member) in contract.Members.Index())
         {
-            Add(member.Type, table);
+            Add(member.Type);
             var value = contract.CanLack(index) ? new MemberDefaults(codec).Describe(contract, index) : null;
             yield return StoredType.TextOf(member.FormerNames.Prepend(member.Name), member.Type)
-                + (value is null ? StoredType.Required : "") + RemarkOn(type, member, table)
-                + (value is null ? "" : StoredType.Default + value);
+                + (value is null ? StoredType.Required : StoredType.Default + value);
         }
     }
-
-    string RemarkOn(Type type, ContractMember member, StoredTable table)
-    {
-        if (TypeWarnings.IsLazy(member)) return $"{SchemaSection.Comment}only its getter assigns it, so it goes stale";
-        if (TableOf(member.Type, except: table) is not { } other) return "";
-        Warnings.Add($"{type}.{member.Name} in \"{table.Name}\" stores a copy of a row of \"{other.Name}\". A change "
-            + $"through that member does not reach \"{other.Name}\", and the copy goes stale. Store the row's key "
-            + "instead, and mark a navigation property [field: NonSerialized].");
-        return $"{SchemaSection.Comment}a copy of a row of \"{other.Name}\", which goes stale";
-    }
-
-    StoredTable? TableOf(Type type, StoredTable except) => PlainTypes.IsPlain(type)
-        ? PayloadTypeClosure.PartsOf(type).Select(part => TableOf(part, except)).FirstOrDefault(one => one is not null)
-        : type == except.ValueType || codec.IsImmutable(type) ? null
-        : tables.All.FirstOrDefault(other => other.IsTracked && other.ValueType == type);
 }

@@ -97,18 +97,20 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     Payload Fresh(StoredTable table, Row row)
     {
         var value = row.Form == Row.NoValue ? store.NewInitial(table) : store.Read(table, row).Value!;
-        return Encode(table, row.Key, value, row.Bytes.Length).Payload;
+        return Encode(table, row.Key, value, row.Bytes.Length, use: ValueUse.Comparison).Payload;
     }
 
-    Encoded Encode(StoredTable table, ReadOnlySpan<byte> key, object value, int allowance, bool mayRepeat = true)
+    Encoded Encode(StoredTable table, ReadOnlySpan<byte> key, object value, int allowance, bool mayRepeat = true,
+        ValueUse use = ValueUse.State)
     {
         var kept = scope.Transaction?.Kept;
         var (members, rows) = (kept?.BeginWrite(codec, table, key, value), kept?.RowCount);
         var conversions = DateTimeForm.Conversions;
         using var eager = new EagerSequences(isRequired: table.IsTracked && scope.IsOnLeader);
-        var payload = store.Values.Write(value, borrows: true, members is null ? null : members.ExtraOf, allowance);
+        var payload = store.Values.Write(value, borrows: true, members is null ? null : members.ExtraOf, allowance,
+            scope.Transaction == _aside ? ValueUse.Comparison : use);
         // A lazy member has read rows with unknown members, too late for this attempt to write them.
-        return mayRepeat && kept?.RowCount != rows ? Encode(table, key, value, allowance, mayRepeat: false)
+        return mayRepeat && kept?.RowCount != rows ? Encode(table, key, value, allowance, mayRepeat: false, use)
             : new Encoded(RenamedRows.Marked(payload, value, table.ValueType!, state.Format), members,
                 HasLocalTime: DateTimeForm.Conversions != conversions);
     }

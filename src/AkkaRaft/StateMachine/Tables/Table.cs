@@ -36,7 +36,7 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     {
         get => TryGetValue(key, out var value) ? value
             : throw new KeyNotFoundException($"The table \"{Stored.Name}\" has no key {TextOf(key)}.");
-        set => Store.Put(Stored, KeyType.Encode(key), value, Tracks);
+        set => Store.Put(Stored, KeyToWrite(key), value, Tracks);
     }
 
     /// <summary>
@@ -70,7 +70,7 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     {
         Store.RequireWriter(Stored);
         if (ContainsKey(key)) return false;
-        Store.Put(Stored, KeyType.Encode(key), value, Tracks, isAdded: true);
+        Store.Put(Stored, KeyToWrite(key), value, Tracks, isAdded: true);
         return true;
     }
 
@@ -106,5 +106,11 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
         row = Present(row);
         value = row.Exists ? Store.Decode<TValue>(Stored, row, Tracks) : default;
         return row.Exists;
+    }
+
+    ReadOnlySpan<byte> KeyToWrite(TKey key)
+    {
+        if (KeyType.HasTimes && key is not null) Store.Values.CheckKey(Stored, key);
+        return KeyType.Encode(key);
     }
 }

@@ -199,6 +199,7 @@ internal sealed class CommandEvaluator(
         try
         {
             using var limit = new PayloadLimit(TransactionScope.MaxBytes);
+            using var rules = ValueRules.OfThisProcess.ForReading.Use();
             var encoded = start.Codec.Encode(result, state.Format);
             _transaction.Count(encoded.Size);
             return encoded;

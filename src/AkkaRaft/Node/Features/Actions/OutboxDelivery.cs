@@ -338,6 +338,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
             throw NoCommand(result);
         var codec = context.Options.Codec;
         using var limit = PayloadLimit.ForMessage(Settings.MaxCommandSize);
+        using var rules = ValueRules.OfThisProcess.Use();
         var written = codec.Encode(result, Formats.Actions);
         if (written.Bytes.Length > Settings.MaxCommandSize) throw TooLarge(written, Settings.MaxCommandSize);
         return new DeliveryResult(written, codec.Inspect(written));

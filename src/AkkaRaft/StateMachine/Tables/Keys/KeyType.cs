@@ -36,6 +36,7 @@ internal sealed class KeyType
     PayloadConverters? _converters;
     ImmutableDictionary<Type, KeyType> _prefixes = [];
     string? _shape;
+    bool? _hasTimes;
 
     /// <summary>A type that needs a converter can be used only after <see cref="Bind"/>.</summary>
     /// <exception cref="ArgumentException">The type contains itself, or is an optional tuple or record.</exception>
@@ -71,6 +72,8 @@ internal sealed class KeyType
 
     public bool UsesConverter { get; private set; }
 
+    public bool HasTimes => _hasTimes ??= Parts.Contains(typeof(DateTime));
+
     bool IsUsable { get; set; }
 
     /// <summary>For each part, its enum or typed id; null for a plain value.</summary>
@@ -95,7 +98,7 @@ internal sealed class KeyType
     /// <exception cref="ArgumentException">The type has no order that all nodes share.</exception>
     public KeyType Bind(PayloadConverters converters)
     {
-        (_converters, _shape) = (converters, null);
+        (_converters, _shape, _hasTimes) = (converters, null, null);
         if (IsUsable) return this;
         UsesConverter = true;
         if (converters.IsRegistered(_type) && converters.Find(_type) is { } converter)
@@ -138,6 +141,12 @@ internal sealed class KeyType
     public object Decode(ReadOnlySpan<byte> key) => Codec.ReadObject(ref key)!;
 
     public T Decode<T>(ReadOnlySpan<byte> key) => Codec is KeyCodec<T> typed ? typed.Read(ref key) : (T)Decode(key);
+
+    /// <summary>The parts of a key that are a <see cref="DateTime"/>, before they are converted to UTC.</summary>
+    public IEnumerable<DateTime> TimesIn(object? key) => key is null ? []
+        : key is DateTime time ? [time]
+        : _converted is var (converter, stored) ? stored.TimesIn(converter.ToStored(key))
+        : _members?.SelectMany(member => member.Type.TimesIn(member.Field.GetValue(key))) ?? [];
 
     /// <summary>Whether a key is what an id holds until it is assigned: 0, or an empty Guid.</summary>
     public bool IsUnsetId(ReadOnlySpan<byte> key) => KeyEncoding.IsZero(key) && !Parts[0].IsEnum;
