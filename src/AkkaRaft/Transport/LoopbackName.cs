@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Settings;
-using AkkaRaft.Settings;
 
 namespace AkkaRaft.Transport;
 
