@@ -41,6 +41,10 @@ public sealed class DeploymentTests
     [InlineData("public Account? [|Customer|] { get; set; }")]
     [InlineData("public List<Account> [|Customers|] { get; } = [];")]
     [InlineData("[field: NonSerialized] public Account? Customer { get; set; }")]
+    [InlineData("[Stored] public Account? Customer { get; set; }")]
+    [InlineData("[field: Stored] public string Full => field ??= Id;")]
+    [InlineData("string? _full; [Stored] public string Full => _full ??= Id;")]
+    [InlineData("public Sale? Last { get; set; } public sealed record Sale([Stored] Account Customer);")]
     [InlineData("public Row? Parent { get; set; }")]
     public Task A_stored_member_that_goes_stale(string member) => Snippet.ShouldReport("AKR016", $$"""
         {{Transactional("""Table("rows", (Row row) => row.Id);""" + Tracked)}}
