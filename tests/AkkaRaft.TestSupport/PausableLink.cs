@@ -67,6 +67,7 @@ internal sealed class PausableLink : IDisposable
         using var called = new TcpClient(AddressFamily.InterNetwork);
         using (caller)
         {
+            if (_pause is { } pause) await pause.Task;
             await called.ConnectAsync(IPAddress.Loopback, target, disposed);
             caller.NoDelay = called.NoDelay = true;
             Task[] copies =
