@@ -26,7 +26,7 @@ internal sealed class NestedJson : IDisposable
 
     /// <param name="stored">The value.</param>
     /// <param name="shape">Its declared type.</param>
-    /// <param name="missing">Gets the members that an object in the value lacks.</param>
+    /// <param name="missing">Gets the members that an object in the value lacks, and whose default is unknown.</param>
     /// <returns>JSON that is valid until the next call.</returns>
     public ReadOnlySpan<byte> Render(ReadOnlyMemory<byte> stored, RecordedShape shape, ISet<string> missing)
     {
@@ -126,10 +126,11 @@ internal sealed class NestedJson : IDisposable
             Write(member, shape);
         }
 
-        foreach (var name in layout.Missing)
+        foreach (var (name, shape, known) in layout.Missing)
         {
-            _json.WriteNull(name);
-            _missing.Add(name);
+            _json.WritePropertyName(name);
+            Write(JsonElement.Parse(known ?? "null"u8), shape);
+            if (known is null) _missing.Add(name);
         }
 
         _json.WriteEndObject();

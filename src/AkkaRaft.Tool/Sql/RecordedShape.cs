@@ -131,9 +131,16 @@ internal sealed class RecordedShape
             [.. stored.Select((member, at) => found[at] >= 0
                 ? ((string?)Members[found[at]].Names[0], Members[found[at]].Shape)
                 : (HasRemoved(member.Name) ? null : member.Name, Unknown))],
-            [.. Members.Where((_, at) => !found.Contains(at)).Select(member => member.Names[0])],
+            [.. Lacking(found)],
             stored.All(member => member.Name is [var first, ..] && (char.IsLetter(first) || first == '_')));
     }
+
+    /// <summary>The members that an object lacks, given the <see cref="Match"/> of those that it has.</summary>
+    public IEnumerable<Lacked> Lacking(int[] found) =>
+        from member in Members.Where((_, at) => !found.Contains(at))
+        let value = _stored!.Defaults.GetValueOrDefault(member.Names[0])
+        select new Lacked(member.Names[0], member.Shape,
+            value is null or MemberDefaults.Computed or MemberDefaults.Varies ? null : Encoding.UTF8.GetBytes(value));
 
     static bool AreSpellings(string one, string other) =>
         one.AsSpan().TrimStart('_').Equals(other.AsSpan().TrimStart('_'), StringComparison.OrdinalIgnoreCase);
@@ -144,5 +151,10 @@ internal sealed class RecordedShape
     /// <param name="Stored">The current name of each stored member; null for a removed one.</param>
     /// <param name="Missing">The members of the schema that the object lacks.</param>
     /// <param name="HasNames">False if the text cannot be a list of members, so the value is a list of lists.</param>
-    public sealed record Layout((string? Name, RecordedShape Shape)[] Stored, string[] Missing, bool HasNames);
+    public sealed record Layout((string? Name, RecordedShape Shape)[] Stored, Lacked[] Missing, bool HasNames);
+
+    /// <param name="Name">The name of a member that a stored object lacks.</param>
+    /// <param name="Shape">Its type.</param>
+    /// <param name="Default">The JSON that the application reads for it; null if the schema does not tell.</param>
+    public sealed record Lacked(string Name, RecordedShape Shape, byte[]? Default);
 }

@@ -49,7 +49,7 @@ internal sealed class SqlColumn(string[] names, string declared, string stored)
     /// <summary>The most decimal places of any value.</summary>
     public int Scale { get; set; }
 
-    /// <summary>The number of rows that lack this member.</summary>
+    /// <summary>The number of rows that lack this member, and for which its default is unknown.</summary>
     public long Missing { get; set; }
 
     /// <summary>The members that some nested object lacks.</summary>

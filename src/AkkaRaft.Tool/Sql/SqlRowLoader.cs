@@ -89,6 +89,13 @@ internal sealed class SqlRowLoader : IDisposable
             if (_last.Slots[at] is { } slot) Put(slot, ref reader, value, layout.Targets[at].Shape);
             else reader.Skip();
         }
+
+        foreach (var (column, shape, json) in layout.Defaults)
+        {
+            if (SlotOf(column) is not { } slot) continue;
+            var known = JsonInput.ReaderOf(json);
+            Put(slot, ref known, json, shape);
+        }
     }
 
     void PutWhole(Slot slot, SqlLayout layout, ReadOnlyMemory<byte> value)

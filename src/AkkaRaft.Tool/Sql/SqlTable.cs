@@ -17,6 +17,9 @@ internal sealed record SqlLayout(ValueForm Form, StoredMember[]? Names)
 
     /// <summary>For each stored member, or else for the whole value, its column; null if it was removed.</summary>
     public (SqlColumn? Column, RecordedShape Shape)[] Targets { get; set; } = [];
+
+    /// <summary>The members that the rows lack, and whose defaults the schema has.</summary>
+    public (SqlColumn Column, RecordedShape Shape, byte[] Json)[] Defaults { get; set; } = [];
 }
 
 /// <summary>Maps a stored table to columns. All rows pass <see cref="Survey"/> before it is completed.</summary>
@@ -107,6 +110,7 @@ internal sealed class SqlTable(string name, string keyShape, ImmutableArray<stri
             var shape = named.IsObject || root.Subtypes.Any() ? named : root;
             layout.TypeName = NestedJson.ShortName(shape.IsObject ? shape.Name : NewestNameOf(layout.Form.Manifest));
             layout.Targets = layout.Names is null ? [(whole, root)] : TargetsOf(layout.Names, shape);
+            if (layout.Names is not null) layout.Defaults = DefaultsOf(layout.Names, shape);
         }
 
         var objects = layouts.Where(layout => layout.Names is not null).ToLookup(layout => layout.TypeName);
@@ -191,6 +195,14 @@ internal sealed class SqlTable(string name, string keyShape, ImmutableArray<stri
         }
     }
 
+    (SqlColumn, RecordedShape, byte[])[] DefaultsOf(StoredMember[] stored, RecordedShape shape) =>
+    [
+        .. from lacked in shape.Lacking(RecordedShape.Match(stored, [.. shape.Members.Select(member => member.Names)]))
+           where lacked.Default is not null
+           join column in _members on lacked.Name equals column.Names[0]
+           select (column, lacked.Shape, lacked.Default),
+    ];
+
     // A row does not lack the members of other subclasses.
     void CountMissing(List<SqlLayout> ofType, RecordedShape root)
     {
@@ -200,7 +212,7 @@ internal sealed class SqlTable(string name, string keyShape, ImmutableArray<stri
         foreach (var column in expected)
             column.Missing += ofType.Sum(layout => Has(column)(layout) ? 0 : layout.Rows);
 
-        static Predicate<SqlLayout> Has(SqlColumn column) =>
-            layout => layout.Targets.Any(target => target.Column == column);
+        static Predicate<SqlLayout> Has(SqlColumn column) => layout =>
+            layout.Targets.Any(target => target.Column == column) || layout.Defaults.Any(one => one.Column == column);
     }
 }

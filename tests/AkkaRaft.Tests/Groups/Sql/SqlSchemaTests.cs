@@ -22,22 +22,40 @@ public sealed record Label([Formerly("Txt")] string Text, int Size = 1);
 [Formerly("AkkaRaft.Tests.Groups.Queried.FirstParcel"), Removed("Fee")]
 public sealed record Parcel([Formerly("Amount")] int Pieces, Color Color, Label Label, int Priority = 3);
 
+public sealed record MeasuredLabel(string Txt)
+{
+    public int Length { get; } = Txt.Length;
+}
+
+public sealed record WeighedParcel(int Amount, decimal Fee, FirstColor Color, MeasuredLabel Label)
+{
+    public bool IsHeavy { get; } = Amount > 1;
+}
+
 /// <summary>The columns of <c>akkaraft sql</c> when types have changed, or when no schema is recorded.</summary>
 public sealed class SqlSchemaTests
 {
     [Fact]
-    public async Task A_renamed_member_is_one_column_and_a_new_one_is_null_with_a_warning()
+    public async Task A_renamed_member_is_one_column_and_a_new_one_has_its_default()
     {
         var (lines, errors) = await AfterUpgrade<FirstBuild, NextBuild>("select * from parcels");
 
         lines.ShouldBe(
         [
-            """{"key1":"Gray","key2":1,"Color":"Gray","Label":{"Text":"a","Size":null},"Pieces":2,"Priority":null}""",
+            """{"key1":"Gray","key2":1,"Color":"Gray","Label":{"Text":"a","Size":1},"Pieces":2,"Priority":3}""",
             """{"key1":"Gray","key2":2,"Color":"Gray","Label":{"Text":"b","Size":1},"Pieces":5,"Priority":1}""",
         ]);
-        errors.Count.ShouldBe(3);
-        errors[0].ShouldStartWith("warning: Some values in parcels.Label lack the member Size");
-        errors[1].ShouldStartWith("warning: parcels.Priority is missing in 1 of 2 rows");
+        errors.ShouldNotContain(line => line.StartsWith("warning"));
+    }
+
+    [Fact]
+    public async Task A_computed_default_is_null_with_a_warning()
+    {
+        var (lines, errors) = await AfterUpgrade<FirstBuild, ComputingBuild>("select IsHeavy, Label from parcels");
+
+        lines.ShouldBe(["""{"IsHeavy":null,"Label":{"Txt":"a","Length":null}}"""]);
+        errors.ShouldContain(line => line.StartsWith("warning: parcels.IsHeavy is missing in 1 of 1 rows"));
+        errors.ShouldContain(line => line.StartsWith("warning: Some values in parcels.Label lack the member Length"));
     }
 
     [Fact]
@@ -103,6 +121,15 @@ public sealed class SqlSchemaTests
         {
             var parcels = Table<(Color, long), Parcel>("parcels");
             Command((Increase id) => { parcels[(Color.Gray, id.By)] = new(5, Color.Gray, new("b"), 1); });
+        }
+    }
+
+    public sealed class ComputingBuild : TransactionalStateMachine
+    {
+        public ComputingBuild()
+        {
+            Table<(FirstColor, long), WeighedParcel>("parcels");
+            Command((Increase _) => { });
         }
     }
 
