@@ -205,8 +205,13 @@ internal sealed class SectionReader(SchemaSection section, IPayloadCodec codec)
         var type = Nullable.GetUnderlyingType(declared) ?? declared;
         stored = stored.TrimEnd('?');
         if (!_types.TryGetValue(stored, out var old))
-            return TypeText.Parse(stored).Arguments.Zip(PayloadTypeClosure.PartsOf(type),
-                (item, part) => KeepsMembers(item, part, seen)).All(keeps => keeps);
+        {
+            var text = TypeText.Parse(stored);
+            return text.Arguments.Count == 0 || (text.Head == TypeText.Parse(TypeText.Of(type)).Head
+                && text.Arguments.Zip(PayloadTypeClosure.PartsOf(type), (item, part) => KeepsMembers(item, part, seen))
+                    .All(keeps => keeps));
+        }
+
         if (old is not { IsEnum: false, StoredAs: null, IsAbstract: false } || !seen.Add(stored)
             || _contracts.Converters.Find(type) is not null) return true;
         if (PlainTypes.IsPlain(type) || !old.Names.Any(name => HasSameName(name, type))) return false;
