@@ -99,6 +99,17 @@ public sealed class ChangedMeaningTests
         group.Deploy(() => new Ranking<RenamedRank>()).ShouldBeNull();
     }
 
+    [Fact]
+    public void A_part_of_a_key_stays_optional_while_a_row_has_null_there()
+    {
+        using var group = new Rollout(() => new Shelving<int?>());
+
+        group.Deploy(() => new Shelving<int>()).ShouldNotBeNull().ShouldContain("would read null");
+
+        group.Send(new Gift(1));
+        group.Deploy(() => new Shelving<int>()).ShouldBeNull();
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public void One_due_row_that_lacks_a_member_is_a_finding_of_a_new_expiry(bool hasOtherRows)
     {
@@ -210,6 +221,16 @@ public sealed class ChangedMeaningTests
     }
 
     public sealed record Tagged<T>(T Tags);
+
+    sealed class Shelving<TShelf> : TransactionalStateMachine
+    {
+        public Shelving()
+        {
+            var shelves = Table<(int Id, TShelf? Shelf), int>("shelves");
+            Command((Place c) => { shelves[(c.Id, default)] = c.Euros; });
+            Command((Gift c) => shelves.Remove((c.Id, default)));
+        }
+    }
 
     sealed class Ranking<TRank> : TransactionalStateMachine where TRank : struct, Enum
     {

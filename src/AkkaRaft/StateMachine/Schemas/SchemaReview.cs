@@ -83,7 +83,7 @@ internal sealed class SchemaReview(
         var latest = all.Find(one => one.State == SectionState.Latest);
         var mayHaveRows = !HasRows || table.Rows.Count > 0;
 
-        // If a build with these types and indexes has served, only defaults and flags can have changed.
+        // If a build with these types and indexes has served, only what its outline lacks can have changed.
         var twins = all.FindAll(one => one.Section.Outline == own.Outline);
         var suspicions = OfTypes(table, twins.Count > 0 ? twins : all, search, mayHaveRows)
             .Concat(OfKeys(table.Keys!, [.. all.SelectMany(one => one.Section.Keys)]));
@@ -92,7 +92,11 @@ internal sealed class SchemaReview(
         // Release 0.6 records no defaults, and may have led since this release has recorded them for the same build.
         var members = all.Where(one => one == latest || one.Section.Outline == latest.Section)
             .SelectMany(one => schema.FitOf(table, one.Section).Members).ToList();
-        return suspicions.Concat(OfDefaults(table, own, members, search)).Concat(
+        var narrowed = from position in all.SelectMany(one => one.Section.NullableKeyParts).Except(own.NullableKeyParts)
+            select new Suspicion($"part {position} of the keys of \"{table.Name}\" is no longer nullable, and would "
+                + "read null as 0. Keep it nullable, or remove those rows first",
+                () => search.FindNullInKey(position));
+        return suspicions.Concat(narrowed).Concat(OfDefaults(table, own, members, search)).Concat(
             from index in twins.Count > 0 ? [] : table.Indexes?.All ?? []
             from suspicion in OfIndex(index, latest.Section, members.Exists(member => member.IsNew), search)
             select suspicion);

@@ -16,18 +16,24 @@ internal sealed record SchemaSection(string Text)
     public const string Indent = "  ";
     public const string Comment = "  # ";
     public const string Key = "key: ";
+    public const string NullableParts = "nullable parts of the key: ";
     public const string Row = "row: ";
     public const string Step = "version ";
     public const string OwnSerializer = "written by its own serializer";
 
     public long Hash => (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(Text));
 
-    /// <summary>The section without defaults and flags, as release 0.6 records it for the same build.</summary>
+    /// <summary>What release 0.6 records for the same build: no defaults, flags or nullable parts.</summary>
     public SchemaSection Outline => new(string.Join('\n', Text.Split('\n').Select(line => line.Split(Comment)[0])
-        .Where(line => !line.TrimStart().StartsWith(FlagsLine.Prefix, StringComparison.Ordinal))));
+        .Where(line => !line.TrimStart().StartsWith(FlagsLine.Prefix, StringComparison.Ordinal)
+            && !line.TrimStart().StartsWith(NullableParts, StringComparison.Ordinal))));
 
     /// <inheritdoc cref="DeclaredKeys.Description" />
     public IEnumerable<string> Keys => After(Key);
+
+    /// <summary>The positions, from 1, of the parts of a composite key that are nullable values.</summary>
+    public IEnumerable<int> NullableKeyParts => After(NullableParts).SelectMany(list => list.Split(", "))
+        .Select(text => int.TryParse(text, out var position) ? position : 0).Where(position => position > 0);
 
     /// <summary>The <see cref="TypeText"/> of the values.</summary>
     public string? RowType => After(Row).FirstOrDefault();

@@ -22,6 +22,7 @@ internal sealed class SectionWriter(IPayloadCodec codec)
         List<string> lines =
         [
             .. table.Keys!.Description.Select(text => SchemaSection.Key + text),
+            .. NullableParts(table.KeyType),
             SchemaSection.Row + TypeText.Of(type),
             .. (table.Indexes?.All ?? []).Select(index => $"{TitleOf(index)}: {index.Source}".TrimEnd())
                 .Order(StringComparer.Ordinal),
@@ -30,6 +31,15 @@ internal sealed class SectionWriter(IPayloadCodec codec)
         if (codec.IsBound(type)) lines.Add(SchemaSection.OwnSerializer);
         else Add(type);
         return new SchemaSection(string.Join('\n', lines.Concat(_types.Values.SelectMany(block => block))));
+    }
+
+    // Also if there are none, or the section would equal the one that release 0.6 has recorded for a nullable part.
+    static IEnumerable<string> NullableParts(KeyType? keys)
+    {
+        if (keys is not { Parts.Count: > 1 }) yield break;
+        var positions = keys.NullableParts.Index().Where(part => part.Item)
+            .Select(part => (part.Index + 1).ToString(CultureInfo.InvariantCulture));
+        yield return SchemaSection.NullableParts + string.Join(", ", positions.DefaultIfEmpty("none"));
     }
 
     void Add(Type type)

@@ -22,6 +22,9 @@ internal sealed class TableSearch(TableStore tables, StoredTable table, TimeProv
     public string? FindLacking(LackingMember member) => Rows.Where(one => one.Read.Lacking?.Contains(member) == true)
         .Select(one => $"{NameOf(one.Row)} lacks it").FirstOrDefault();
 
+    public string? FindNullInKey(int position) => table.Rows.Scan(KeyRange.All).Where(row => HasNull(row.Key, position))
+        .Select(row => $"{NameOf(row)} has null there").FirstOrDefault();
+
     // An index that is not ready has no entries to compare. Its build gives each row the keys of the new selector.
     public string? FindOtherKeys(IndexDefinition index)
     {
@@ -79,6 +82,12 @@ internal sealed class TableSearch(TableStore tables, StoredTable table, TimeProv
     }
 
     static string NameOf(Row row) => $"the row with the key {KeyText.Of(row.Key)}";
+
+    static bool HasNull(ReadOnlySpan<byte> key, int position)
+    {
+        for (var before = 1; before < position && !key.IsEmpty; before++) KeyEncoding.Read(ref key);
+        return KeyEncoding.StartsWithNull(key);
+    }
 
     // No handler will find a row that is due.
     IEnumerable<(Row Row, object? Value)> Present()

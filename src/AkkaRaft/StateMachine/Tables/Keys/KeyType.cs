@@ -67,6 +67,11 @@ internal sealed class KeyType
     /// <summary>The types of the single values, in order.</summary>
     public IReadOnlyList<Type> Parts { get; private set; } = [];
 
+    /// <summary>For each of the <see cref="Parts"/>, whether it is a nullable value. The shape does not tell.</summary>
+    public IEnumerable<bool> NullableParts =>
+        (_converted?.To.NullableParts ?? _members?.SelectMany(member => member.Type.NullableParts) ?? [false])
+        .Select(isNullable => isNullable || _isOptional);
+
     /// <summary>Whether the whole key is stored as one string or <c>byte[]</c>.</summary>
     public bool IsSequence => _converted?.To.IsSequence ?? (_type == typeof(string) || _type == typeof(byte[]));
 
