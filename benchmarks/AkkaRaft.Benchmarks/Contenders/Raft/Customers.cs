@@ -80,7 +80,8 @@ internal sealed class Customers : TransactionalStateMachine
             customers[pay.From].Balance--;
             customers[to].Balance++;
         });
-        Query((CountCustomers _) => customers.Count);
+        // With the rows that are due, because a benchmark waits for their removal.
+        Query((CountCustomers _) => (int)customers.Stored.Rows.Count);
         LongQuery((CountIndexed _) => byMail!.Keys.Count());
         LongQuery((SumBalances _) => customers.Values.Sum(customer => customer.Balance));
     }
