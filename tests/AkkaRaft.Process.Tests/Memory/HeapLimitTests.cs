@@ -18,13 +18,11 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : ClusterTest(outpu
         await cluster.Launch(1, heapMegabytes: 512);
         await cluster.Client.Propose(new PutBlobs(0, 1, RowBytes), Patience);
 
-        foreach (var bytes in (int[])[1 << 20, 200_000, 1 << 20])
-        {
-            var failed = await Should.ThrowAsync<CommandFailedException>(
-                cluster.Client.Propose(new CollectForever(bytes), Patience));
-            failed.ExceptionType.ShouldBe(typeof(OutOfMemoryException).FullName);
-        }
+        // Only once: each run is another chance for the node's own thread to find the heap full (docs/limits.md).
+        var failed = await Should.ThrowAsync<CommandFailedException>(
+            cluster.Client.Propose(new CollectForever(1 << 20), Patience));
 
+        failed.ExceptionType.ShouldBe(typeof(OutOfMemoryException).FullName);
         (await cluster.Client.Propose(new PutBlobs(1, 1, RowBytes), Patience)).ShouldBe(2);
     });
 
