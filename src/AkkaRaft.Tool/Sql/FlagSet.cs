@@ -17,13 +17,25 @@ internal sealed class FlagSet
     /// <param name="sets">The enums that the value may belong to. If none fits, the names are compared.</param>
     /// <param name="value">Names or numbers, separated by commas.</param>
     /// <param name="flag">The same for the wanted flags.</param>
-    public static bool Test(IEnumerable<FlagSet> sets, string value, string flag)
+    /// <exception cref="InvalidQueryException">The flag is ambiguous or unknown.</exception>
+    public static bool Test(List<FlagSet> sets, string value, string flag)
     {
+        bool? answer = null;
         foreach (var set in sets)
         {
-            if (set.BitsOf(value) is { } bits && set.BitsOf(flag) is { } wanted) return (bits & wanted) == wanted;
+            if (set.BitsOf(value) is not { } bits || set.BitsOf(flag) is not { } wanted) continue;
+            var has = (bits & wanted) == wanted;
+            if (answer == !has)
+                throw new InvalidQueryException($"has_flag cannot tell whether '{value}' has '{flag}', because that "
+                    + "depends on the enum. Name the single flags, separated by commas");
+            answer = has;
         }
 
+        if (answer is { } agreed) return agreed;
+        // A value with none of the recorded names may be of an enum that the schema lacks.
+        if (sets.Exists(set => PartsOf(value).Any(set._numbers.ContainsKey))
+            && sets.TrueForAll(set => set.BitsOf(flag) is null))
+            throw new InvalidQueryException($"no enum in these tables has the flag '{flag}'. Check its spelling");
         return !PartsOf(flag).Except(PartsOf(value)).Any();
     }
 

@@ -5,24 +5,34 @@ namespace AkkaRaft.Tool;
 /// <summary>Prepares the text of a valid query, so that a value compares alike wherever it comes from.</summary>
 /// <remarks>
 /// SQLite applies a collation only to a bare column, and not to a nested value or a function's result. So each
-/// comparison gets the <see cref="SqlCollation"/>. SQLite would also round a long number in the query, so that becomes
-/// a parameter with its stand-in (<see cref="LongNumbers"/>).
+/// comparison gets the <see cref="SqlCollation"/>, unless it compares a column of strings. SQLite would also round a
+/// long number in the query, so that becomes a parameter with its stand-in (<see cref="LongNumbers"/>).
 /// </remarks>
 internal sealed partial class QueryText
 {
     readonly List<Match> _tokens;
+    readonly HashSet<string> _stringColumns;
 
-    public QueryText(string query, LongNumbers numbers)
+    /// <param name="query">The user's text.</param>
+    /// <param name="numbers">Gets its long numbers.</param>
+    /// <param name="columns">The columns that it reads.</param>
+    public QueryText(string query, LongNumbers numbers, IEnumerable<SqlColumn> columns)
     {
         _tokens = [.. Token().Matches(query).Where(token => !token.Groups["comment"].Success)];
-        var collated = Enumerable.Range(0, _tokens.Count).Where(at => BeginsComparison(at) && !HasOwnCollation(at))
-            .SelectMany(EndsOfOperand).ToHashSet();
+        _stringColumns = StringColumnsOf(columns);
+        Dictionary<int, string> collated = [];
+        foreach (var at in Enumerable.Range(0, _tokens.Count).Where(at => BeginsComparison(at) && !HasOwnCollation(at)))
+        {
+            foreach (var end in EndsOfOperand(at).Where(end => !ComparesStringColumn(end)))
+                collated[end] = IsRange(at) ? SqlCollation.IfAlike : SqlCollation.Name;
+        }
+
         var (text, copied) = (new StringBuilder(), 0);
         foreach (var (at, token) in _tokens.Index())
         {
             text.Append(query, copied, token.Index - copied);
             copied = token.Index + token.Length;
-            if (collated.Contains(at)) text.Append(" collate ").Append(SqlCollation.Name).Append(' ');
+            if (collated.TryGetValue(at, out var name)) text.Append(" collate ").Append(name).Append(' ');
             if (LongNumberOf(token, numbers) is { } number)
             {
                 Parameters.Add(numbers.NumberFor(number));
@@ -67,6 +77,34 @@ internal sealed partial class QueryText
         "WHEN" => Word(at - 1) != "CASE",
         _ => false,
     };
+
+    bool IsRange(int at) => Word(Word(at) == "NOT" ? at + 1 : at) is "<" or "<=" or ">" or ">=" or "BETWEEN";
+
+    string NameAt(int at) => Word(at).Trim('"', '`', '[', ']');
+
+    // A name that may also stand for an alias, or for a column of json_each, does not tell the type.
+    HashSet<string> StringColumnsOf(IEnumerable<SqlColumn> columns)
+    {
+        var names = columns.GroupBy(column => column.SqlName.ToUpperInvariant())
+            .Where(named => named.All(column => column.TypeName.Split(' ', '?')[0] == nameof(String)))
+            .Select(named => named.Key).ToHashSet();
+        for (var at = 0; at < _tokens.Count; at++)
+        {
+            if (Word(at) == "AS") names.Remove(NameAt(at + 1));
+            if (Word(at) is "JSON_EACH" or "JSON_TREE") names.ExceptWith(["KEY", "VALUE"]);
+        }
+
+        return names;
+    }
+
+    // The column either ends the left operand, or is compared with a literal on the left.
+    bool ComparesStringColumn(int end)
+    {
+        if (_stringColumns.Contains(NameAt(end - 1))) return true;
+        var right = Word(end + 2) == "." ? end + 3 : end + 1;
+        return Word(end - 1).StartsWith('\'') && Word(end - 2) is not ("->" or "->>")
+            && _stringColumns.Contains(NameAt(right)) && Word(right + 1) is not ("(" or "->" or "->>");
+    }
 
     // A list such as (a, b) cannot have a collation, so each of its items gets one.
     List<int> EndsOfOperand(int comparison)

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using SQLitePCL;
@@ -7,14 +8,29 @@ namespace AkkaRaft.Tool;
 /// <summary>Compares times and Guids by their values, however they are spelled, and other text as it is.</summary>
 internal static unsafe partial class SqlCollation
 {
+    /// <summary>A total order, as sorting and the indexes for tests of equality need it.</summary>
     public const string Name = "by_value";
+
+    /// <summary>For ranges. Unless both sides are times, or both are Guids, it compares them as they are.</summary>
+    public const string IfAlike = "by_value_if_alike";
 
     const int DateLength = 10;
     const int SecondsLength = 19;
 
+    enum Kind
+    {
+        Text,
+        Time,
+        Guid,
+    }
+
     /// <returns>SQLite's result code.</returns>
-    public static int AddTo(sqlite3 database) =>
-        Create(database.DangerousGetHandle(), Name, raw.SQLITE_UTF8, 0, &OnCompare);
+    public static int AddTo(sqlite3 database)
+    {
+        var code = Create(database.DangerousGetHandle(), Name, raw.SQLITE_UTF8, 0, &OnCompare);
+        return code != raw.SQLITE_OK ? code
+            : Create(database.DangerousGetHandle(), IfAlike, raw.SQLITE_UTF8, 0, &OnCompareIfAlike);
+    }
 
     /// <summary>Whether the text begins like a stored <see cref="DateTime"/> or <see cref="DateTimeOffset"/>.</summary>
     public static bool LooksLikeTime(ReadOnlySpan<byte> text) =>
@@ -25,18 +41,33 @@ internal static unsafe partial class SqlCollation
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     static int OnCompare(nint data, int leftLength, byte* leftBytes, int rightLength, byte* rightBytes) =>
-        Normalized(new(leftBytes, leftLength)).SequenceCompareTo(Normalized(new(rightBytes, rightLength)));
+        Normalized(new(leftBytes, leftLength), out _)
+            .SequenceCompareTo(Normalized(new(rightBytes, rightLength), out _));
+
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    static int OnCompareIfAlike(nint data, int leftLength, byte* leftBytes, int rightLength, byte* rightBytes)
+    {
+        ReadOnlySpan<byte> left = new(leftBytes, leftLength), right = new(rightBytes, rightLength);
+        var byValue = Normalized(left, out var leftKind).SequenceCompareTo(Normalized(right, out var rightKind));
+        return leftKind == rightKind ? byValue : left.SequenceCompareTo(right);
+    }
 
     // A query may write a time in any format, and the times of a group without a schema keep their stored form.
-    static ReadOnlySpan<byte> Normalized(ReadOnlySpan<byte> text)
+    static ReadOnlySpan<byte> Normalized(ReadOnlySpan<byte> text, out Kind kind)
     {
-        if (text is [_, _, _, _, _, _, _, _, (byte)'-', ..] && text.ContainsAnyInRange((byte)'A', (byte)'F')
-            && Guid.TryParseExact(Encoding.UTF8.GetString(text), "D", out var guid))
-            return Encoding.UTF8.GetBytes(guid.ToString());
-        return LooksLikeDate(text) && !IsInUtc(text) && DateTimeOffset.TryParse(
-            Encoding.UTF8.GetString(text), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
-            ? Encoding.UTF8.GetBytes(SqlTimes.TextOf(at.UtcDateTime))
-            : text;
+        if (Utf8Parser.TryParse(text, out Guid guid, out var length, 'D') && length == text.Length)
+        {
+            kind = Kind.Guid;
+            return text.ContainsAnyInRange((byte)'A', (byte)'F') ? Encoding.UTF8.GetBytes(guid.ToString()) : text;
+        }
+
+        kind = Kind.Time;
+        if (IsInUtc(text)) return text;
+        if (LooksLikeDate(text) && DateTimeOffset.TryParse(
+            Encoding.UTF8.GetString(text), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at))
+            return Encoding.UTF8.GetBytes(SqlTimes.TextOf(at.UtcDateTime));
+        kind = Kind.Text;
+        return text;
     }
 
     // Whether it is written as SqlTimes does, whose fractions have no trailing zeros.

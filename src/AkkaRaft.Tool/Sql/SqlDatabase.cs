@@ -133,9 +133,17 @@ internal sealed class SqlDatabase : IDisposable
     // The result is null unless it is set.
     void HasFlag(sqlite3_context context, sqlite3_value[] values)
     {
-        if (sqlite3_value_text(values[0]).utf8_to_string() is { } value
-            && sqlite3_value_text(values[1]).utf8_to_string() is { } flag)
+        if (sqlite3_value_text(values[0]).utf8_to_string() is not { } value
+            || sqlite3_value_text(values[1]).utf8_to_string() is not { } flag) return;
+        try
+        {
             sqlite3_result_int(context, FlagSet.Test(FlagSets, value, flag) ? 1 : 0);
+        }
+        catch (InvalidQueryException invalid)
+        {
+            // An exception must not pass through SQLite's native code.
+            sqlite3_result_error(context, invalid.Message);
+        }
     }
 
     bool IsBlank(string? rest)

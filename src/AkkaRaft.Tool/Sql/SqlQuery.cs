@@ -50,7 +50,7 @@ internal sealed class SqlQuery : IDisposable
         _database.FlagSets.AddRange(_reads.Keys.SelectMany(table => table.FlagSets));
         await Load(_reads.Keys.Where(table => table.Rows > 0), data, progress);
         // The query's own long numbers take part in the order.
-        _ = new QueryText(_text, _database.LongNumbers);
+        _ = new QueryText(_text, _database.LongNumbers, Columns);
         if (_database.LongNumbers.Reorder()) await Load(_withStandIns, data, progress);
         Run(progress);
         // A query that sorts its sums has computed them all before its first row.
@@ -99,7 +99,7 @@ internal sealed class SqlQuery : IDisposable
     void Run(SqlProgress progress)
     {
         progress.Show(() => "running the query");
-        _statement = _database.Prepare(new QueryText(_text, _database.LongNumbers));
+        _statement = _database.Prepare(new QueryText(_text, _database.LongNumbers, Columns));
         _hasRow = _database.Step(_statement);
     }
 

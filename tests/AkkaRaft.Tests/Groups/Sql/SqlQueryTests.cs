@@ -76,7 +76,26 @@ public sealed class SqlQueryTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
     [InlineData("select key1 from shipments where has_flag(key2, 'Premium')", "3")]
     [InlineData("select Extras from shipments where key1 > 2", "\"Insured,Express\"|\"Gift,16\"|None")]
     [InlineData("select count(*) from shipments where key2 = Extras and Extras = Last ->> 'Extras'", "6")]
+    [InlineData("select distinct has_flag(Admin, 'Write'), has_flag(Admin, 'Read,Write,Delete') from grants", "1,0")]
     public Task Flags_are_shown_one_by_one_and_tested_exactly(string query, string rows) => Expect(query, rows);
+
+    [Theory]
+    [InlineData("select has_flag(Admin, 'All') from grants", "Name the single flags")]
+    [InlineData("select key1 from shipments where has_flag(Extras, 'Gfit')", "has the flag 'Gfit'")]
+    public async Task A_flag_that_is_ambiguous_or_misspelled_fails_the_query(string query, string reason) =>
+        (await Should.ThrowAsync<RaftStorageException>(() => SqlShopBackup.Ask(shop.File, query)))
+        .Message.ShouldContain(reason);
+
+    [Theory]
+    [InlineData("key between '2030-01-05T09:00' and '2030-01-05T11:00'", "2030-01-05T10:00:00Z/42")]
+    [InlineData("'2030-01-05T11:00' < g.\"key\"", "2030-01-05T12:00:00+02:00")]
+    [InlineData("(key, 1) > ('2030-01-05T11:00', 0)", "2030-01-05T12:00:00+02:00")]
+    [InlineData("key in ('2030-01-05 10:00', '0b9f6c1e-52a7-4d0c-9c55-3f1f5d0a7e11')", "")]
+    [InlineData("Tags ->> 0 between '2030-01-05T09:00' and '2030-01-05T11:00' and key like '%/%'",
+        "2030-01-05T10:00:00Z/42")]
+    [InlineData("Tags ->> 0 between '0B' and '0C'", "0B9F6C1E-52A7-4D0C-9C55-3F1F5D0A7E11")]
+    public Task Text_that_resembles_a_time_or_a_Guid_compares_as_text(string condition, string rows) =>
+        Expect($"select key from grants g where {condition}", rows);
 
     [Theory]
     [InlineData("select ShipTo ->> 'Zip' from orders where BuyerId = 7", "0150|00118")]
@@ -112,7 +131,7 @@ public sealed class SqlQueryTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
         lines.ShouldContain("orders,4,Total,Decimal");
         lines.Where(line => line.StartsWith("empty,", StringComparison.Ordinal))
             .ShouldBe(["empty,0,key1,String", "empty,0,key2,Int32", "empty,0,City,String", "empty,0,Zip,String"]);
-        errors.ShouldBe([$"13 tables at index {RaftBackup.Verify(shop.File).LastEntry.Index}"]);
+        errors.ShouldBe([$"14 tables at index {RaftBackup.Verify(shop.File).LastEntry.Index}"]);
     }
 
     [Fact]

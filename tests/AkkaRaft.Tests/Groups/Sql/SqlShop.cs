@@ -44,6 +44,25 @@ public sealed record Scan(DateTimeOffset At, Guid Van, decimal Fee, double Weigh
 
 public sealed record Shipment(DateTimeOffset At, Guid Van, Extras Extras, Scan Last);
 
+[Flags]
+public enum FileRights
+{
+    Read = 1,
+    Write = 2,
+    All = Read | Write,
+}
+
+[Flags]
+public enum AdminRights
+{
+    Read = 1,
+    Write = 2,
+    Delete = 4,
+    All = Read | Write | Delete,
+}
+
+public sealed record Grant(FileRights Files, AdminRights Admin, List<string> Tags);
+
 public sealed record Fill;
 
 /// <summary>A table for each kind of data that <c>akkaraft sql</c> must show.</summary>
@@ -61,6 +80,7 @@ public sealed class SqlShop : TransactionalStateMachine
         var trips = Table<(DateTimeOffset, TimeSpan), Trip>("trips");
         var shipments = Table<(int, Extras), Shipment>("shipments");
         var hashes = Table<int, ulong>("hashes");
+        var grants = Table<string, Grant>("grants");
         var visits = Cell<int>("sqlite_visits");
         Table<(string, int), Address>("empty");
         Command((Fill _) =>
@@ -87,6 +107,10 @@ public sealed class SqlShop : TransactionalStateMachine
                     flags);
                 shipments[(id, flags)] = new(last.At, last.Van, flags, last);
             }
+
+            string[] texts = ["2030-01-05T10:00:00Z/42", "2030-01-05T12:00:00+02:00", $"{Token}".ToUpperInvariant()];
+            foreach (var text in texts)
+                grants[text] = new(FileRights.All, AdminRights.Read | AdminRights.Write, [text]);
 
             ulong[] large = [(1UL << 63) + 1, 1UL << 63, long.MaxValue, ulong.MaxValue, 7];
             foreach (var (id, hash) in large.Index()) hashes[id] = hash;
