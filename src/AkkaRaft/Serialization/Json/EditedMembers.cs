@@ -10,13 +10,16 @@ namespace AkkaRaft.Serialization;
 /// coordinates of the old one. Only the row itself keeps them without that, as in an UPDATE.
 /// </remarks>
 /// <param name="stored">The objects of the stored row, which is itself the last of them.</param>
-internal sealed class EditedMembers(List<DecodedObject> stored)
+/// <param name="numbers">The numbers of the stored row.</param>
+internal sealed class EditedMembers(List<DecodedObject> stored, HeldNumbers numbers)
 {
     readonly List<(ExtraMembers Extra, JsonElement Shown)> _stored =
         [.. stored.Select(one => one.Extra).OfType<ExtraMembers>().Select(extra => (extra, Shown(extra)))];
 
     /// <summary>The members of each new object that has some.</summary>
     public Dictionary<object, ExtraMembers> Carried { get; } = new(ReferenceEqualityComparer.Instance);
+
+    public HeldNumbers Numbers => numbers;
 
     public bool Has(Type owner, string name) =>
         _stored.Exists(one => one.Extra.Owner == owner && one.Shown.TryGetProperty(name, out _));

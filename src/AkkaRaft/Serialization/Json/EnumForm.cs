@@ -79,7 +79,9 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
         {
             var numbered = (T)Enum.ToObject(typeof(T), _number.ReadObject(ref reader, input)!);
             // An enum without members is a strongly typed number.
-            return !input.IsShownForm || _members.Length == 0 || NameOf(numbered) is not null ? numbered
+            return input.Edited is not { } edited || _members.Length == 0 || NameOf(numbered) is not null
+                || edited.Numbers.Has(numbered.ToString("D"))
+                ? numbered
                 : throw NotAMember($"with the number {numbered}");
         }
 

@@ -193,13 +193,14 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         var names = contract.Members.Select(member => member.Name).ToList();
         var (values, given) = (new object?[names.Count], new bool[names.Count]);
         Dictionary<string, JsonElement> unknown = [];
+        var outer = input.Edited!.Numbers.Member;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             var name = reader.GetString()!;
             // An old row is shown with the names that it was stored with.
             var index = names.IndexOf(name) is >= 0 and var current ? current
                 : contract.Members.ToList().FindIndex(member => member.FormerNames.Contains(name));
-            if (index < 0 && input.Edited!.Has(typeof(T), name))
+            if (index < 0 && input.Edited.Has(typeof(T), name))
             {
                 reader.Read();
                 unknown[name] = JsonElement.ParseValue(ref reader);
@@ -212,6 +213,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
                 throw new SerializationException(
                     $"{typeof(T)} has no member \"{name}\". Its members are {string.Join(", ", names)}");
             if (given[index]) throw new SerializationException($"the member \"{name}\" is there twice");
+            input.Edited.Numbers.Member = names[index];
             reader.Read();
             try
             {
@@ -226,12 +228,13 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
                 throw new SerializationException($"the member \"{name}\" of {typeof(T)} is not nullable");
         }
 
+        input.Edited.Numbers.Member = outer;
         input.Leave();
         if (names.Where((_, index) => !given[index]).ToList() is [_, ..] missing)
             throw new SerializationException(
                 $"it lacks these members of {typeof(T)}: {string.Join(", ", missing)}. Give all members");
         var made = (T)contract.Make(values, given, _callbacks?.Deserializing);
-        if (unknown.Count > 0) input.Edited!.Carry(made!, unknown);
+        if (unknown.Count > 0) input.Edited.Carry(made!, unknown);
         return SerializationCallbacks.Run(_callbacks?.Deserialized, made);
     }
 

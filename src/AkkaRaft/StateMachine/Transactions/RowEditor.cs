@@ -109,7 +109,8 @@ internal sealed class RowEditor(TableStore store, IPayloadCodec codec, Replicate
             // The shape admits more than the type does, such as 300 for a byte. No handler could read such a key.
             if (table.KeyType is { } keys && !keys.Encode(keys.Decode(key)).SequenceEqual(key))
                 throw Refusal($"{KeyText.Of(key)} is not a key of the type {keys.Type}.");
-            var edited = new EditedMembers(old.Value is null ? [] : ObjectsOf(table.ValueOf(row)));
+            var edited = new EditedMembers(old.Value is null ? [] : ObjectsOf(table.ValueOf(row)),
+                new HeldNumbers(FormsOf(table, row, old)));
             if (codec.ReadShown(json, type, edited) is not { } value)
                 return !table.IsTracked && ContractMember.CanBeNull(table.ValueType!) ? (null, null, edited)
                     : throw Refusal($"\"{table.Name}\" cannot store null. Remove the row instead.");
@@ -129,6 +130,13 @@ internal sealed class RowEditor(TableStore store, IPayloadCodec codec, Replicate
             throw Refusal($"The key and the JSON do not make a row of \"{table.Name}\": "
                 + $"{QuotedError.WithoutOutcome(UserErrors.MessageOf(cause)).TrimEnd('.')}.");
         }
+    }
+
+    // The second form has the current names of the members, and the defaults of those that an old row lacks.
+    IEnumerable<Payload?> FormsOf(StoredTable table, Row row, RowTrial old)
+    {
+        if (row.Exists) yield return table.ValueOf(row);
+        if (old.Value is { } value) yield return codec.EncodeStored(value, state.Format, borrows: false);
     }
 
     List<DecodedObject> ObjectsOf(Payload? value)

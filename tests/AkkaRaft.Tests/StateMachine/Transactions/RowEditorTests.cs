@@ -1,3 +1,4 @@
+using System.Net;
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Serialization;
 using Proto = AkkaRaft.Serialization.Proto;
@@ -205,6 +206,39 @@ public sealed class RowEditorTests : CodecTest
         else failure.ShouldNotBeNull().Message.ShouldContain(reason);
     }
 
+    [Theory]
+    [InlineData("ann", "bea", null)]
+    [InlineData("[499]", "[499,499]", null)]
+    [InlineData("\"Mood\":7", "\"Mood\":8", "has no member with the number 8")]
+    [InlineData("\"Calm\"", "7", "has no member with the number 7")]
+    public void A_number_without_a_name_is_accepted_where_the_row_has_it(string shown, string typed, string? reason)
+    {
+        var build = new BareBuild<Call>(ActorSystem, call => call.Id);
+        build.Run(() => build.Tracked.Add(
+            new Call(1, "ann", (Mood)7, Mood.Calm, (new Place("Oslo"), (Extras)5), [(HttpStatusCode)499])));
+        var json = PayloadText.Of(StoredIn(build), raw: false).Replace(shown, typed);
+        var edit = Edit("tracked", "1", json);
+        edit.Fingerprint = Preview(build.Leader, Edit("tracked", "1", null)).Fingerprint;
+
+        var failure = Commit(build.Leader, edit);
+
+        if (reason is null) PayloadText.Of(StoredIn(build), raw: false).ShouldBe(json, failure?.Message);
+        else failure.ShouldNotBeNull().Message.ShouldContain(reason);
+    }
+
+    [Fact]
+    public void So_is_the_default_of_an_enum_that_an_old_row_lacks()
+    {
+        var build = new BareBuild<Probe>(ActorSystem, probe => probe.Id);
+        build.Run(() => build.Tracked.Add(new Probe(1, "ann")));
+        var (stored, table) = (StoredIn(build)!, build.Store.Schema.Find("tracked")!);
+        table.Rows.Put(table.RowOf(table.KeyType!.Encode(1),
+            new Payload(stored.SerializerId, stored.Manifest, """[["Id,Name"],1,"ann"]"""u8.ToArray())));
+
+        Preview(build.Leader, Edit("tracked", "1", """{"Id":1,"Name":"bea","Code":0}""")).After.Json
+            .ShouldContain("bea");
+    }
+
     [Theory, InlineData(null), InlineData(Ann)]
     public void A_row_that_is_not_even_JSON_can_be_removed_or_replaced(string? json)
     {
@@ -288,6 +322,11 @@ public sealed class RowEditorTests : CodecTest
 
     public sealed record Visit(int Id, DateTimeOffset At, DateTime Paid, DateTime Planned, TimeSpan Took, Mood Mood,
         Extras Extras);
+
+    public sealed record Call(int Id, string Name, Mood Mood, Mood Later, (Place, Extras) Sent,
+        List<HttpStatusCode> Codes);
+
+    public sealed record Probe(int Id, string Name, HttpStatusCode Code = default);
 
     public sealed record Nothing;
 
