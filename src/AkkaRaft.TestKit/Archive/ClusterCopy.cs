@@ -78,6 +78,8 @@ internal sealed class ClusterCopy : IArchivedNode
     public Task<LogIndex?> CommittedAsLeader(CancellationToken cancellation) =>
         Task.FromResult<LogIndex?>(_log[^1].Index);
 
+    public Task<Term?> TermAsLeader(CancellationToken cancellation) => Task.FromResult<Term?>(_term);
+
     public Task<CommittedPage?> Read(ReadCommitted read, CancellationToken cancellation) =>
         Task.FromResult<CommittedPage?>(new(_term, _base.History, _log[0].Index, _log[^1].Index, LogIndex.Zero,
             read.From < _log[0].Index ? [] : _log.FindAll(entry => entry.Index >= read.From)));

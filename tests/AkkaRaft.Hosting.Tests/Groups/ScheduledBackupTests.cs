@@ -44,6 +44,23 @@ public sealed class ScheduledBackupTests : HostedTest
     }
 
     [Fact]
+    public async Task The_backup_of_a_copy_of_the_cluster_neither_replaces_the_own_one_nor_is_deleted()
+    {
+        await Begin();
+        await WhenThereIs("T10");
+        File.WriteAllText(Path.Combine(Folder, $"{_cluster}+default+20300101T110000Z+1.backup"), "");
+
+        foreach (var hour in (string[])["T113", "T12", "T13"])
+        {
+            _time.Advance(TimeSpan.FromHours(1));
+            await WhenThereIs(hour);
+        }
+
+        await Eventually.Holds("two own backups and the copy's", () => Files.Count() == 3);
+        Files.First().ShouldBe("C+default+20300101T110000Z+1.backup");
+    }
+
+    [Fact]
     public async Task A_folder_that_fails_makes_the_backup_overdue_until_it_works_again()
     {
         File.WriteAllText(Folder, "a file is in the way");

@@ -12,6 +12,9 @@ internal interface IArchivedNode
     /// <summary>The commit index; null unless this node leads.</summary>
     Task<LogIndex?> CommittedAsLeader(CancellationToken cancellation);
 
+    /// <summary>The term; null unless this node leads.</summary>
+    Task<Term?> TermAsLeader(CancellationToken cancellation);
+
     /// <inheritdoc cref="RaftGroup.Read" />
     Task<CommittedPage?> Read(ReadCommitted read, CancellationToken cancellation);
 
@@ -31,6 +34,11 @@ internal sealed class ArchivedNode(RaftGroup group) : IArchivedNode
     public async Task<LogIndex?> CommittedAsLeader(CancellationToken cancellation) =>
         (await group.GetProgress(cancellation).NoContext()).Status is { Role: RaftRole.Leader } status
             ? status.CommitIndex
+            : null;
+
+    public async Task<Term?> TermAsLeader(CancellationToken cancellation) =>
+        (await group.GetProgress(cancellation).NoContext()).Status is { Role: RaftRole.Leader } status
+            ? status.Term
             : null;
 
     public Task<CommittedPage?> Read(ReadCommitted read, CancellationToken cancellation) =>

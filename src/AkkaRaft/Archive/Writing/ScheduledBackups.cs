@@ -16,6 +16,7 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
 
     readonly TimeProvider _time = setup.TimeProvider;
     readonly Retention _retention = new(plan, group.Settings.GroupId, log);
+    readonly ForeignBackups? _foreign = plan.ArchiveBytes > 0 ? null : new(plan, log);
     readonly DateTimeOffset _started = setup.TimeProvider.GetUtcNow();
     (DateTimeOffset At, DateTimeOffset Due) _listed;
     NewBackup? _unconfirmed;
@@ -82,7 +83,8 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
         if (_unconfirmed is null && chain is not { NeedsBase: true } && now < _listed.Due
             && (now - _listed.At).Duration() < plan.ListingInterval) return Pause(now);
 
-        var (files, horizon) = (await List(stop).NoContext(), now + BackupPlan.MaxSkew);
+        var (all, horizon) = (await List(stop).NoContext(), now + BackupPlan.MaxSkew);
+        var files = _foreign?.Without(all, await group.TermAsLeader(stop).NoContext(), now) ?? all;
         if (_unconfirmed is { } latest && await Confirm(latest, files, chain, now, stop).NoContext() is { } wait)
             return wait;
         // The newest file may be the backup of a copy of this cluster, which must not replace the own one.
@@ -104,7 +106,7 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
         }
 
         // Names have whole seconds, and another history's backup may have the same index: it must not be replaced.
-        if (files.Exists(file => file.Index is not null && file.Time.ToUnixTimeSeconds() == now.ToUnixTimeSeconds()))
+        if (all.Exists(file => file.Index is not null && file.Time.ToUnixTimeSeconds() == now.ToUnixTimeSeconds()))
             return TimeSpan.FromMilliseconds(1000 - now.Millisecond);
         // A backup that precedes the chain may be no base of it. But an archive that fails must not stop the backups.
         if ((chain is null && Archiver is { Problem: null })
@@ -127,7 +129,12 @@ internal sealed class ScheduledBackups(IArchivedNode group, BackupPlan plan, Raf
         Archiver?.BackupError = null;
         return new(NameOf(last), cluster, id, DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds()), last.Value);
 
-        string NameOf(LogIndex index) => BackupName.Of(cluster, id, now, index);
+        string NameOf(LogIndex index)
+        {
+            var name = BackupName.Of(cluster, id, now, index);
+            _foreign?.OnNamed(name);
+            return name;
+        }
     }
 
     /// <returns>The time until the next check; null once the latest backup no longer holds back another.</returns>
