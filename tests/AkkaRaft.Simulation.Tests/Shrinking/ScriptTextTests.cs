@@ -42,7 +42,7 @@ public sealed class ScriptTextTests
         script.ShouldBe(run.TraceHash);
     }
 
-    [Theory, InlineData(2), InlineData(3), InlineData(5), Slow]
+    [Theory, InlineData(3), InlineData(5), InlineData(6), Slow]
     public void The_script_of_a_run_with_recoveries_does_the_same_step_by_step(ulong seed)
     {
         var scenario = Simulate.Defined(cluster => cluster
