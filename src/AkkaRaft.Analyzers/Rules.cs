@@ -69,10 +69,9 @@ internal static class Rules
 
     public static readonly DiagnosticDescriptor ChangeNotStored = Error(
         "AKR010", "A value from a table or cell is changed and not written back",
-        "'{0}' is changed in place by {1}, but a value from a table or cell is stored only when it is written back. A "
-        + "transactional handler fails for that, and a deterministic one loses the change. Assign the value back, "
-        + "or declare a tracked table, which stores such changes: Table(name, (Row row) => row.Id). For a scratch "
-        + "copy, read it through AsNoTracking().");
+        "'{0}' is changed in place by {1}, but a value from a table or cell is stored only when it is written back, so "
+        + "the command fails. Assign the value back, or declare a tracked table, which stores such changes: "
+        + "Table(name, (Row row) => row.Id). For a scratch copy, read it through AsNoTracking().");
 
     public static readonly DiagnosticDescriptor CopyNotStored = Variant(ChangeNotStored,
         "'{0}' is a changed copy of a row, and {1} never writes that table. Write the copy back. If it is only a "

@@ -117,6 +117,16 @@ public sealed class FailedActionTests
     }
 
     [Fact]
+    public void Before_format_8_a_recurring_timer_fires_again_at_its_next_period()
+    {
+        using var group = Started(new Begin("every"), format: Formats.SafeDefaults - 1);
+
+        group.Cluster.RunFor(35.Seconds());
+
+        _runs.Select(run => Math.Round((run - _runs[0]).TotalSeconds)).ShouldBe([0, 10, 20]);
+    }
+
+    [Fact]
     public void Before_format_8_a_deterministic_machine_consumes_both_as_older_releases_do()
     {
         using var cluster = new SimulatedCluster(1, new ClusterOptions

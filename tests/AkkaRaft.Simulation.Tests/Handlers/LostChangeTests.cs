@@ -36,6 +36,40 @@ public sealed class LostChangeTests : IDisposable
     public void A_change_after_the_write_fails() =>
         Error(shelves => (shelves.Items[2] = new Item(2)).Group = 1).ShouldContain("\"items\"");
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void The_error_for_a_written_object_that_shares_a_list_first_advises_a_copy(bool isLazy) => Error(shelves =>
+    {
+        List<int> cart = [1, 2];
+        shelves.Drafts[1] = new Order(1) { Lines = isLazy ? cart.Select(line => line) : cart };
+        return cart.Remove(1);
+    }).ShouldMatch("after writing it.*ToList.*assign");
+
+    [Fact]
+    public void A_written_query_that_writes_fails_instead_of_running_again() => Error(shelves =>
+        shelves.Drafts.TryAdd(1, new Order(1)
+        {
+            Lines = Enumerable.Range(0, 2).Select(line => shelves.Counts[line] = shelves.Counts.Count),
+        })).ShouldContain("ToList()");
+
+    [Fact]
+    public void A_getter_that_creates_its_value_changes_nothing()
+    {
+        Run(shelves => (shelves.Posts[1] = new Post { Replies = [new Post(), new Post()] }).Tags.Count);
+
+        Run(shelves => shelves.Posts[1].Tags.Count + shelves.Posts[1].Length).ShouldBe(4);
+        Run(shelves => shelves.Posts[1].Replies[1].Tags.Count + shelves.Pinned.Value.Tags.Count).ShouldBe(0);
+    }
+
+    [Fact]
+    public void A_getter_that_creates_its_value_hides_no_change()
+    {
+        Run(shelves => shelves.Posts.TryAdd(1, new Post { Replies = [new Post()] }));
+
+        Error(shelves => shelves.Posts[1].Replies[0].Tags.Add("new")).ShouldContain("did not write it back");
+        Error(shelves => shelves.Posts[1].Text += shelves.Posts[1].Length).ShouldContain("did not write it back");
+        Error(shelves => shelves.Posts[1].NextView).ShouldContain("did not write it back");
+    }
+
     [Fact]
     public void A_change_of_a_cell_fails_before_and_after_its_first_write()
     {
@@ -127,6 +161,9 @@ public sealed class LostChangeTests : IDisposable
             Counts = Table<int, int>("counts");
             Blobs = Table<int, byte[]>("blobs");
             Orders = Table("orders", (Order order) => order.Id);
+            Drafts = Table<int, Order>("drafts");
+            Posts = Table<int, Post>("posts");
+            Pinned = Cell("pinned", new Post());
             Last = Cell("last", new Item(0));
             Command((Do _) => Handler(this));
             Version(2, () => Step(this));
@@ -139,6 +176,12 @@ public sealed class LostChangeTests : IDisposable
         public Table<int, byte[]> Blobs { get; }
 
         public TrackedTable<int, Order> Orders { get; }
+
+        public Table<int, Order> Drafts { get; }
+
+        public Table<int, Post> Posts { get; }
+
+        public Cell<Post> Pinned { get; }
 
         public Cell<Item> Last { get; }
 

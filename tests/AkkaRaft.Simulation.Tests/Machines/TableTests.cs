@@ -109,7 +109,7 @@ public sealed class TableTests : IDisposable
     public void No_reference_reaches_the_state()
     {
         var kept = new Account { Balance = 1 };
-        _tester.Do(machine => machine.Main.Value.Balance = 9);
+        _tester.Do(machine => machine.Main.AsNoTracking().Value.Balance = 9);
         _tester.Machine.Main.Value.Balance.ShouldBe(0);
 
         _tester.Do(machine => machine.Main.Value = kept);

@@ -93,6 +93,18 @@ public sealed class RepeatedObjectTests
     public void A_deterministic_machine_refuses_it_only_from_the_format_that_all_replicas_share(int format,
         bool isStored) => Replicated.Stores(() => Pair.Twice(new Address()), format).ShouldBe(isStored);
 
+    [Fact]
+    public void Replicas_accept_it_from_fields_where_a_restore_may_have_changed_which_objects_are_the_same()
+    {
+        using var tester = new MachineTester<FromFields>(version: 1);
+
+        tester.Apply(new Work());
+        tester.Upgrade();
+
+        Should.Throw<CommandFailedException>(() => tester.Apply(new Work()))
+            .Message.ShouldContain(nameof(PayloadUnwritableException));
+    }
+
     [Theory]
     [InlineData(typeof(Address), false)]
     [InlineData(typeof(Pair<Address, List<int>>), false)]
@@ -158,6 +170,20 @@ public sealed class RepeatedObjectTests
             Command((string _) => moves.Publish(Pair.Twice(new Address())));
             Command((Save<Member> c) => members.Add(c.Value));
             Command((Work _) => { members[1].Main = members[1].Addresses[0]; });
+        }
+    }
+
+    sealed class FromFields : TableStateMachine
+    {
+        Address _address = new();
+
+        public FromFields() : base(since: 2)
+        {
+            var pairs = Table<int, Pair<Address, Address>>("pairs");
+            Snapshot(() => _address, restored => _address = restored);
+            Command<Work>(_ => After(TimeSpan.FromHours(1), "pair", Pair.Twice(_address)));
+            Command<Pair<Address, Address>>(_ => { });
+            Version(2, () => pairs[0] = Pair.Twice(_address));
         }
     }
 }

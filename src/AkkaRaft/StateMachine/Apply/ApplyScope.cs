@@ -28,6 +28,12 @@ internal sealed class ApplyScope
     /// <summary>During an upgrade, the version whose step is running.</summary>
     public int Step { get; set; }
 
+    /// <summary>The version from which the state is in tables; null if it never is.</summary>
+    public int? TablesSince { get; set; }
+
+    /// <summary>Whether the running handler has no state in fields. The step that fills the tables still has.</summary>
+    public bool HasOnlyTables => IsUpgrade ? Step > TablesSince : Entry?.Version >= TablesSince;
+
     /// <summary>Whether the calling thread is in the selector of an index or an expiry.</summary>
     public bool IsSelecting
     {

@@ -16,13 +16,18 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
     // No other member needs the types of a transaction in order to store it.
     IPayloadCodec Codec => IsStrict ? codec.Under(RunsOnEachNode ? state.Agreed : null) : codec;
 
-    bool RunsOnEachNode =>
-        scope.Transaction is null || (scope.Transaction.IsMigration && state.Format < Formats.Migrations);
+    bool RunsOnEachNode => scope.Transaction is null or { IsOfReplica: true }
+        || (scope.Transaction.IsMigration && state.Format < Formats.Migrations);
 
     // A query of a transactional machine writes a cell's initial value, outside of any transaction.
     ValueRules Rules => RunsOnEachNode && (scope.IsRunning || !state.IsTransactional)
-        ? ValueRules.OfReplicas(state.Format)
+        ? RulesOfReplicas
         : ValueRules.OfThisProcess with { Agreed = state.Agreed };
+
+    // Which objects in fields are the same may differ between a replica that has restored a snapshot and the others.
+    ValueRules RulesOfReplicas => scope.HasOnlyTables
+        ? ValueRules.OfReplicas(state.Format)
+        : ValueRules.OfReplicas(state.Format) with { RefusesRepeats = false };
 
     /// <param name="value">Not null.</param>
     /// <param name="borrows">Whether the result may share the application's array; then copy it at once.</param>

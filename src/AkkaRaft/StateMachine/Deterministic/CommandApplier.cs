@@ -159,6 +159,7 @@ internal sealed class CommandApplier(
         handler ??= machine.Commands.Find(command, state.Version)
             ?? throw ApplyFault.Of(machine, entry, command.GetType().ToString(), "it has no handler", null);
         var form = machine.StateAt(state.Version);
+        var objects = (form as TableStore)?.ReplicaObjects;
         object? result = null;
         Exception? thrown = null;
         output.LastRun = entry.Index;
@@ -168,6 +169,7 @@ internal sealed class CommandApplier(
         try
         {
             result = handler(command);
+            objects?.RequireNoLostChange();
             Observer?.HandlerReturns(entry);
         }
         catch (Exception cause)
@@ -177,6 +179,7 @@ internal sealed class CommandApplier(
         finally
         {
             scope.End();
+            objects?.Clear();
         }
 
         // The other nodes can read their disks, so this must never become the command's outcome.

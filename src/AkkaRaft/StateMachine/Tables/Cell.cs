@@ -31,5 +31,5 @@ public sealed class Cell<T>
 
     // A copy: a handler that changed the object itself would change this node alone.
     T Initial => _initial is null or ReadOnlyMemory<byte> ? _initial
-        : (T)_store.CopyOfInitial(_stored, _tracks);
+        : (T)_store.CopyOfInitial<T>(_stored, _tracks);
 }

@@ -10,6 +10,9 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
 {
     readonly TransactionScope _aside = new();
 
+    /// <summary>Whether the caller is a getter or a lazy member, which runs only to compare its object.</summary>
+    public bool IsComparing => scope.Transaction == _aside;
+
     /// <param name="table">The row's table.</param>
     /// <param name="key">A copy of the key: lookups and the key selector reuse the buffer that it came from.</param>
     /// <param name="value">What the handler stores.</param>
@@ -57,7 +60,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     /// are then needed, and cannot be had later: a new member may have a random default.
     /// </remarks>
     public RowObject WithBaseline(in RowObject kept) =>
-        kept.Value is null || IsRawBytes(kept) || (kept.IsVerbatim && !scope.Transaction!.Kept.HasMetUnknown)
+        kept.Value is null || IsRawBytes(kept) || (kept.IsVerbatim && scope.Transaction?.Kept.HasMetUnknown != true)
             ? kept
             : kept with { Before = BytesOf(kept), IsVerbatim = false };
 
@@ -74,7 +77,8 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
         // A serializer whose bytes vary by themselves proves nothing. Nor does a row that another release has written.
         return !before.SequenceEqual(now) && now.AsSpan().SequenceEqual(BytesOf(kept))
             && (kept.Before is not null || !now.AsSpan().SequenceEqual(
-                Aside(kept, static (encoder, kept) => encoder.Fresh(kept.Table, kept.Row).Bytes.ToArray())));
+                Aside(kept, static (encoder, kept) => encoder.Fresh(kept.Table, kept.Row).Bytes.ToArray())))
+            && !Aside(kept, static (encoder, kept) => encoder.DiffersOnlyByGetters(kept));
     }
 
     /// <summary>The bytes that an object has now; null if it cannot be serialized.</summary>
@@ -94,6 +98,16 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
         return direct.Write(value);
     }
 
+    bool DiffersOnlyByGetters(RowObject kept)
+    {
+        var (table, row) = (kept.Table, kept.Row);
+        var now = Encode(table, row.Key, kept.Value!, row.Bytes.Length).Payload;
+        var before = new Payload(now.SerializerId, now.Manifest, kept.Before ?? row.Value);
+        var earlier = codec.InspectRow(before, table.ValueType!).Value;
+        return CreatingGetters.Repeat(earlier, kept.Value!)
+            && Encode(table, row.Key, earlier, row.Bytes.Length).Payload.Bytes.Span.SequenceEqual(now.Bytes.Span);
+    }
+
     Payload Fresh(StoredTable table, Row row)
     {
         var value = row.Form == Row.NoValue ? store.NewInitial(table) : store.Read(table, row).Value!;
@@ -108,7 +122,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
         var conversions = DateTimeForm.Conversions;
         using var eager = new EagerSequences(isRequired: table.IsTracked && scope.IsOnLeader);
         var payload = store.Values.Write(value, borrows: true, members is null ? null : members.ExtraOf, allowance,
-            scope.Transaction == _aside ? ValueUse.Comparison : use);
+            IsComparing ? ValueUse.Comparison : use);
         // A lazy member has read rows with unknown members, too late for this attempt to write them.
         return mayRepeat && kept?.RowCount != rows ? Encode(table, key, value, allowance, mayRepeat: false, use)
             : new Encoded(RenamedRows.Marked(payload, value, table.ValueType!, state.Format), members,
@@ -160,6 +174,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
     {
         var transaction = scope.Transaction;
         _aside.Reset();
+        _aside.IsOfReplica = transaction?.IsOfReplica ?? true;
         scope.Transaction = _aside;
         try
         {

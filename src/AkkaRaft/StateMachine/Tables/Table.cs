@@ -13,7 +13,7 @@ namespace AkkaRaft;
 /// it is written back:
 /// <c>orders[id] = orders[id] with { IsPaid = true }</c>. Within a command of a
 /// <see cref="TransactionalStateMachine"/>, a key always gives the same object; elsewhere each read gives a new one.
-/// Such a command fails if it changes one of these objects and does not write it back.
+/// Any command fails if it changes one of these objects and does not write it back.
 /// </remarks>
 /// <typeparam name="TKey">The type of the keys.</typeparam>
 /// <typeparam name="TValue">The type of the values.</typeparam>

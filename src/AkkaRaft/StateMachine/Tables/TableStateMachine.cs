@@ -28,8 +28,11 @@ public abstract class TableStateMachine : RaftStateMachine
     /// version, its fields and their <c>Snapshot</c> registration are used. The <c>Version</c> step copies them.
     /// </summary>
     /// <param name="since">The version from which the state is in tables.</param>
-    protected TableStateMachine(int since) =>
+    protected TableStateMachine(int since)
+    {
         Definition.Add(_store = new TableStore(Scope, Replicated, since), since);
+        Scope.TablesSince = since;
+    }
 
     /// <summary>Declares a table. Its rows are ordered by key, equally on all nodes and in all cultures.</summary>
     /// <typeparam name="TKey">A string, an integer, an enum, bool, double, decimal, Guid, a date or time,

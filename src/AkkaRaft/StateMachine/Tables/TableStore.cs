@@ -51,6 +51,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     public RowEncoder Encoder => field ??= new RowEncoder(this, Codec, scope, state);
 
+    public ReplicaObjects ReplicaObjects => field ??= new ReplicaObjects(this, Codec, scope, state);
+
     public IndexSet Indexes => field ??= new IndexSet(this, scope, state);
 
     public bool HasTrackedTables => _tables.Values.Any(table => table.IsTracked);
@@ -133,7 +135,13 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     public TValue Decode<TValue>(StoredTable table, Row row, bool tracks = true)
     {
         if (typeof(TValue) == typeof(ReadOnlyMemory<byte>) && table.HasBytes(row)) return (TValue)(object)row.Value;
-        if (!tracks || scope.Transaction?.Objects is not { } objects) return (TValue)Read(table, row).Value!;
+        if (!tracks || scope.Transaction is not { IsOfReplica: false, Objects: var objects })
+        {
+            var copy = Read(table, row);
+            if (tracks && ReplicaObjects.Watches<TValue>(table)) ReplicaObjects.Add(copy);
+            return (TValue)copy.Value!;
+        }
+
         // Two threads could corrupt the identity map, and a change would be lost silently.
         if ((table.IsTracked || (table.HasMutableValues && scope.IsOnLeader)) && !scope.IsRunning
             && !scope.Transaction.IsOnOwnThread)
@@ -194,10 +202,16 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
             + $"{KeyText.Of(row.Key)}.");
 
     /// <summary>A copy of a cell's initial value, which stands for its row.</summary>
-    public object CopyOfInitial(StoredTable cell, bool tracks)
+    public object CopyOfInitial<TValue>(StoredTable cell, bool tracks)
     {
-        if (!tracks || scope.Transaction is not { } transaction) return NewInitial(cell);
         var row = Row.Of([], Row.NoValue, []);
+        if (!tracks || scope.Transaction is not { IsOfReplica: false } transaction)
+        {
+            var copy = NewInitial(cell);
+            if (tracks && ReplicaObjects.Watches<TValue>(cell)) ReplicaObjects.Add(new RowObject(cell, row, copy));
+            return copy;
+        }
+
         var kept = transaction.Objects.Find(cell, row);
         if (kept.Value is null) Keep(kept = new RowObject(cell, row, NewInitial(cell), IsOriginal: true));
         return kept.Value!;
@@ -220,10 +234,14 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         if (scope.Transaction is { } transaction)
         {
             var old = !table.HasMutableValues || typeof(TValue) == typeof(ReadOnlyMemory<byte>) ? default
-                : Keep(new RowObject(table, row, value, IsVerbatim: true), tracks);
+                : Keep(new RowObject(table, row, value, IsVerbatim: true) { IsWritten = true }, tracks);
             if (table.IsTracked && !isAdded && old.Value is { } replaced && !ReferenceEquals(replaced, value)
                 && !transaction.IsMigration) transaction.LostChanges.OnReplaced(this, old, row);
             if (table.IsTracked && isAdded && table.KeyType!.IsUnsetId(ownKey)) transaction.UnsetId = table;
+        }
+        else if (ReplicaObjects.Watches<TValue>(table))
+        {
+            ReplicaObjects.OnWritten(new RowObject(table, row, value, IsVerbatim: true) { IsWritten = true }, tracks);
         }
 
         Write(Proto.WriteKind.Put, table, row);
@@ -261,6 +279,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         RequireWriter(table);
         if (table.Rows.Count == 0) return;
         Indexes.Writer.BeforeClear(table);
+        if (scope.Transaction is { IsMigration: true } step) step.LostChanges.Forget(table.Name);
         Write(Proto.WriteKind.Clear, table, default);
     }
 
@@ -274,6 +293,8 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         if (scope.Entry!.Value.Version < since)
             throw Misuse.Error($"\"{table.Name}\" was written in version {scope.Entry.Value.Version}, "
                 + $"and the state is in tables since version {since}. Register this handler with since: {since}.");
+        // A lazy member that writes has done so when its row was stored, and must not do it again.
+        if (Encoder.IsComparing) throw Misuse.Error($"\"{table.Name}\" was written while a row was serialized.");
         scope.Transaction?.Count(0);
     }
 

@@ -22,8 +22,15 @@ internal static class TimerRetries
     {
         // The new index makes its next firing a new run, without the deaths of this one.
         timer.SetAt = failed.Value;
-        // A node of an older format would not store the count.
-        if (!mayRetry || moment.Format < Formats.SafeDefaults || ++timer.Failures >= MaxAttempts)
+        // A node of an older format would not store the count, so only the timer's own schedule can retry it.
+        var canCount = moment.Format >= Formats.SafeDefaults;
+        if (mayRetry && !canCount && timer.Period > 0)
+        {
+            TimerSection.MoveToNextPeriod(timer, moment.Clock);
+            return true;
+        }
+
+        if (!mayRetry || !canCount || ++timer.Failures >= MaxAttempts)
         {
             timer.State = Proto.ActionState.Held;
             return false;

@@ -38,6 +38,10 @@ internal sealed class TimerSection : IStateSection
     public static TimerFired FiringOf(Row indexed) => new(Encoding.UTF8.GetString(indexed.Key[16..]),
         new LogIndex(BinaryPrimitives.ReadInt64BigEndian(indexed.Key[8..])), DueOf(indexed));
 
+    /// <summary>A periodic timer fires only once for all the periods that it has missed.</summary>
+    public static void MoveToNextPeriod(Proto.Timer timer, TimeSpan clock) =>
+        timer.Due += ((Math.Max(0, clock.Ticks - timer.Due) / timer.Period) + 1) * timer.Period;
+
     /// <summary>Replaces the timer of this name; null removes it.</summary>
     public void Set(ReadOnlySpan<byte> name, Proto.Timer? timer)
     {
@@ -65,8 +69,7 @@ internal sealed class TimerSection : IStateSection
         if (Find(fired) is not { } timer) return null;
         // Retries do not move the schedule of a periodic timer.
         (timer.Due, timer.Postponed, timer.Failures) = (timer.Due - timer.Postponed, 0, 0);
-        // A periodic timer fires only once for all the periods that it has missed.
-        if (timer.Period > 0) timer.Due += ((Math.Max(0, clock.Ticks - timer.Due) / timer.Period) + 1) * timer.Period;
+        if (timer.Period > 0) MoveToNextPeriod(timer, clock);
         Set(Encoding.UTF8.GetBytes(fired.Name), timer.Period > 0 ? timer : null);
         return ActionRows.PayloadOf(timer.Command);
     }

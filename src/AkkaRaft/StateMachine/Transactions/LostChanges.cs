@@ -14,13 +14,31 @@ namespace AkkaRaft.StateMachine;
 internal sealed class LostChanges(TransactionScope owner)
 {
     readonly List<RowObject> _watched = [];
+
+    // The tables of which a step has read too much. It fails, unless it drops or clears them, so that nothing is lost.
+    readonly List<StoredTable> _unchecked = [];
     long _bytes;
 
     // Objects are mostly written in the order in which they were read, so a search begins where the last one ended.
     int _foundAt;
 
+    /// <param name="changed">The object whose change would be lost.</param>
+    /// <param name="handler">"command" or "step".</param>
+    /// <param name="mayTrack">Whether the machine could declare a tracked table.</param>
+    public static Exception NotWrittenBack(in RowObject changed, string handler, bool mayTrack) => Misuse.Error(
+        $"The {handler} changed an object of \"{changed.Table.Name}\" "
+        + (changed.IsWritten
+            ? "after writing it, and did not write it back again. If it holds a LINQ query, or a collection that "
+                + "other code changes, store a copy of that with ToList(). If the change is meant to be stored, assign "
+                + "the object after its last change to "
+            : "and did not write it back, so the change would be lost. After its last change, assign the object to ")
+        + (changed.Table.KeyType is null ? "the cell's Value."
+            : $"its key, {KeyText.Of(changed.Row.Key)}, {(mayTrack ? "or declare a tracked table" : "in the table")}.")
+        + " To change only a copy, read or write it through AsNoTracking().");
+
     public void Clear()
     {
+        _unchecked.Clear();
         _watched.Clear();
         if (_watched.Capacity > RowKey.MaxKeptCapacity) _watched.TrimExcess();
         (_bytes, _foundAt) = (0, 0);
@@ -47,6 +65,7 @@ internal sealed class LostChanges(TransactionScope owner)
         }
 
         if (_bytes > 2 * owner.MaxKeptBytes) MakeRoom(store, next.Table);
+        if (_unchecked.Contains(next.Table)) return;
         _watched.Add(next);
         _bytes += next.Size;
     }
@@ -54,6 +73,7 @@ internal sealed class LostChanges(TransactionScope owner)
     /// <summary>Call it before a step renames a table, after which its objects have no rows to compare with.</summary>
     public void BeforeRename(TableStore store, string table)
     {
+        if (_unchecked.Find(one => one.Name == table) is { } large) throw owner.KeepsTooMuch(large);
         foreach (var watched in _watched)
         {
             if (watched.Table.Name == table && IsLost(store, watched)) throw NotWrittenBack(watched);
@@ -62,12 +82,17 @@ internal sealed class LostChanges(TransactionScope owner)
         Forget(table);
     }
 
-    /// <summary>Call it before a step drops a table.</summary>
-    public void Forget(string table) => _watched.RemoveAll(watched => watched.Table.Name == table);
+    /// <summary>Call it before a step drops or clears a table.</summary>
+    public void Forget(string table)
+    {
+        _watched.RemoveAll(watched => watched.Table.Name == table);
+        _unchecked.RemoveAll(one => one.Name == table);
+    }
 
     /// <summary>Call it when the tracked objects have been stored.</summary>
     public void RequireNone(TableStore store, IReadOnlyList<StateWrite> actions, Payload? result = null)
     {
+        if (_unchecked is [var large, ..]) throw owner.KeepsTooMuch(large);
         for (var i = 0; i < owner.Objects.Count; i++)
         {
             if (owner.Objects.At(i) is { Table.IsTracked: false } kept && store.Encoder.WasChanged(kept)
@@ -95,7 +120,16 @@ internal sealed class LostChanges(TransactionScope owner)
         _watched.RemoveAll(watched => !HasItsRow(watched)
             || (watched is { IsOriginal: false, Table.IsTracked: false } && !store.Encoder.WasChanged(watched)));
         _bytes = _watched.Sum(watched => (long)watched.Size);
-        if (_bytes > owner.MaxKeptBytes) throw owner.KeepsTooMuch(table);
+        while (_bytes > owner.MaxKeptBytes)
+        {
+            if (!owner.IsMigration) throw owner.KeepsTooMuch(table);
+            var (largest, bytes) = _watched
+                .AggregateBy(watched => watched.Table, 0L, (sum, watched) => sum + watched.Size)
+                .MaxBy(share => share.Value);
+            _watched.RemoveAll(watched => watched.Table == largest);
+            _unchecked.Add(largest);
+            _bytes -= bytes;
+        }
     }
 
     static bool IsLost(TableStore store, in RowObject watched) =>
@@ -106,12 +140,8 @@ internal sealed class LostChanges(TransactionScope owner)
         ? stored.Value.Span.SequenceEqual(watched.Row.Value.Span)
         : watched.Row.Form == Row.NoValue;
 
-    Exception NotWrittenBack(in RowObject changed) => Misuse.Error(
-        $"The {(owner.IsMigration ? "step" : "command")} changed an object of \"{changed.Table.Name}\" and did not "
-        + "write it back, so the change would be lost. After its last change, assign the object to "
-        + (changed.Table.KeyType is null ? "the cell's Value."
-            : $"its key, {KeyText.Of(changed.Row.Key)}, or declare a tracked table.")
-        + " To change only a copy, read or write it through AsNoTracking().");
+    Exception NotWrittenBack(in RowObject changed) =>
+        NotWrittenBack(changed, owner.IsMigration ? "step" : "command", mayTrack: true);
 
     bool IsIn(List<StateWrite> writes, byte[] bytes)
     {

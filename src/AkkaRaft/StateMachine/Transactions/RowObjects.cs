@@ -78,6 +78,9 @@ internal readonly record struct RowObject(
     /// <summary>Its bytes when it was read, written or replaced, if those may not be the row's.</summary>
     public byte[]? Before { get; init; }
 
+    /// <summary>Whether the handler has written this object to its key.</summary>
+    public bool IsWritten { get; init; }
+
     public int Size => Overhead + Row.Bytes.Length + (Before?.Length ?? 0);
 }
 

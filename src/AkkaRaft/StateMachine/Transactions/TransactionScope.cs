@@ -27,6 +27,9 @@ internal sealed class TransactionScope
     /// </summary>
     public bool IsMigration { get; init; }
 
+    /// <summary>Whether it only compares an object of a deterministic command, as all replicas must do alike.</summary>
+    public bool IsOfReplica { get; set; }
+
     /// <summary>The writes to tables, with only the last one of each key.</summary>
     public List<StateWrite> Writes { get; } = [];
 

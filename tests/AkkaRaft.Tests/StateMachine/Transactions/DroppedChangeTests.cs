@@ -53,12 +53,35 @@ public sealed class DroppedChangeTests : CodecTest
 
         Should.Throw<InvalidOperationException>(() => Migrate(() => _ = Wallets.Values.ToList()))
             .Message.ShouldContain("AsNoTracking()");
-
-        void Migrate(Action step) => _build.Migrate(() =>
-        {
-            _build.Leader.Scope.Transaction!.HeapLimit = 100_000;
-            _build.Leader.Scope.Migration = MigrationWrites.ToDiscard();
-            step();
-        });
     }
+
+    [Fact]
+    public void A_step_may_read_more_than_it_can_keep_of_a_table_that_it_then_drops_or_clears()
+    {
+        Migrate(() => Enumerable.Range(1, 1000).ToList().ForEach(id => Wallets[id] = new Wallet(id)));
+
+        Migrate(() =>
+        {
+            var all = Wallets.ToList();
+            Wallets.Clear();
+            foreach (var (id, wallet) in all) Wallets[-id] = wallet;
+        });
+        Migrate(() =>
+        {
+            var offset = _build.Cell.Value.Coins;
+            foreach (var wallet in Wallets.Values) _build.Tracked.Add(new Wallet(wallet.Id + offset));
+            _build.Store.Drop("untracked");
+        });
+
+        _build.Tracked.Count.ShouldBe(1000);
+    }
+
+    void Migrate(Action step) => _build.Migrate(() =>
+    {
+        var transaction = _build.Leader.Scope.Transaction!;
+        transaction.HeapLimit = 100_000;
+        _build.Leader.Scope.Migration = MigrationWrites.ToDiscard();
+        step();
+        transaction.LostChanges.RequireNone(_build.Store, []);
+    });
 }
