@@ -5,8 +5,7 @@ namespace AkkaRaft.Process.Tests.Mistakes;
 [Slow]
 public sealed class MistakesTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    static readonly Type[] Failing = [typeof(ReturnsATask), typeof(ThrowsHalfway)];
-    static readonly Type[] EqualEverywhere = [.. Failing, typeof(DoesNotWriteBack)];
+    static readonly Type[] Failing = [typeof(ReturnsATask), typeof(ThrowsHalfway), typeof(DoesNotWriteBack)];
 
     [Fact]
     public Task Without_the_analyzer_each_divergence_is_reported_and_a_resync_ends_it() => WithFolder(async folder =>
@@ -38,7 +37,7 @@ public sealed class MistakesTests(ITestOutputHelper output) : ClusterTest(output
             var began = Stopwatch.GetTimestamp();
             var sale = clients[machine].Propose(new Sell("pear", 1.5m), Patience);
             await (Failing.Contains(machine) ? FailsInItsHandler(sale) : sale);
-            if (EqualEverywhere.Contains(machine))
+            if (Failing.Contains(machine))
             {
                 await Equal(machine);
                 return;
