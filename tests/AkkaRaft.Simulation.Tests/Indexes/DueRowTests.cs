@@ -1,3 +1,4 @@
+using AkkaRaft.Simulation.Tests.Deployments;
 using static AkkaRaft.Simulation.Tests.Indexes.People;
 
 namespace AkkaRaft.Simulation.Tests.Indexes;
@@ -77,6 +78,45 @@ public sealed class DueRowTests : IDisposable
     }
 
     [Fact]
+    public void A_command_keeps_finding_a_row_that_it_has_added_with_a_past_time()
+    {
+        _app.Do(people => (Extend(people, 4), Extend(people, 4), people.Rows[4].Id, people.Rows.Count))
+            .ShouldBe("(29, 59, 4, 3)");
+
+        _app.Read(people => people.Rows[4].Until > people.NodeClock.GetUtcNow().AddDays(58)).ShouldBe("True");
+
+        static int Extend(People people, int id)
+        {
+            if (people.Rows.Find(id) is not { } person)
+                people.Rows.Add(person = new Person(id, "new") { Until = people.Now.AddDays(-1) });
+            person.Until += TimeSpan.FromDays(30);
+            return (person.Until - people.Now).Days;
+        }
+    }
+
+    [Fact]
+    public void A_command_can_remove_a_row_that_it_has_added_with_a_past_time()
+    {
+        _app.Do(people => (people.Rows.TryAdd(new Person(4, "new") { Until = people.Now.AddDays(-1) }),
+            people.Rows.Remove(4, out var removed), removed?.Id)).ShouldBe("(True, True, 4)");
+    }
+
+    [Fact]
+    public void A_build_neither_hides_nor_replaces_a_row_that_has_a_member_which_it_lacks()
+    {
+        using var next = new MachineTester<Notes<PinnedNote>>(
+            () => new(c => new(c.Mail, IsPinned: true), note => note.Title, note => note.IsPinned));
+        using var old = new MachineTester<Notes<Note>>(() => new(c => new(c.Mail), note => note.Title, _ => false));
+        next.Apply(new Place(1, "pinned", 0));
+        old.RestoreBackup(next.Snapshot());
+        old.AdvanceTime(60.Seconds());
+
+        old.Query(new Describe(1)).ShouldBe("pinned");
+        old.Apply(new Place(1, "other", 0)).ShouldBe(false);
+        Should.Throw<RequestRefusedException>(() => old.Apply(new Place(3, "pinned", 0)));
+    }
+
+    [Fact]
     public void A_step_sees_it_and_can_extend_its_life()
     {
         _app.Deploy(Indexes + (people => people.Migrate(() => people.Rows.Find(2)?.Until = default)));
@@ -114,5 +154,22 @@ public sealed class DueRowTests : IDisposable
         var ask = new Ask(group.Script(people => people.Rows.Count));
         group.End(group.Cluster.Query(ask, read: new SimulatedRead(ReadConsistency.Local, Node: skewed)))
             .Output.ShouldBe("1");
+    }
+
+    [Formerly("AkkaRaft.Simulation.Tests.Indexes.DueRowTests+PinnedNote")]
+    public sealed record Note(string Title);
+
+    public sealed record PinnedNote(string Title, bool IsPinned = false);
+
+    sealed class Notes<TNote> : TransactionalStateMachine where TNote : class
+    {
+        public Notes(Func<Place, TNote> create, Func<TNote, string> titleOf, Func<TNote, bool> isSpared)
+        {
+            var notes = Table<int, TNote>("notes");
+            notes.UniqueIndex("title", titleOf);
+            notes.ExpireAt(note => isSpared(note) ? default : new DateTimeOffset(2000, 1, 1, 0, 0, 0, TimeSpan.Zero));
+            Command((Place c) => notes.TryAdd(c.Id, create(c)));
+            Query((Describe q) => notes.TryGetValue(q.Id, out var note) ? titleOf(note) : "none");
+        }
     }
 }

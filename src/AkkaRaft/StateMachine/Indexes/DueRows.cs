@@ -32,6 +32,10 @@ internal sealed class DueRows(TableStore store, IndexSet indexes, ApplyScope sco
         }
     }
 
+    /// <summary>A row with a member that this build lacks is not hidden: that member may say that it stays.</summary>
+    public static bool Hides(IndexDefinition expiry, RowTrial read, long now) =>
+        read.Unknown is null && IsDue(expiry, read.Value, now);
+
     /// <summary>The time up to which the caller finds no row of the table; null if it finds all.</summary>
     /// <remarks>
     /// It is fixed for a run, so that no row vanishes between two reads. The entry's time is right even before the node
@@ -81,11 +85,13 @@ internal sealed class DueRows(TableStore store, IndexSet indexes, ApplyScope sco
 
     static Row RowOf(StoredTable table, Row entry) => table.Rows.Find(IndexDefinition.RowKeyOf(entry));
 
-    // An unreadable row stays, and fails the handler that reads it.
+    // An unreadable row stays, and fails the handler that reads it. So that no change is lost, a row also stays for the
+    // command that has written it, which may still hold its object and extend its life.
     bool IsDue(StoredTable table, Row row, long now)
     {
         HandlerRun.Current?.Check();
-        return row.Exists && IsDue(table.Indexes!.Expiry!, store.TryRead(table, row).Value, now);
+        return row.Exists && scope.Transaction?.HasWritten(table, row) != true
+            && Hides(table.Indexes!.Expiry!, store.TryRead(table, row), now);
     }
 
     // Until the expiry is built, any row may be due.

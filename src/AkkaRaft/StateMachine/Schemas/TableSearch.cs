@@ -93,8 +93,8 @@ internal sealed class TableSearch(TableStore tables, StoredTable table, TimeProv
     IEnumerable<(Row Row, object? Value)> Present()
     {
         var now = time.GetUtcNow().UtcTicks;
-        return Rows.Select(one => (one.Row, one.Read.Value))
-            .Where(one => table.Indexes!.Expiry is not { } expiry || !DueRows.IsDue(expiry, one.Value, now));
+        return Rows.Where(one => table.Indexes!.Expiry is not { } expiry || !DueRows.Hides(expiry, one.Read, now))
+            .Select(one => (one.Row, one.Read.Value));
     }
 
     ulong? HashOf(IndexDefinition index, object? value) =>

@@ -51,7 +51,7 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
 
     /// <inheritdoc />
     public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value) =>
-        TryRead(Stored.Rows.Find(Lookup(key)), out value);
+        TryRead(Present(Stored.Rows.Find(Lookup(key))), out value);
 
     /// <summary>Adds a row.</summary>
     /// <param name="key">The row's key.</param>
@@ -88,22 +88,28 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     /// <summary>Removes a row, if there is one.</summary>
     /// <param name="key">The row's key.</param>
     /// <returns>Whether there was one.</returns>
-    public bool Remove(TKey key) => Present(Store.Remove(Stored, Lookup(key))).Exists;
+    public bool Remove(TKey key) => Take(key).Exists;
 
     /// <inheritdoc cref="Remove(TKey)" />
     /// <param name="key">The row's key.</param>
     /// <param name="value">The value that the row had.</param>
-    public bool Remove(TKey key, [MaybeNullWhen(false)] out TValue value) =>
-        TryRead(Store.Remove(Stored, Lookup(key)), out value);
+    public bool Remove(TKey key, [MaybeNullWhen(false)] out TValue value) => TryRead(Take(key), out value);
 
     /// <summary>Removes all rows.</summary>
     public void Clear() => Store.Clear(Stored);
 
     Row Present(Row row) => Expires ? Store.Indexes.Due.Present(Stored, row) : row;
 
+    // The row is judged first, because its removal hides whether this command has written it.
+    Row Take(TKey key)
+    {
+        var isAbsent = Expires && !ContainsKey(key);
+        var removed = Store.Remove(Stored, Lookup(key));
+        return isAbsent ? default : removed;
+    }
+
     bool TryRead(Row row, [MaybeNullWhen(false)] out TValue value)
     {
-        row = Present(row);
         value = row.Exists ? Store.Decode<TValue>(Stored, row, Tracks) : default;
         return row.Exists;
     }

@@ -133,6 +133,11 @@ internal sealed class TransactionScope
         && !written.Bytes.AsSpan().SequenceEqual(row.Bytes)
         && !(table.IsTracked && Objects.Find(table, row).IsOriginal);
 
+    /// <summary>Whether it has put this very row into the table.</summary>
+    public bool HasWritten(StoredTable table, Row row) =>
+        _written.Count > 0 && _written.TryGetValue(new RowKey(table.Rows, row), out var at)
+        && Writes[at].Kind == WriteKind.Put && Writes[at].Row.Bytes.AsSpan().SequenceEqual(row.Bytes);
+
     /// <summary>Whether the object's row is gone. A cell's initial value has no row, and is never gone.</summary>
     public bool HasRemoved(in RowObject kept) =>
         _hasRemoved && kept.Table.KeyType is not null && !kept.Table.Rows.Find(kept.Row.Key).Exists;
