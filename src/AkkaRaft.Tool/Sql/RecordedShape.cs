@@ -140,7 +140,7 @@ internal sealed class RecordedShape
         from member in Members.Where((_, at) => !found.Contains(at))
         let value = _stored!.Defaults.GetValueOrDefault(member.Names[0])
         select new Lacked(member.Names[0], member.Shape,
-            value is null or MemberDefaults.Computed or MemberDefaults.Varies ? null : Encoding.UTF8.GetBytes(value));
+            value is not null && MemberDefaults.IsConstant(value) ? Encoding.UTF8.GetBytes(value) : null);
 
     static bool AreSpellings(string one, string other) =>
         one.AsSpan().TrimStart('_').Equals(other.AsSpan().TrimStart('_'), StringComparison.OrdinalIgnoreCase);

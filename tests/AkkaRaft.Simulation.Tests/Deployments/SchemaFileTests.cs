@@ -131,7 +131,7 @@ public sealed class SchemaFileTests : IDisposable
         text[text.IndexOf("    Created", StringComparison.Ordinal)..].ShouldBe("""
                 Created: DateTime  # default varies
                 Id: Int32, required
-                IsLarge: Boolean  # default computed
+                IsLarge: Boolean  # default computed {"0":false,"1":false,"100":false}
                 Lifetime: TimeSpan  # default "30.00:00:00"
                 Note: String  # default "a: b"
                 Rate: Int32  # default 19

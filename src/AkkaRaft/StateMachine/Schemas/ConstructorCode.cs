@@ -22,18 +22,18 @@ internal enum ValueSource
 /// <summary>Reads in the code of a constructor where the value of a member comes from.</summary>
 /// <remarks>
 /// Running the constructor cannot tell: <c>DateTime.Today</c> looks like a constant until the next day. The code is
-/// taken as a sequence of statements, each of which ends with an assignment or a call on the object itself.
+/// taken as a sequence of statements, each of which ends with an assignment, a guard or a call on the object itself.
 /// </remarks>
 internal sealed class ConstructorCode(ContractMember member)
 {
     static readonly FrozenDictionary<short, OpCode> Codes = typeof(OpCodes).GetFields()
         .Select(field => (OpCode)field.GetValue(null)!).ToFrozenDictionary(code => code.Value);
 
-    static readonly Type[] VaryingTypes =
-        [typeof(Random), typeof(RandomNumberGenerator), typeof(Environment), typeof(TimeProvider)];
+    static readonly string[] VaryingTypes =
+        ["Random", nameof(RandomNumberGenerator), nameof(Environment), nameof(TimeProvider), nameof(HashCode)];
 
     static readonly string[] VaryingMethods =
-        ["get_Now", "get_UtcNow", "get_Today", "GetTimestamp", nameof(Guid.NewGuid), nameof(Guid.CreateVersion7)];
+        ["get_Now", "get_UtcNow", "get_Today", "GetTimestamp", "NewGuid", "CreateVersion7", nameof(GetHashCode)];
 
     readonly HashSet<MethodBase> _entered = [];
 
@@ -60,6 +60,7 @@ internal sealed class ConstructorCode(ContractMember member)
             else if (Is(code, "ldloc")) statement = Max(statement, locals);
             else if (Is(code, "ldarg")) statement = Max(statement, SourceOfArgument(method, number, passed));
             else if (Varies(target, [])) statement = ValueSource.Varying;
+            else if (statement == ValueSource.Computed && EndsGuard(code, target)) statement = default;
             else if (isOwn && target is FieldInfo { IsStatic: false } or MethodInfo { IsStatic: false })
                 statement = Max(statement, ValueSource.Computed);
         }
@@ -72,12 +73,16 @@ internal sealed class ConstructorCode(ContractMember member)
 
     static bool Is(OpCode code, string family) => code.Name!.StartsWith(family, StringComparison.Ordinal);
 
+    // As in "if (net < 0) throw ...", or in ArgumentNullException.ThrowIfNull(name).
+    static bool EndsGuard(OpCode code, MemberInfo? target) => code == OpCodes.Throw
+        || (target is MethodInfo { IsStatic: true } method && method.ReturnType == typeof(void));
+
     static bool Varies(MemberInfo? target, HashSet<MethodBase> seen) => target switch
     {
         // The compiler caches delegates in static fields of its own classes.
         FieldInfo field => field is { IsStatic: true, IsInitOnly: false, DeclaringType.Name: not ['<', ..] },
         MethodBase { DeclaringType: { } type } when PayloadTypeClosure.IsOfFramework(type) =>
-            VaryingTypes.Contains(type) || VaryingMethods.Contains(target.Name),
+            VaryingTypes.Contains(type.Name) || VaryingMethods.Contains(target.Name),
         MethodBase method => seen.Add(method) && InstructionsOf(method).Any(one => Varies(one.Target, seen)),
         _ => false,
     };
