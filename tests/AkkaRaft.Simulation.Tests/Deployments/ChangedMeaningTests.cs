@@ -33,6 +33,21 @@ public sealed class ChangedMeaningTests
     }
 
     [Fact]
+    public void A_guard_in_a_constructor_is_no_change_of_a_default_and_hides_none()
+    {
+        ChangesBetween<Plain19, Checked19>().ShouldBeEmpty();
+        ChangesBetween<Checked19, Checked21>().ShouldHaveSingleItem().ShouldContain("from 19 to 21");
+    }
+
+    [Fact]
+    public void A_changed_formula_of_a_default_is_suspect()
+    {
+        ChangesBetween<Derived19, CheckedDerived19>().ShouldBeEmpty();
+        ChangesBetween<Derived19, Derived21>().ShouldHaveSingleItem().ShouldContain("\"100\":21");
+        ChangesBetween<Plain19, Derived19>().ShouldHaveSingleItem().ShouldContain("from 19 to computed");
+    }
+
+    [Fact]
     public void A_default_may_change_once_a_step_has_stored_the_old_one()
     {
         using var group = new Rollout();
@@ -163,6 +178,25 @@ public sealed class ChangedMeaningTests
     }
 
     [Fact]
+    public void A_new_leader_finds_a_duplicate_that_the_old_build_has_written_since_the_trial()
+    {
+        using var group = new Rollout();
+        var node = group.Follower;
+        group.Start(() => Shops.Deployed(shop => shop.Orders.UniqueIndex("euros", order => order.Euros)), node);
+        group.AwaitReady(node).ShouldBeNull();
+        group.Send(new Place(2, "bob", 5));
+
+        group.Cluster.TransferLeadership(node);
+        group.Settle();
+
+        group.WhyNotReady(node).ShouldNotBeNull().ShouldContain("the rows with the keys 1 and 2");
+        group.Send(new Place(2, "bob", 6));
+        group.Cluster.Leader.ShouldNotBe(node);
+        group.Release(RaftHoldKind.Build);
+        group.AwaitReady(node).ShouldBeNull();
+    }
+
+    [Fact]
     public void A_new_index_is_a_finding_if_its_selector_throws_for_a_row()
     {
         using var group = new Rollout();
@@ -192,6 +226,13 @@ public sealed class ChangedMeaningTests
         return tester.Machine.Replica.Trial.Schema.Tables.Single().Section;
     }
 
+    static List<string> ChangesBetween<TOld, TNew>()
+    {
+        var old = SectionOf(() => ShopOf<TOld>(_ => default!)).Text
+            .Replace(typeof(TOld).Name, typeof(TNew).Name, StringComparison.Ordinal);
+        return SuspicionsOf(() => ShopOf<TNew>(_ => default!), new SchemaSection(old));
+    }
+
     // As release 0.6 records it.
     static SchemaSection Uncommented(SchemaSection section) => new(Regex.Replace(section.Text, "  # .*", ""));
 
@@ -213,6 +254,63 @@ public sealed class ChangedMeaningTests
     public sealed record Initialized21(int Id, string Mail, int Euros, DateTimeOffset At)
     {
         public decimal TaxRate { get; init; } = 21;
+    }
+
+    public sealed record Plain19(int Net)
+    {
+        public int Tax { get; } = 19;
+    }
+
+    public sealed class Checked19
+    {
+        public Checked19(int net)
+        {
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(net);
+            Tax = 19;
+            Net = net;
+        }
+
+        public int Net { get; }
+
+        public int Tax { get; }
+    }
+
+    public sealed class Checked21
+    {
+        public Checked21(int net)
+        {
+            if (net < 0) throw new ArgumentException("It is negative.", nameof(net));
+            Tax = 21;
+            Net = net;
+        }
+
+        public int Net { get; }
+
+        public int Tax { get; }
+    }
+
+    public sealed record Derived19(int Net)
+    {
+        public int Tax { get; } = Net * 19 / 100;
+    }
+
+    public sealed record Derived21(int Net)
+    {
+        public int Tax { get; } = Net * 21 / 100;
+    }
+
+    public sealed class CheckedDerived19
+    {
+        public CheckedDerived19(int net)
+        {
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(net);
+            Tax = net * 19 / 100;
+            Net = net;
+        }
+
+        public int Net { get; }
+
+        public int Tax { get; }
     }
 
     public sealed record Dated(int Id, string Mail, int Euros, DateTimeOffset At)

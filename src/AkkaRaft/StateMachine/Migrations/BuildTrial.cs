@@ -6,8 +6,9 @@ namespace AkkaRaft.StateMachine;
 /// <remarks>
 /// A verdict is kept until the recorded schema, the group's version or its format changes, so a failover repeats no
 /// scan. Rows that are written meanwhile have the latest section, and a build that cannot read that section is unfit
-/// without a scan. There are two exceptions. Some rules spare an empty table, so an unrecorded or unfit build
-/// is judged again when a table gets rows. And a pending <c>Migration</c> may remove unreadable rows, so the
+/// without a scan. There are three exceptions. Some rules spare an empty table, so an unrecorded or unfit build
+/// is judged again when a table gets rows. The running build may break a new rule, such as a unique index, so a leader
+/// repeats those scans before it records its schema. And a pending <c>Migration</c> may remove unreadable rows, so the
 /// leader's attempt repeats the trial on the rows that it leaves.
 /// </remarks>
 internal sealed class BuildTrial(
@@ -20,6 +21,9 @@ internal sealed class BuildTrial(
     readonly HashSet<string> _filled = [];
     readonly HashSet<string> _passed = [];
     (bool IsTransactional, int Version, int Format) _assessed;
+
+    // The passed suspicions that a later write may prove, each with the last entry that its scan has seen.
+    readonly Dictionary<string, LogIndex> _provisional = [];
 
     public MachineSchema Schema => field ??= new MachineSchema(machine, start.Codec);
 
@@ -104,14 +108,23 @@ internal sealed class BuildTrial(
         {
             using var aliases = renames.Use();
             // After Use, which may try the renames again, and would then end the steps' activity.
-            start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
-            var suspicions = Review(state.Version, isAfterSteps: false);
-            Fitness = VerdictOf(FindingAmong(suspicions));
-            if (!Fitness.IsStandby) _passed.UnionWith(suspicions.Select(one => one.Why));
+            Scan();
         }
 
         start.Activity.Begin(MachineWork.Batch, 0);
         start.Observer?.EvaluationEnded();
+    }
+
+    /// <summary>Whether an unrecorded build still fits, although its predecessor has written since its trial.</summary>
+    public bool Confirm()
+    {
+        if (IsAccepted || _passed.RemoveWhere(IsStale) == 0) return true;
+        start.Observer?.Reads("the trial");
+        Scan();
+        start.Activity.Begin(MachineWork.Batch, 0);
+        return !Fitness.IsStandby;
+
+        bool IsStale(string why) => _provisional.TryGetValue(why, out var seen) && seen != state.Applied;
     }
 
     /// <summary>
@@ -152,6 +165,16 @@ internal sealed class BuildTrial(
     {
         _filled.Clear();
         _passed.Clear();
+    }
+
+    void Scan()
+    {
+        start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
+        var suspicions = Review(state.Version, isAfterSteps: false);
+        Fitness = VerdictOf(FindingAmong(suspicions));
+        if (Fitness.IsStandby) return;
+        _passed.UnionWith(suspicions.Select(one => one.Why));
+        foreach (var one in suspicions.Where(one => one.MayArise)) _provisional[one.Why] = state.Applied;
     }
 
     bool IsAccepted => start.AcceptedSchema == AnySchema || start.AcceptedSchema == Schema.Hash;

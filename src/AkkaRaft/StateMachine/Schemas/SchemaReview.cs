@@ -10,6 +10,10 @@ internal sealed record Suspicion(string Why, Func<string?>? Scan = null)
 {
     /// <summary>Whether a step that rewrites the rows would store the wrong values, and so hide them.</summary>
     public bool MisleadsSteps { get; init; }
+
+    /// <summary>Whether the running build can write a row that proves the reason, after a scan has found none.
+    /// </summary>
+    public bool MayArise { get; init; }
 }
 
 /// <summary>Compares a build's schema with the recorded ones, so that only the suspect tables must be read.</summary>
@@ -131,7 +135,8 @@ internal sealed class SchemaReview(
             if (isNew && now == MemberDefaults.Varies && HasRows)
                 yield return new Suspicion($"{owner}.{member.Name} is new, and its default varies, so the older rows "
                     + $"of \"{table.Name}\" would get another value at each read. Assign the value where a row is "
-                    + "created, or add a Migration that writes each row back", () => search.FindLacking(lacking));
+                    + "created, or add a Migration that writes each row back", () => search.FindLacking(lacking))
+                    { MayArise = true };
             else if (before is not (null or MemberDefaults.Varies)
                 && !schema.Defaults.AreSame(before, now, member.Type))
                 yield return new Suspicion($"the default of {owner}.{member.Name} has changed from {before} to {now}, "
@@ -153,9 +158,10 @@ internal sealed class SchemaReview(
         if (index.Kind == RaftIndexKind.Expiry)
             yield return new Suspicion($"{index} would remove rows that are older than one of their members, and have "
                 + "its default, such as 0 days. Check the selector, or set that member in a Migration",
-                () => search.FindDueByDefault(index));
+                () => search.FindDueByDefault(index)) { MayArise = true };
         if (before != index.Source)
             yield return new Suspicion($"{index} is new or changed, and cannot take all rows. Correct the selector, or "
-                + "correct the rows, by commands or in a Migration", () => search.FindUnfit(index));
+                + "correct the rows, by commands or in a Migration", () => search.FindUnfit(index))
+                { MayArise = true };
     }
 }

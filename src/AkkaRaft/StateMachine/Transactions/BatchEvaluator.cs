@@ -27,6 +27,7 @@ internal sealed class BatchEvaluator
     readonly ReplicatedState _state;
     readonly StartMachine _start;
     readonly CommandEvaluator _commands;
+    readonly BuildTrial _trial;
     readonly CandidateEvaluator _candidates;
     readonly BatchOverlay _overlay;
     readonly TransactionReader _reader;
@@ -35,7 +36,7 @@ internal sealed class BatchEvaluator
     public BatchEvaluator(MachineDefinition machine, ApplyScope scope, ReplicatedState state, StartMachine start,
         CommandEvaluator commands, BuildTrial trial)
     {
-        (_tables, _state, _start, _commands) = (machine.Tables!, state, start, commands);
+        (_tables, _state, _start, _commands, _trial) = (machine.Tables!, state, start, commands, trial);
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
         _candidates = new CandidateEvaluator(commands, new IdempotentEvaluator(_tables, state, start.Codec, commands),
             new SliceEvaluator(_tables, scope, state, start, commands.Warnings), trial, _overlay,
@@ -103,7 +104,8 @@ internal sealed class BatchEvaluator
         // The next build judges by the record, so no handler may write a row before it.
         if (_start.Activity.Fitness.Kind == FitnessKind.Unrecorded)
         {
-            Append(new Candidate(new Proposal { Note = new SchemaRecording() }), batch.Rules, output);
+            if (_trial.Confirm())
+                Append(new Candidate(new Proposal { Note = new SchemaRecording() }), batch.Rules, output);
             return output;
         }
 
