@@ -67,6 +67,7 @@ public sealed class EarlyRequestTests : HostedTest
         public string Symbol { get; private set; } = "";
     }
 
+    [Stored]
     public sealed class Line
     {
         public int Count { get; set; }

@@ -116,7 +116,8 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
 
     ReadOnlySpan<byte> KeyToWrite(TKey key)
     {
-        if (KeyType.HasTimes && key is not null) Store.Values.CheckKey(Stored, key);
-        return KeyType.Encode(key);
+        var encoded = KeyType.Encode(key);
+        if (KeyType.HasTimes) Store.Values.CheckKey(Stored, key);
+        return encoded;
     }
 }
