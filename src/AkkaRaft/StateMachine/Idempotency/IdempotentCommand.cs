@@ -30,11 +30,11 @@ public class IdempotentCommand : IPortableData
     /// <summary>What a repeat is compared by; null if it is compared by the command's values.</summary>
     public string? Fingerprint { get; internal init; }
 
-    /// <summary>The <see cref="RequestKey.User"/>, unless the key has a scope.</summary>
+    /// <summary>The <see cref="RequestKey.User"/> or its tag, unless the key has a scope.</summary>
     internal string? User { get; init; }
 
     /// <summary>What is sent and stored in place of the user: see <see cref="KeyOwners"/>.</summary>
-    internal ulong Owner => User is null ? KeyOwners.Nobody : KeyOwners.OfUser(HashWithKey(User));
+    internal ulong Owner => User is null ? KeyOwners.Nobody : KeyOwners.OfUser(HashWithKey(UserTags.Of(User)));
 
     /// <summary>Puts the key and the fingerprint before the serialized command.</summary>
     /// <exception cref="CommandRejectedException">The key is invalid.</exception>
@@ -108,7 +108,9 @@ public static class IdempotentCommands
     public static object WithIdempotencyKey(this object command, string? key, string? scope, string? fingerprint)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return key is null ? command : new IdempotentCommand(command, key, scope) { Fingerprint = fingerprint };
+        if (key is null) return command;
+        var (value, user) = UserTags.Split(key);
+        return new IdempotentCommand(command, value, scope) { Fingerprint = fingerprint, User = UserOf(user, scope) };
     }
 
     /// <inheritdoc cref="WithIdempotencyKey(object, string?, string?, string?)" />
@@ -117,7 +119,9 @@ public static class IdempotentCommands
         string? scope, string? fingerprint)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return key is null ? command : new Typed<TResult>(command, key, scope) { Fingerprint = fingerprint };
+        if (key is null) return command;
+        var (value, user) = UserTags.Split(key);
+        return new Typed<TResult>(command, value, scope) { Fingerprint = fingerprint, User = UserOf(user, scope) };
     }
 
     /// <summary>
@@ -135,8 +139,8 @@ public static class IdempotentCommands
         string? fingerprint = null)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return key is null ? command
-            : new IdempotentCommand(command, key.Value, scope) { Fingerprint = fingerprint, User = UserOf(key, scope) };
+        return key is null ? command : new IdempotentCommand(command, key.Value, scope)
+            { Fingerprint = fingerprint, User = UserOf(key.User, scope) };
     }
 
     /// <inheritdoc cref="WithIdempotencyKey(object, RequestKey?, string?, string?)" />
@@ -146,16 +150,16 @@ public static class IdempotentCommands
         string? scope = null, string? fingerprint = null)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return key is null ? command
-            : new Typed<TResult>(command, key.Value, scope) { Fingerprint = fingerprint, User = UserOf(key, scope) };
+        return key is null ? command : new Typed<TResult>(command, key.Value, scope)
+            { Fingerprint = fingerprint, User = UserOf(key.User, scope) };
     }
 
-    static string? UserOf(RequestKey key, string? scope)
+    static string? UserOf(string? user, string? scope)
     {
         if (!string.IsNullOrEmpty(scope)) return null;
-        return key.User is not "" ? key.User : throw new ArgumentException("The signed-in user has neither a "
+        return user is not "" ? user : throw new ArgumentException("The signed-in user has neither a "
             + "NameIdentifier or sub claim nor a name, so all such users would share their idempotency keys. Nothing "
-            + "was sent. Add such a claim, or pass the user's id to WithIdempotencyKey as scope.", nameof(key));
+            + "was sent. Add such a claim, or pass the user's id to WithIdempotencyKey as scope.", nameof(scope));
     }
 
     sealed class Typed<TResult>(object command, string key, string? scope)

@@ -11,7 +11,10 @@ namespace AkkaRaft;
 /// </param>
 public sealed record RequestKey(string Value, string? User)
 {
+    /// <summary>The key without its user. Text that imitates the hash of a user is escaped.</summary>
+    public string Value { get; init => field = UserTags.Escape(value); } = UserTags.Escape(Value);
+
     /// <summary>The key with its user, so that a key which is derived from this text is the user's own too.</summary>
-    /// <remarks>A line break separates them, which no header can contain.</remarks>
-    public override string ToString() => User is null ? Value : $"{User}\n{Value}";
+    /// <remarks>The user is a hash that is valid in a header. <c>WithIdempotencyKey</c> takes it out again.</remarks>
+    public override string ToString() => User is null ? Value : Value + UserTags.Of(User);
 }
