@@ -13,6 +13,12 @@ internal static class Operations
         for (var next = operation.Parent; next is not null; next = next.Parent) yield return next;
     }
 
+    /// <summary>The statements that precede the operation in the blocks around it.</summary>
+    public static IEnumerable<IOperation> EarlierStatements(this IOperation operation) =>
+        operation.Ancestors().Prepend(operation).SelectMany(part => part.Parent is IBlockOperation block
+            ? block.Operations.TakeWhile(statement => statement != part)
+            : []);
+
     /// <summary>The method, constructor, property or field that the operation uses.</summary>
     public static ISymbol? Member(this IOperation? operation) => operation switch
     {

@@ -51,6 +51,37 @@ public sealed class SeverityTests
     }
 
     [Theory]
+    [InlineData("if (_name is null) _name = k; return _name;", Warning)]
+    [InlineData("if (_name == null) { _name = k; } return _name;", Warning)]
+    [InlineData("if (_name is not null) return _name; return _name = k;", Warning)]
+    [InlineData("return _name ?? (_name = k);", Warning)]
+    [InlineData("if (!_seen.ContainsKey(k)) _seen[k] = k.Length; return _seen[k];", Warning)]
+    [InlineData("if (_seen.TryGetValue(k, out var n)) return n; return _seen[k] = k.Length;", Warning)]
+    [InlineData("return _seen.TryGetValue(k, out var n) ? n : _seen[k] = k.Length;", Warning)]
+    [InlineData("_list.Clear(); _list.Add(1); return _list.Count;", Warning)]
+    [InlineData("_list.Clear(); _list.Add(1); return Total();", Warning)]
+    [InlineData("if (!_seen.ContainsKey(k)) _seen[k] = 0; return ++_seen[k];", Error)]
+    [InlineData("if (!_seen.ContainsKey(k)) _seen[k] = _seen.Count; return _seen[k];", Error)]
+    [InlineData("if (!_seen.TryGetValue(k, out var n)) _seen[k] = 1; else _seen[k] = n + 1; return n;", Error)]
+    [InlineData("if (_seen.ContainsKey(k)) return false; _seen[k] = 1; return true;", Error)]
+    [InlineData("if (_name is null) _last++; return _last;", Error)]
+    [InlineData("_list.Add(1); if (_list.Count > 9) _list.Clear(); return _list.Count;", Error)]
+    [InlineData("var total = Total(); _list.Clear(); _list.Add(1); return total;", Error)]
+    public async Task A_memoized_value_or_a_scratch_list_is_no_error(string body, DiagnosticSeverity severity)
+    {
+        var found = await Snippet.Analyze(Transactional("Command<Do>(c => Run(c.Text));", $$"""
+            int _last;
+            string? _name;
+            readonly Dictionary<string, int> _seen = [];
+            readonly List<int> _list = [];
+            int Total() => _list.Sum();
+            object Run(string k) { {{body}} }
+            """));
+
+        found.Where(diagnostic => diagnostic.Id == "AKR009").Max(diagnostic => diagnostic.Severity).ShouldBe(severity);
+    }
+
+    [Theory]
     [InlineData("Command<Do>(c => _cache.GetOrCreate(c.Text, _ => c.Text.Length));", "AKR014", Warning)]
     [InlineData("Command<Do>(c => _cache.GetOrCreate(c.Text, _ => _sums[c.Text]));", "AKR014", Error)]
     [InlineData("Command<Do>(c => _cache.Get<int>(c.Text));", "AKR014", Error)]

@@ -23,26 +23,36 @@ internal sealed class FieldChecks(SourceCode code, Logging logging, Findings fin
             .OrderBy(found => found is ILocalSymbol).FirstOrDefault();
         var isScratch = mutation.Subject.Type.FullName() == "System.Text.StringBuilder";
         _changes.Add((site, mutation.Subject.Syntax.ToString(),
-            isScratch || Memoizes(change, variable) ? null : variable));
+            variable is null || isScratch || Memoization.Fills(change, variable) ? null : variable));
     }
 
     /// <summary>Call it after all changes are known, with the sites of all handlers.</summary>
     public void Report(IEnumerable<Site> sites)
     {
-        var uses = sites.Where(site => site.Handler.Kind != HandlerKind.Message && site.Reach != Reach.Setup)
-            .Select(site => site.Operation)
-            .ToLookup(operation => operation.Variable(), SymbolEqualityComparer.Default);
+        var operations = sites.Where(site => site.Handler.Kind != HandlerKind.Message && site.Reach != Reach.Setup)
+            .Select(site => site.Operation).ToList();
+        var uses = operations.ToLookup(operation => operation.Variable(), SymbolEqualityComparer.Default);
+        var calls = operations.OfType<IInvocationOperation>()
+            .ToLookup<IInvocationOperation, ISymbol?>(call => call.TargetMethod.OriginalDefinition,
+                SymbolEqualityComparer.Default);
         foreach (var (site, subject, variable) in _changes)
             findings.Add(Rules.StateOutsideTables, site, subject,
-                certain: variable is not null && uses[variable].Any(IsRead));
-    }
+                certain: variable is not null && uses[variable].Any(use => IsRead(use) && !SeesOnlyScratch(use)));
 
-    static bool Memoizes(IOperation change, ISymbol? variable) =>
-        change is ICoalesceAssignmentOperation or IInvocationOperation { TargetMethod.Name: "GetOrAdd" }
-        || change.Ancestors().Any(around => around is IConditionalOperation
+        // The handler has cleared the collection before this use, or before each call of the method that contains it.
+        bool SeesOnlyScratch(IOperation use)
         {
-            Condition: IUnaryOperation { Operand: IInvocationOperation { TargetMethod.Name: "TryGetValue" } lookup },
-        } && lookup.Receiver().Variable().Is(variable));
+            var clearings = uses[use.Variable()]
+                .Where(other => other.Parent is IInvocationOperation { TargetMethod.Name: "Clear" })
+                .Select(other => other.Parent!.Parent).ToList();
+            if (clearings.Count == 0) return false;
+            var callers = calls[use.Owner()].ToList();
+            return clearings.Contains(use.Parent!.Parent) || FollowsClearing(use)
+                || (callers.Count > 0 && callers.TrueForAll(FollowsClearing));
+
+            bool FollowsClearing(IOperation operation) => operation.EarlierStatements().Any(clearings.Contains);
+        }
+    }
 
     bool IsRead(IOperation use) => !use.IsOnlyWritten() && !_onlyChanged.Contains(use) && !logging.IsOnlyLogged(use);
 }
