@@ -13,6 +13,7 @@ namespace AkkaRaft.AspNetCore;
 internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryAfter = null)
 {
     const string Refused = "Request refused";
+    const string Unchanged = " Nothing was changed.";
 
     static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
 
@@ -32,21 +33,30 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
         or >= StatusCodes.Status500InternalServerError;
 
     /// <summary>The answer to a request that has sent these commands, and has then failed with this error.</summary>
-    public static FailureAnswer Of(Exception error, string method, CommandEffects effects)
+    /// <param name="error">The failure.</param>
+    /// <param name="effects">The commands that are known to be the request's.</param>
+    /// <param name="uncounted">Commands that may be the request's too; null if there are none.</param>
+    public static FailureAnswer Of(Exception error, CommandEffects effects, ProxiedCommands? uncounted)
     {
         var outcome = error is OutcomeUnknownException { IsQuery: true } or ResultUnavailableException { IsQuery: true }
             ? RaftOutcome.NotApplied
             : ((IRaftFailure)error).Outcome;
         var alone = OfOperation(error) with { Outcome = outcome };
         var others = outcome == RaftOutcome.NotApplied ? effects.Count : effects.Count - 1;
-        // The request may have sent earlier commands through the actor too, unless it only reads.
-        var mayHaveUncounted = outcome == RaftOutcome.NotApplied && CommandEffects.IsUncounted(error)
-            && !HttpMethods.IsGet(method) && !HttpMethods.IsHead(method);
-        if (others <= 0 && !mayHaveUncounted) return alone;
+        // The failed command may be an uncounted one, so the count alone does not make a retry safe.
+        var hasOthers = others > 0 || (alone.RetryAfter is not null && !effects.AreRepeatable);
+        if (!hasOthers && (uncounted is null || outcome == RaftOutcome.Applied)) return alone;
 
         // A refusal is the application's own answer, and claims nothing about the rest of the request.
         if (alone is { IsRefusal: true, InvitesRetry: false }) return alone with { Outcome = RaftOutcome.Unknown };
-        var retryAfter = effects.AreRepeatable && !mayHaveUncounted ? alone.RetryAfter : null;
+        // Most likely the request has no other command, so a caller still learns of its mistake.
+        if (!hasOthers && !alone.InvitesRetry)
+            return alone with
+            {
+                Outcome = RaftOutcome.Unknown,
+                Detail = alone.Detail.Replace(Unchanged, "", StringComparison.Ordinal),
+            };
+        var retryAfter = effects.AreRepeatable && uncounted?.AreRepeatable != false ? alone.RetryAfter : null;
         var advice = retryAfter is null ? "Check the state before you retry."
             : "Retry it with the same idempotency key.";
         return new(StatusCodes.Status504GatewayTimeout,
@@ -61,17 +71,17 @@ internal sealed record FailureAnswer(int Status, string Detail, TimeSpan? RetryA
         CommandFailedException { DuplicateKey: { } key } duplicate =>
             new(StatusCodes.Status409Conflict, duplicate.ExceptionMessage) { Title = Refused, Data = key },
         CommandRejectedException { KeyError: IdempotencyKeyError.Invalid } => new(StatusCodes.Status400BadRequest,
-            "Send one idempotency key of 1 to 255 characters, or none. Nothing was changed.")
+            $"Send one idempotency key of 1 to 255 characters, or none.{Unchanged}")
             { Title = "Invalid idempotency key" },
         CommandRejectedException { KeyError: IdempotencyKeyError.Reused } => new(
             StatusCodes.Status422UnprocessableEntity,
-            "The first request with this idempotency key was applied. This one differs from it, and was not applied. "
+            $"The first request with this idempotency key was applied. This one differs from it.{Unchanged} "
             + "If it is a retry, a new key would apply it twice. Use a new key only for a different operation.")
             { Title = "Idempotency key reused" },
         OutcomeUnknownException { HasIdempotencyKey: true } => new(StatusCodes.Status504GatewayTimeout,
             "The outcome of the request is unknown. Retry it with the same idempotency key.", ShortestWait),
         CommandRejectedException { IsTooLarge: true } or QueryFailedException { IsTooLarge: true } =>
-            new(StatusCodes.Status413PayloadTooLarge, "The request is too large. Nothing was changed. Send less."),
+            new(StatusCodes.Status413PayloadTooLarge, $"The request is too large.{Unchanged} Send less."),
         ChangesUnavailableException => new(StatusCodes.Status410Gone,
             "The changes after this position are not available. Read the state again, and continue from its position."),
         QueryFailedException { AwaitsUpgrade: true } => NotNow(ShortestWait),

@@ -1,6 +1,8 @@
+using Akka.Actor;
 using AkkaRaft.Client;
 using AkkaRaft.Hosting.Stopping;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace AkkaRaft.AspNetCore;
@@ -18,7 +20,7 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
         }
         catch (Exception error) when (error is IRaftFailure && !context.Response.HasStarted)
         {
-            var answer = FailureAnswer.Of(error, context.Request.Method, effects);
+            var answer = FailureAnswer.Of(error, effects, ProxiedFor(context));
             // A refusal is an ordinary answer. A reused key stays a warning: the endpoint may be its cause.
             var level = answer.IsRefusal ? LogLevel.Debug : LogLevel.Warning;
             if (log.IsEnabled(level))
@@ -30,6 +32,14 @@ internal sealed class RaftMiddleware(RequestDelegate next, HostDrain drain, ILog
             await TypedResults.Problem(detail: answer.Detail, statusCode: answer.Status, title: answer.Title,
                 extensions: ProblemMembers.Of(answer, context, log)).ExecuteAsync(context).NoContext();
         }
+    }
+
+    /// <summary>The commands of the groups' actors, if some of them may be this request's; otherwise null.</summary>
+    static ProxiedCommands? ProxiedFor(HttpContext context)
+    {
+        if (HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method)) return null;
+        return context.RequestServices.GetService<ActorSystem>() is { } system
+            && ProxiedCommands.Of(system) is { Exist: true } proxied ? proxied : null;
     }
 
     /// <summary>Makes the client open a new connection, which a load balancer routes to another host.</summary>

@@ -32,7 +32,7 @@ public sealed class FailureAnswerTests
     [Theory, MemberData(nameof(Answers))]
     public void A_response_says_whether_a_retry_is_safe(Exception error, int status, double? retryAfter)
     {
-        var answer = FailureAnswer.Of(error, HttpMethods.Post, new Client.CommandEffects());
+        var answer = FailureAnswer.Of(error, new Client.CommandEffects(), uncounted: null);
 
         (answer.Status, answer.RetryAfter?.TotalSeconds).ShouldBe((status, retryAfter));
         answer.Detail.ShouldNotContain(error.Message);

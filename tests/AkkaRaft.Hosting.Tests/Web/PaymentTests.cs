@@ -102,6 +102,10 @@ public sealed class PaymentTests : HostedTest
     [InlineData("/pay/10/then/busy", 504, "unknown", "90")]
     [InlineData("/ask/10/13", 504, "unknown", "90")]
     [InlineData("/ask/10/101", 422, "unknown", "90")]
+    [InlineData("/ask/10/then/outage", 504, "unknown", "90")]
+    [InlineData("/ask/10/then/blank-key", 400, "unknown", "90")]
+    [InlineData("/ask/10/then/keyed-timeout", 504, "unknown", "90")]
+    [InlineData("/pay/10/then/keyed-timeout", 504, "unknown", "90")]
     [InlineData("/stream/10/13", 504, "unknown", "90")]
     [InlineData("/pay/101/then/outage", 503, "not_applied", "100")]
     public async Task No_answer_denies_an_earlier_command_of_its_request(string path, int status, string outcome,
@@ -119,12 +123,12 @@ public sealed class PaymentTests : HostedTest
         (await _http.GetStringAsync("/ann")).ShouldBe(balance);
     }
 
-    [Fact]
-    public async Task A_request_whose_commands_have_keys_may_be_retried_after_a_later_failure()
+    [Theory, InlineData("/pay/10/then/outage"), InlineData("/ask/10/then/outage")]
+    public async Task A_request_whose_commands_have_keys_may_be_retried_after_a_later_failure(string path)
     {
         await using var app = await Start();
 
-        using var answer = await Post("/pay/10/then/outage", "a");
+        using var answer = await Post(path, "a");
 
         ((int)answer.StatusCode, answer.Headers.RetryAfter?.Delta).ShouldBe((504, TimeSpan.FromSeconds(1)));
         (await BodyOf(Post("/pay/10", "a"))).ShouldBe("90");
@@ -172,6 +176,17 @@ public sealed class PaymentTests : HostedTest
             (await BodyOf(Post($"/pay/10?{first}", "1"))).ShouldBe("90");
             (await BodyOf(Post($"/pay/10?{second}", "1"))).ShouldBe("80");
         }
+    }
+
+    [Fact]
+    public async Task A_key_that_is_built_as_text_is_the_users_own()
+    {
+        await using var app = await Start();
+
+        (await BodyOf(Post("/debit/10?sub=ann", "1"))).ShouldBe("90");
+        (await BodyOf(Post("/debit/10?sub=bob", "1"))).ShouldBe("80");
+        (await BodyOf(Post("/debit/10?sub=ann", "1"))).ShouldBe("90");
+        (await BodyOf(Post("/pay/10?sub=ann", "1-debit"))).ShouldBe("90");
     }
 
     [Fact]
@@ -251,6 +266,18 @@ public sealed class PaymentTests : HostedTest
             // The endpoint goes on without a payment.
         }
 
+        return await GoOn(trouble, wallet);
+    }
+
+    async Task<int> AskAndGoOn(int amount, string trouble, HttpRequest request, IRaft<Wallet> wallet,
+        IRequiredActor<Wallet> actor)
+    {
+        await actor.ActorRef.Ask<int>(new Pay(amount).WithIdempotencyKey(request.IdempotencyKey()), _timeout);
+        return await GoOn(trouble, wallet);
+    }
+
+    async Task<int> GoOn(string trouble, IRaft<Wallet> wallet)
+    {
         if (trouble == "outage" || (trouble == "one-outage" && _outages == 0))
         {
             _outages++;
@@ -260,6 +287,9 @@ public sealed class PaymentTests : HostedTest
         return trouble switch
         {
             "bug" => await wallet.Propose(new Pay(13), _timeout),
+            "blank-key" => await wallet.Propose(new Pay(1).WithIdempotencyKey(" "), _timeout),
+            // What the group's actor answers for a command that the request has not counted.
+            "keyed-timeout" => throw new OutcomeUnknownException("No answer.") { HasIdempotencyKey = true },
             "busy" => throw new RequestRefusedException("Try again later.") { Status = 503 },
             _ => await wallet.Query(new BalanceOf(trouble == "refusal" ? "bob" : "ann"), timeout: _timeout),
         };
@@ -281,6 +311,9 @@ public sealed class PaymentTests : HostedTest
         app.MapPost("/pay/{amount}", (int amount, string? scope, HttpRequest request, IRaft<Wallet> wallet) =>
             wallet.Propose(new Pay(amount).WithIdempotencyKey(request.IdempotencyKey(), scope), _timeout));
         app.MapPost("/pay/{amount}/then/{trouble}", PayAndGoOn);
+        app.MapPost("/debit/{amount}", (int amount, HttpRequest request, IRaft<Wallet> wallet) =>
+            wallet.Propose(new Pay(amount).WithIdempotencyKey($"{request.IdempotencyKey()}-debit"), _timeout));
+        app.MapPost("/ask/{amount}/then/{trouble}", AskAndGoOn);
         app.MapPost("/ask/{first}/{second}", async (int first, int second, IRequiredActor<Wallet> wallet) =>
         {
             await wallet.ActorRef.Ask<int>(new Pay(first), _timeout);

@@ -27,6 +27,7 @@ internal sealed class GroupProxy(RequestChannel owner, IPayloadCodec codec, Canc
     readonly Queue<ProxiedCall> _line = [];
     readonly MessageKinds _kinds = new();
     readonly ProxyReplies _replies = new(owner, Context.GetLogger(), Context.Self);
+    readonly ProxiedCommands _taken = ProxiedCommands.Of(owner.System);
     ProxiedCall? _watched;
     int _commands;
     bool _isRestarted;
@@ -70,7 +71,9 @@ internal sealed class GroupProxy(RequestChannel owner, IPayloadCodec codec, Canc
                 _replies.Refuse(Sender, message);
                 return;
             default:
-                _waiting.Enqueue(_replies.Expect(Sender, message, _kinds.Of(message)));
+                var call = _replies.Expect(Sender, message, _kinds.Of(message));
+                if (!call.Kind.IsQuery) _taken.Add(call.Request);
+                _waiting.Enqueue(call);
                 break;
         }
 

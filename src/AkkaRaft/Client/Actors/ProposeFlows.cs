@@ -53,7 +53,7 @@ internal static class ProposeFlows
         catch (OperationCanceledException) when (stopped.IsCancellationRequested)
         {
             // The proxy has answered each message that it took from its mailbox, so this one was not sent.
-            throw CommandEffects.Uncounted(ClientErrors.Closed());
+            throw ClientErrors.Closed();
         }
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ProxyReplies(RequestChannel owner, ILoggingAdapter log, IA
     public int Unanswered { get; private set; }
 
     // Each sender gets its own exception, because each throw adds to the stack trace of the object.
-    static Status.Failure Full => new(CommandEffects.Uncounted(ClientErrors.QueueFull()));
+    static Status.Failure Full => new(ClientErrors.QueueFull());
 
     public ProxiedCall Expect(IActorRef sender, object message, MessageKind kind)
     {
@@ -76,7 +76,7 @@ internal sealed class ProxyReplies(RequestChannel owner, ILoggingAdapter log, IA
         }
 
         if (sender is IActorRefScope { IsLocal: false }) error = ErrorChain.Portable(error);
-        sender.Tell(error is not null ? new Status.Failure(CommandEffects.Uncounted(error))
+        sender.Tell(error is not null ? new Status.Failure(error)
             : call.WantsIndex ? call.Answer.Result
             : call.Answer.Result.Value ?? NoResult, proxy);
         for (var refused = 0L; refused < call.RefusedAfter; refused++) sender.Tell(Full, proxy);

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace AkkaRaft.Client;
 
 /// <summary>
@@ -8,8 +6,6 @@ namespace AkkaRaft.Client;
 /// </summary>
 internal sealed class CommandEffects
 {
-    static readonly ConditionalWeakTable<Exception, object?> OfActors = [];
-
     int _count;
     int _withoutKey;
 
@@ -21,16 +17,6 @@ internal sealed class CommandEffects
 
     /// <summary>Whether all of them have an idempotency key.</summary>
     public bool AreRepeatable => Volatile.Read(ref _withoutKey) == 0;
-
-    /// <summary>Marks an error that the group's actor passes on. A message does not carry its unit of work.</summary>
-    public static Exception Uncounted(Exception error)
-    {
-        OfActors.AddOrUpdate(error, null);
-        return error;
-    }
-
-    /// <summary>Whether the error shows that its receiver sends commands which are not counted.</summary>
-    public static bool IsUncounted(Exception error) => OfActors.TryGetValue(error, out _);
 
     /// <summary>Sends a command. It counts from now on, because the caller may fail without awaiting it.</summary>
     public async Task<StateAnswer> Submit(RequestChannel channel, CommandOrQuery command,
