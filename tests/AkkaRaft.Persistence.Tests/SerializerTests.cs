@@ -1,8 +1,13 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Collections.ObjectModel;
+using System.Numerics;
 using System.Runtime.Serialization;
+using System.Text.Json;
 using Akka.Streams;
 using AkkaRaft.Persistence.Formats;
+using Regex = System.Text.RegularExpressions.Regex;
 
 namespace AkkaRaft.Persistence.Tests;
 
@@ -59,6 +64,32 @@ public sealed class SerializerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task So_is_a_lost_value_of_the_runtime_or_a_field_beside_the_items_of_a_collection()
+    {
+        object[] lost =
+        [
+            new Holder<JsonElement>(JsonElement.Parse("[1]")), new Holder<ReadOnlyMemory<byte>>(new byte[] { 1 }),
+            new Holder<Memory<int>>(new[] { 1 }), new Holder<Cart>(new Cart(5)), new Holder<Bag>(new Bag { Size = 5 }),
+        ];
+
+        (await RejectionsOf(lost)).Select(why => why.Split("because ")[^1].Split(' ')[0])
+            .ShouldBe(["Holder`1.Value", "Holder`1.Value", "Holder`1.Value", "Cart._discount", "Bag._size"]);
+    }
+
+    [Fact]
+    public async Task Values_of_the_runtime_that_JSON_keeps_are_stored()
+    {
+        object[] kept =
+        [
+            new Holder<Vector2>(new(1, 2)), new Holder<Regex>(new("a+")), new Holder<Type>(typeof(int)),
+            new Holder<ReadOnlyMemory<byte>>(Array.Empty<byte>()), new Holder<JsonElement>(default),
+            new Holder<Cart>(new Cart { "pen" }), new Holder<Bag>(new Bag { "pen" }),
+        ];
+
+        (await RejectionsOf(kept)).ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Caches_actor_references_and_the_order_of_a_dictionary_are_no_change()
     {
         var node = _group.Node();
@@ -111,6 +142,17 @@ public sealed class SerializerTests : IAsyncLifetime
         }
     }
 
+    async Task<List<string>> RejectionsOf(object[] values)
+    {
+        var (entity, reasons) = (new Entity(_group.Node()), new List<string>());
+        foreach (var value in values)
+        {
+            if (await entity.TryWrite(value) is Rejected rejected) reasons.Add(rejected.Cause.Message);
+        }
+
+        return reasons;
+    }
+
     public sealed record Holder<T>(T Value);
 
     /// <summary>JSON finds no value for the parameter, whose name is not that of the property.</summary>
@@ -125,6 +167,36 @@ public sealed class SerializerTests : IAsyncLifetime
     public sealed class Basket : List<string>
     {
         public string? Owner { get; set; }
+    }
+
+    public sealed class Cart() : Collection<string>
+    {
+        readonly decimal _discount;
+
+        public Cart(decimal discount) : this() => _discount = discount;
+
+        public decimal PriceOf(decimal total) => total - _discount;
+    }
+
+    /// <summary>It keeps its items itself, in a field that is no part of the comparison.</summary>
+    public sealed class Bag() : IEnumerable<string>
+    {
+        readonly List<string> _items = [];
+        int _size;
+
+        public Bag(IEnumerable<string> items) : this() => _items.AddRange(items);
+
+        public int Size
+        {
+            get => Math.Max(_size, _items.Count);
+            set => _size = value;
+        }
+
+        public void Add(string item) => _items.Add(item);
+
+        public IEnumerator<string> GetEnumerator() => _items.GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 
     public sealed class Cached(string name)

@@ -2,6 +2,8 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.RegularExpressions;
 using Akka.Util;
 
 namespace AkkaRaft.Persistence.Formats;
@@ -25,7 +27,7 @@ internal static class FieldComparison
         HashSet<object> seen = new(ReferenceEqualityComparer.Instance);
         while (open.TryPop(out var next))
         {
-            var (left, right, field) = next;
+            var (left, right, field) = (ContentOf(next.Item1), ContentOf(next.Item2), next.Item3);
             // A reference to an actor that has stopped is read as another class.
             if (ReferenceEquals(left, right) || (left is ISurrogated && right is ISurrogated)) continue;
             if (left is null || right is null) return NameOf(field);
@@ -49,7 +51,21 @@ internal static class FieldComparison
 
     static string NameOf(FieldInfo? field) => field is null
         ? "the value"
-        : $"{field.DeclaringType!.Name}.{field.Name.TrimStart('<').Split('>')[0]}";
+        : $"{field.DeclaringType!.Name}.{BareNameOf(field)}";
+
+    static string BareNameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
+
+    // The fields of these types tell how a value was made, and differ between a value and its faithful copy.
+    static object? ContentOf(object? value) => value switch
+    {
+        null => null,
+        JsonElement json => json.ValueKind == JsonValueKind.Undefined ? null : JsonSerializer.Serialize(json),
+        Delegate code => code.Method,
+        Regex pattern => (pattern.ToString(), pattern.Options),
+        _ => ShapeOf(value).ToArray?.Invoke(value, null) ?? value,
+    };
+
+    static bool IsOfRuntime(Type type) => $"{type.Namespace}.".StartsWith("System.", StringComparison.Ordinal);
 
     static Shape ShapeOf(object value) => Shapes.GetOrAdd(value.GetType(), static type => new Shape(type));
 
@@ -57,7 +73,9 @@ internal static class FieldComparison
     static IEnumerable<(object?, object?, FieldInfo?)>? PartsOf(object left, object right, FieldInfo? field)
     {
         var (shape, otherShape) = (ShapeOf(left), ShapeOf(right));
-        var fields = shape.Fields.Select(one => (one.GetValue(left), one.GetValue(right), (FieldInfo?)one));
+        // An error names the application's field, since only that one can be changed.
+        var fields = shape.Fields.Select(one =>
+            (one.GetValue(left), one.GetValue(right), IsOfRuntime(one.DeclaringType!) ? field : one));
         if (left is not IEnumerable sequence || right is not IEnumerable copy)
             return shape == otherShape ? fields : null;
 
@@ -95,29 +113,33 @@ internal static class FieldComparison
             item is not null && ShapeOf(item).Key is { } key ? key.GetValue(item) : item;
     }
 
-    /// <summary>What is compared of a type. That excludes the internals of collections and runtime classes.</summary>
+    /// <summary>What is compared of a type. That excludes the internals of collections and exceptions.</summary>
     sealed class Shape
     {
         readonly PropertyInfo? _comparer;
 
         public Shape(Type type)
         {
-            var (isTuple, isPair) = (type.IsAssignableTo(typeof(ITuple)), type.Name == typeof(KeyValuePair<,>).Name);
             var isSequence = type.IsAssignableTo(typeof(IEnumerable));
-            IsScalar = type.IsEnum || type == typeof(Uri)
-                || (type.IsAssignableTo(typeof(IComparable)) && !isTuple && IsOfRuntime(type));
+            IsScalar = type.IsEnum || (IsOfRuntime(type) && !type.IsAssignableTo(typeof(ITuple))
+                && (type.IsAssignableTo(typeof(IComparable)) || (!isSequence && IsClassWithEquality(type))));
+            ToArray = IsOfRuntime(type) && type.Name is "Memory`1" or "ReadOnlyMemory`1"
+                ? type.GetMethod(nameof(Memory<>.ToArray))
+                : null;
             IsUnordered = type.IsAssignableTo(typeof(IDictionary))
                 || Array.Exists(type.GetInterfaces(), one => one.Name == typeof(ISet<>).Name);
-            Key = isPair ? type.GetProperty("Key") : null;
+            Key = type.Name == typeof(KeyValuePair<,>).Name ? type.GetProperty("Key") : null;
             _comparer = !IsUnordered ? null
                 : Array.Find(type.GetProperties(), property => property.Name is "Comparer" or "KeyComparer");
+            var showsRuntimeFields = IsOfRuntime(type) && !isSequence && !type.IsAssignableTo(typeof(Exception));
+            var storesItems = isSequence
+                && !Lineage(type).Any(owner => IsOfRuntime(owner) && owner.IsAssignableTo(typeof(IEnumerable)));
             Fields =
             [
                 .. from owner in Lineage(type)
-                where !IsOfRuntime(owner) || isTuple || isPair
+                where !IsOfRuntime(owner) || showsRuntimeFields
                 from field in owner.GetFields(Declared)
-                where !field.IsDefined(typeof(NonSerializedAttribute))
-                    && (!isSequence || field.Name.EndsWith(">k__BackingField", StringComparison.Ordinal))
+                where !field.IsDefined(typeof(NonSerializedAttribute)) && (!storesItems || IsExposed(field))
                 select field,
             ];
         }
@@ -129,6 +151,9 @@ internal static class FieldComparison
         /// <summary>Null unless it is an item of a dictionary.</summary>
         public PropertyInfo? Key { get; }
 
+        /// <summary>Null unless it is a slice of memory.</summary>
+        public MethodInfo? ToArray { get; }
+
         public FieldInfo[] Fields { get; }
 
         /// <summary>What identifies the comparer of a set or a dictionary; null for the default.</summary>
@@ -139,7 +164,16 @@ internal static class FieldComparison
             _ => null,
         };
 
-        static bool IsOfRuntime(Type type) => $"{type.Namespace}.".StartsWith("System.", StringComparison.Ordinal);
+        static bool IsClassWithEquality(Type type) =>
+            type.IsClass && type.GetMethod(nameof(Equals), [typeof(object)])!.DeclaringType != typeof(object);
+
+        // The other fields of a collection that stores its items itself may be buffers, links or counters of changes.
+        static bool IsExposed(FieldInfo field) =>
+            field.IsPublic || field.Name.EndsWith(">k__BackingField", StringComparison.Ordinal)
+            || ((field.FieldType.IsValueType || field.FieldType == typeof(string))
+                && Array.Exists(field.DeclaringType!.GetProperties(), property =>
+                    property.Name is not ("Count" or "Length" or "Capacity")
+                    && property.Name.Equals(BareNameOf(field).TrimStart('_'), StringComparison.OrdinalIgnoreCase)));
 
         static IEnumerable<Type> Lineage(Type? type)
         {
