@@ -33,6 +33,7 @@ public sealed class OrderingDomainTests
 
         public abstract class Enumeration(int id, string name)
         {
+            // operators
             public int Id { get; private set; } = id;
             public string Name { get; private set; } = name;
 
@@ -43,7 +44,6 @@ public sealed class OrderingDomainTests
         public sealed class OrderStatus(int id, string name) : Enumeration(id, name)
         {
             public static OrderStatus Placed = new(1, "placed"), Paid = new(2, "paid");
-            // operators
         }
 
         public abstract class ValueObject
@@ -119,6 +119,8 @@ public sealed class OrderingDomainTests
         var error = Should.Throw<ArgumentException>(() => Start(Source)).Message;
         error.ShouldMatch(@"Entity\._knownHash .*\[NonSerialized\]");
         error.ShouldMatch(@"Entity\._events .*\[NonSerialized\]");
+        error.ShouldContain("Add these lines to Enumeration:");
+        error.ShouldContain("keep it [Stored] for one more release");
         var operators = error.Split('\n').Where(line => line.Contains("public static bool operator"));
 
         using var tester = Start(Source.Replace("// operators", string.Join('\n', operators))

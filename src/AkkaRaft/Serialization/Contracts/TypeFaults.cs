@@ -48,7 +48,9 @@ internal static class TypeFaults
     /// <summary>Sentences on how to leave out a member, for a type that may already have data.</summary>
     public static string HowToLeaveOut(ContractMember member) =>
         (member.Field.Name.StartsWith('<') ? "mark it [field: NonSerialized]" : "mark it [NonSerialized]")
-        + $". If stored data has it, also write [Removed(\"{member.Name}\")] before the type.";
+        + $". If stored data has it, also write [Removed(\"{member.Name}\")] before the type. The build that "
+        + "runs now can read the new rows only if the member is nullable or has a default there, so otherwise keep it "
+        + "[Stored] for one more release, and give it a default.";
 
     static string? FaultOf(ContractMember member, Type type)
     {
@@ -83,7 +85,9 @@ internal static class TypeFaults
     // Unlike a converter, these lines change no stored byte, so older builds read the same rows.
     static string HowToCompare(TypeContract contract)
     {
-        var type = contract.Type;
+        // The compiler wants the operators in the class that overrides Equals.
+        var type = Mutability.ComparesByReference(contract.Type) ? contract.Type
+            : contract.Type.GetMethod(nameof(Equals), [typeof(object)])!.DeclaringType!;
         var name = type.Name.Split('`')[0] + (type.IsGenericType
             ? $"<{string.Join(", ", type.Definition().GetGenericArguments().Select(argument => argument.Name))}>"
             : "");
@@ -103,6 +107,6 @@ internal static class TypeFaults
             lines.Add($"public override int GetHashCode() => HashCode.Combine({members[0]});");
         }
 
-        return $"Add these lines to the class:\n{string.Concat(lines.Select(line => $"    {line}\n"))}";
+        return $"Add these lines to {name}:\n{string.Concat(lines.Select(line => $"    {line}\n"))}";
     }
 }
