@@ -22,7 +22,11 @@ public sealed class AlertTests(ITestOutputHelper output) : ClusterTest(output)
             all => all.Any(page => page.Contains("is cut off")));
         var cut = ends[Array.FindIndex(pages, page => page.Contains("is cut off"))];
         pages.ShouldContain(page => page.StartsWith($"Unhealthy Node {cut} is cut off from the leader"));
-        await Promtool.ShouldRaise("RaftNodeIsCutOff", cut, before, await cluster.Scrape(), folder);
+        // The gauges may lag behind the page.
+        var after = await Eventually.Holds("the gauges of a node that is cut off", cluster.Scrape,
+            scrape => MonitoredCluster.WhoCounts(scrape, "cause=\"node_cut_off\"").Contains(cut)
+                && MonitoredCluster.WhoCounts(scrape, "role=\"leader\"").Count > 0);
+        await Promtool.ShouldRaise("RaftNodeIsCutOff", cut, before, after, folder);
         await cluster.AwaitExplanation($"Check the network link between nodes {cut} and {ends.Sum() - cut}");
 
         cluster.Network.Heal();

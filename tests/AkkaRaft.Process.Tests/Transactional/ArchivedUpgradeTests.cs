@@ -16,7 +16,7 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         var backup = Path.Combine(folder, "folded.backup");
         await using (var shop = new TicketShop(folder, "tickets", size: 3))
         {
-            await UpgradeTwice(shop, folder);
+            await UpgradeTwice(shop);
             await shop.Fold(backup);
         }
 
@@ -28,21 +28,7 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         await HasAllSales(restored);
     });
 
-    /// <summary>The released sample on this build's libraries, as after an update of the packages alone.</summary>
-    static string WithNewPackages(string released, string folder)
-    {
-        var (from, to) = (Path.GetDirectoryName(TicketShop.ThisBuild)!, Path.Combine(folder, "updated"));
-        foreach (var file in Directory.GetFiles(from, "*", SearchOption.AllDirectories))
-        {
-            var copy = new FileInfo(Path.Combine(to, Path.GetRelativePath(from, file)));
-            copy.Directory!.Create();
-            File.Copy(file == TicketShop.ThisBuild ? released : file, copy.FullName);
-        }
-
-        return Path.Combine(to, Path.GetFileName(released));
-    }
-
-    async Task UpgradeTwice(TicketShop shop, string folder)
+    async Task UpgradeTwice(TicketShop shop)
     {
         var released = await ReleasedPrograms.Of("Tickets");
         await Task.WhenAll(shop.Nodes.Select(node => shop.Deploy(node, released)));
@@ -50,7 +36,7 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
         await Sell(shop);
         var first = await WhenArchived();
 
-        await Roll(LastRelease.Format, WithNewPackages(released, folder), $"--Raft:MaxFormat={LastRelease.Format}");
+        await Roll(LastRelease.Format, TicketShop.ThisBuild, $"--Raft:MaxFormat={LastRelease.Format}");
         await Roll(LastRelease.Format, released);
         await Roll(Release.NewestFormat, TicketShop.ThisBuild);
 
@@ -68,9 +54,7 @@ public sealed class ArchivedUpgradeTests(ITestOutputHelper output) : ClusterTest
                 // So each build leads followers of the other, and continues the other's archive.
                 await Patiently.Do("a transfer", () => shop.Client.TransferLeadership(NodeId.Parse($"{node}")));
                 await Sell(shop);
-                // Today's sample declares other tables than the released one, and such builds are not compared.
-                if (program != TicketShop.ThisBuild || node == 3)
-                    await Patiently.ReplicasAreEqual(shop.Client, Patience);
+                await Patiently.ReplicasAreEqual(shop.Client, Patience);
             }
 
             await Eventually.Holds($"format {format}", () => shop.StatusOf(3),
