@@ -12,7 +12,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         var tests = await samples.Program("AccountTests", "AkkaRaft.Samples.AccountTests");
         var onlySeed = Soak.IsRunning ? "" : "1";
 
-        (await Run("test", tests, "-e", $"AKKARAFT_SEED={onlySeed}")).ShouldMatch(@"Failed: +0, Passed: +2,");
+        (await Run("test", tests, "-e", $"AKKARAFT_SEED={onlySeed}")).ShouldMatch(@"Failed: +0, Passed: +4,");
     }
 
     /// <summary>Its nodes are processes of that release's <c>samples/Hashmap</c>.</summary>
