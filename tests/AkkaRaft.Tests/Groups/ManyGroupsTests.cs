@@ -51,6 +51,8 @@ public sealed class ManyGroupsTests
         const int callers = 10, calls = 20;
         await using var cluster = new LocalCluster(3);
         var groups = StartAll(cluster, null)[1];
+        // A group's first election needs all three processes.
+        await Task.WhenAll(groups.Select(group => group.Client.FindLeader(Patience)));
         var halfway = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
         var counts = groups.ConvertAll(group => Task.WhenAll(Enumerable.Range(0, callers).Select(_ => Call(group))));
