@@ -8,7 +8,7 @@ public sealed class EnumKeyTests
 
     public enum Inserted { Low, Medium, High }
 
-    public enum Appended { Lowest, High, Medium }
+    public enum Appended { [Formerly("Low")] Lowest, High, Medium }
 
     [Theory, InlineData("memory"), InlineData("disk")]
     public async Task A_member_of_a_stored_key_must_keep_its_number(string store)

@@ -61,6 +61,6 @@ public sealed class LocalMessagesTests
         "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint", "FailedStep", "SchemaRecording",
         "ServiceParameter", "BegunIndex", "IndexHalt", "IndexSlice", "GroupIndex", "RunningHandler",
         "Fitness", "TableMove", "RecordedSection", "Suspicion", "SchemaSection", "StoredType", "MemberMatch",
-        "RefusalData", "FailedCommand", "CommandFailure", "StateDigest",
+        "RefusalData", "FailedCommand", "CommandFailure", "StateDigest", "DeclaredRows",
     ];
 }
