@@ -39,8 +39,7 @@ internal sealed partial class LongRun(long entries, long away)
         var leader = (await client.FindLeader(s_limit, cancellationToken)).Node.Value;
         var compacted = await client.WaitFor(leader, "to compact its log", status => status.BaseIndex > LogIndex.Zero,
             s_limit, cancellationToken);
-        Say($"the leader, node {leader}, has compacted its log up to {compacted.BaseIndex}; "
-            + $"node {Late} returns without any values");
+        Say($"the leader, node {leader}, has compacted its log up to {compacted.BaseIndex}; node {Late} returns");
         cluster[Late].Start();
         await CatchUp(cluster, client, writers.Tally, LogIndex.Zero, cancellationToken);
 
