@@ -18,9 +18,9 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : ClusterTest(outpu
         await cluster.Launch(1, heapMegabytes: 512);
         await cluster.Client.Propose(new PutBlobs(0, 1, RowBytes), Patience);
 
-        // Only once: each run is another chance for the node's own thread to find the heap full (docs/limits.md).
+        // Large parts leave room for the node's own threads (docs/limits.md), but less than a leader needs to go on.
         var failed = await Should.ThrowAsync<CommandFailedException>(
-            cluster.Client.Propose(new CollectForever(1 << 20), Patience));
+            cluster.Client.Propose(new CollectForever(6 << 20), Patience));
 
         failed.ExceptionType.ShouldBe(typeof(OutOfMemoryException).FullName);
         (await cluster.Client.Propose(new PutBlobs(1, 1, RowBytes), Patience)).ShouldBe(2);

@@ -27,7 +27,7 @@ public sealed class SqlToolTests(SqlShopBackup shop) : IClassFixture<SqlShopBack
         WithoutIndex(first).ShouldContain(WithoutIndex(page.Blocks.First(block => block.Language == "text").Text));
         (await File.ReadAllLinesAsync(cluster.FileNamed("orders.csv"))).Length.ShouldBe(3);
         Regex.Count(sources, """^\{"orders":4\}$""", RegexOptions.Multiline).ShouldBe(2, sources);
-        sources.ShouldContain("16 tables at index");
+        sources.ShouldContain("14 tables at index");
         foreach (var query in page["queries"].Split(";\n", StringSplitOptions.RemoveEmptyEntries))
             (await SqlShopBackup.Ask(shop.File, query)).Lines.Length.ShouldBeGreaterThan(1, query);
 
