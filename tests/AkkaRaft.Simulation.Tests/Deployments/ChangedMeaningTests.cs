@@ -197,6 +197,23 @@ public sealed class ChangedMeaningTests
     }
 
     [Fact]
+    public void Followers_do_not_wait_for_the_trial_of_a_leader_that_hangs()
+    {
+        static RaftStateMachine Indexed() => Shops.Deployed(shop => shop.Orders.Index("euros", order => order.Euros));
+        using var group = new Rollout();
+        group.Start(Indexed, 1, 2, 3);
+        group.RunUntil(() => group.Cluster.Leader is { } leader && group.FitnessOf(leader) == FitnessKind.Untried);
+        var hung = group.Cluster.Leader!.Value;
+        group.Cluster.HangStateMachine(hung);
+
+        // A restart makes them forget any trial that they have begun.
+        group.Start(Indexed, [.. Enumerable.Range(1, 3).Where(node => node != hung)]);
+
+        group.Send(new Describe(1)).ShouldBe("5 euros");
+        group.Cluster.Leader.ShouldNotBe(hung);
+    }
+
+    [Fact]
     public void A_new_index_is_a_finding_if_its_selector_throws_for_a_row()
     {
         using var group = new Rollout();

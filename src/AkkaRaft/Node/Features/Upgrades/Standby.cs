@@ -91,11 +91,11 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
     bool IsStuck => IsUnfit || (Fitness.NeedsMigration && majority.HasAskedAll
         && (!majority.IsDue || majority.InSteps.Exists(peer => !majority.Answers(peer))));
 
-    // If the leader is in the same standby, its trial says all. But several groups wait for each other's rehearsals.
+    // A leader that is about to migrate needs no rehearsal, unless several groups wait for each other's. A trial
+    // without steps never waits for the leader's, because that leader may hang, and would then have no successor.
     bool WantsTrial => Fitness.Kind == FitnessKind.Untried && !IsUnfit && IsCurrent && !migration.IsUnderWay
-        && node.State.Leader is { } leader && (Fitness.NeedsMigration
-            ? !majority.IsDue || !majority.WillMigrate(leader) || context.Options.Rehearsals.HasOthers(except: Group)
-            : !agreement.RunsThisBuild(leader) || agreement.StateOf(leader) != BuildState.Standby);
+        && node.State.Leader is { } leader && (!Fitness.NeedsMigration || !majority.IsDue
+            || !majority.WillMigrate(leader) || context.Options.Rehearsals.HasOthers(except: Group));
 
     // A member in standby may have another build of this version, or a process whose other groups have passed.
     bool OthersMayMigrate => IsUnfit || context.Options.Rehearsals.Unfinished(except: Group) is not null;
