@@ -1,6 +1,4 @@
-using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Collections.Frozen;
 using System.Reflection;
 using System.Reflection.Emit;
 
@@ -9,11 +7,6 @@ namespace AkkaRaft.Serialization;
 /// <summary>The instance fields and the methods that one method of the application uses, read from its IL.</summary>
 internal sealed class MethodCode
 {
-    const byte LongOpCode = 0xFE;
-
-    static readonly FrozenDictionary<short, OpCode> OpCodesByValue = typeof(OpCodes).GetFields()
-        .Select(field => (OpCode)field.GetValue(null)!).ToFrozenDictionary(code => code.Value);
-
     static readonly ConcurrentDictionary<MethodBase, MethodCode> Known = new();
 
     readonly List<FieldInfo> _read = [];
@@ -24,14 +17,12 @@ internal sealed class MethodCode
     MethodCode(MethodBase method)
     {
         Method = method;
-        var instructions = InstructionsOf(method);
-        foreach (var (index, (code, token)) in instructions.Index())
+        var instructions = Instruction.AllOf(method);
+        foreach (var (index, (code, _, target)) in instructions.Index())
         {
-            var isCall = code.OperandType == OperandType.InlineMethod;
-            if (!isCall && code != OpCodes.Ldfld && code != OpCodes.Ldflda && code != OpCodes.Stfld) continue;
-            var member = Resolve(token);
-            if (member is MethodBase callee) _called.Add(callee);
-            if (member is FieldInfo field) Add(field, code, next: instructions[index + 1].Code);
+            if (target is MethodBase callee) _called.Add(callee);
+            if (target is FieldInfo field && (code == OpCodes.Ldfld || code == OpCodes.Ldflda || code == OpCodes.Stfld))
+                Add(field, code, next: instructions[index + 1].Code);
         }
     }
 
@@ -83,59 +74,4 @@ internal sealed class MethodCode
             && (next == OpCodes.Call || next == OpCodes.Constrained) && !field.FieldType.IsPrimitive;
         if (code == OpCodes.Ldflda && !isOnlyAsked) _passed.Add(field);
     }
-
-    MemberInfo? Resolve(int token)
-    {
-        try
-        {
-            return Method.Module.ResolveMember(token, Method.DeclaringType!.GetGenericArguments(),
-                Method.IsGenericMethod ? Method.GetGenericArguments() : null);
-        }
-        catch (Exception cause) when (IsMissing(cause))
-        {
-            return null;
-        }
-    }
-
-    static List<(OpCode Code, int Token)> InstructionsOf(MethodBase method)
-    {
-        List<(OpCode, int)> instructions = [];
-        ReadOnlySpan<byte> rest = BytesOf(method);
-        while (!rest.IsEmpty)
-        {
-            var code = OpCodesByValue[rest[0] == LongOpCode ? BinaryPrimitives.ReadInt16BigEndian(rest) : rest[0]];
-            rest = rest[code.Size..];
-            var number = rest.Length >= sizeof(int) ? BinaryPrimitives.ReadInt32LittleEndian(rest) : 0;
-            instructions.Add((code, number));
-            rest = rest[OperandBytes(code, number)..];
-        }
-
-        return instructions;
-    }
-
-    static byte[]? BytesOf(MethodBase method)
-    {
-        try
-        {
-            return method.GetMethodBody()?.GetILAsByteArray();
-        }
-        catch (Exception cause) when (IsMissing(cause))
-        {
-            return null;
-        }
-    }
-
-    static int OperandBytes(OpCode code, int number) => code.OperandType switch
-    {
-        OperandType.InlineNone => 0,
-        OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
-        OperandType.InlineVar => 2,
-        OperandType.InlineI8 or OperandType.InlineR => 8,
-        OperandType.InlineSwitch => 4 + (4 * number),
-        _ => 4,
-    };
-
-    // A method that never runs may refer to an assembly that was not deployed.
-    static bool IsMissing(Exception cause) =>
-        cause is IOException or TypeLoadException or MissingMemberException or ArgumentException;
 }

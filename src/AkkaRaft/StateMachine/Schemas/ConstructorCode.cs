@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Collections.Frozen;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Security.Cryptography;
@@ -26,9 +24,6 @@ internal enum ValueSource
 /// </remarks>
 internal sealed class ConstructorCode(ContractMember member)
 {
-    static readonly FrozenDictionary<short, OpCode> Codes = typeof(OpCodes).GetFields()
-        .Select(field => (OpCode)field.GetValue(null)!).ToFrozenDictionary(code => code.Value);
-
     static readonly string[] VaryingTypes =
         ["Random", nameof(RandomNumberGenerator), nameof(Environment), nameof(TimeProvider), nameof(HashCode)];
 
@@ -43,7 +38,7 @@ internal sealed class ConstructorCode(ContractMember member)
     {
         ValueSource found = default, statement = default, locals = default;
         if (!_entered.Add(method)) return found;
-        foreach (var (code, number, target) in InstructionsOf(method))
+        foreach (var (code, number, target) in Instruction.AllOf(method))
         {
             var isOwn = target?.DeclaringType?.IsAssignableFrom(method.DeclaringType) == true;
             if (isOwn && code == OpCodes.Stfld)
@@ -83,47 +78,9 @@ internal sealed class ConstructorCode(ContractMember member)
         FieldInfo field => field is { IsStatic: true, IsInitOnly: false, DeclaringType.Name: not ['<', ..] },
         MethodBase { DeclaringType: { } type } when PayloadTypeClosure.IsOfFramework(type) =>
             VaryingTypes.Contains(type.Name) || VaryingMethods.Contains(target.Name),
-        MethodBase method => seen.Add(method) && InstructionsOf(method).Any(one => Varies(one.Target, seen)),
+        MethodBase method => seen.Add(method) && Instruction.AllOf(method).Any(one => Varies(one.Target, seen)),
         _ => false,
     };
-
-    /// <returns>Each instruction with the number of its argument, or with the member that it uses.</returns>
-    static IEnumerable<(OpCode Code, int Number, MemberInfo? Target)> InstructionsOf(MethodBase method)
-    {
-        const byte TwoBytes = 0xFE;
-        var body = method.GetMethodBody()?.GetILAsByteArray() ?? [];
-        for (var at = 0; at < body.Length;)
-        {
-            var code = Codes[body[at] == TwoBytes ? BinaryPrimitives.ReadInt16BigEndian(body.AsSpan(at)) : body[at]];
-            var operand = at + code.Size;
-            at = operand + code.OperandType switch
-            {
-                OperandType.InlineNone => 0,
-                OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
-                OperandType.InlineVar => 2,
-                OperandType.InlineI8 or OperandType.InlineR => 8,
-                OperandType.InlineSwitch => 4 + (4 * BinaryPrimitives.ReadInt32LittleEndian(body.AsSpan(operand))),
-                _ => 4,
-            };
-            yield return code.OperandType is OperandType.InlineField or OperandType.InlineMethod
-                ? (code, 0, Resolve(BinaryPrimitives.ReadInt32LittleEndian(body.AsSpan(operand)), method))
-                : (code, at > operand ? body[operand] : code.Value - OpCodes.Ldarg_0.Value, null);
-        }
-    }
-
-    static MemberInfo? Resolve(int token, MethodBase user)
-    {
-        try
-        {
-            return user.Module.ResolveMember(token, user.DeclaringType?.GenericTypeArguments,
-                user.IsGenericMethod ? user.GetGenericArguments() : null);
-        }
-        catch (SystemException)
-        {
-            // It is in an assembly that the application does not ship, so this path never runs.
-            return null;
-        }
-    }
 
     // A constructor that calls another one passes on its own parameters, which says nothing about this member.
     ValueSource SourceOfArgument(MethodBase method, int number, ValueSource passed) =>
