@@ -2,7 +2,7 @@ using static AkkaRaft.TestKit.Conditions;
 
 namespace AkkaRaft.Simulation.Tests.Handlers;
 
-/// <summary>A deterministic command fails if it changes an object of a table, and does not write it back.</summary>
+/// <summary>A deterministic handler fails if it changes an object of a table, and does not write it back.</summary>
 public sealed class DeterministicLostChangeTests : IDisposable
 {
     readonly MachineTester<Shelves> _tester = new();
@@ -87,6 +87,31 @@ public sealed class DeterministicLostChangeTests : IDisposable
         Error(shelves => shelves.Posts[1].Tags.Add("new")).ShouldContain("did not write it back");
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_version_step_fails_unless_it_writes_its_change_back(bool writesBack)
+    {
+        using var tester = new MachineTester<Shelves>(() => new Shelves(step: shelves =>
+        {
+            foreach (var (key, item) in shelves.Items.ToList())
+            {
+                item.Group = 7;
+                if (writesBack) shelves.Items[key] = item;
+            }
+        }), version: 1);
+        tester.Machine.Handler = shelves => shelves.Items[1] = new Item(1);
+        tester.Apply(new Do());
+
+        if (writesBack)
+        {
+            tester.Upgrade();
+            tester.Machine.Items[1].Group.ShouldBe(7);
+        }
+        else
+        {
+            Should.Throw<Exception>(() => tester.Upgrade()).Message.ShouldMatch("The step changed .*its key, 1,");
+        }
+    }
+
     static Item Ranked(Item item)
     {
         item.Rank = (item.Rank ?? 0) + 1;
@@ -104,7 +129,13 @@ public sealed class DeterministicLostChangeTests : IDisposable
     sealed class Shelves : TableStateMachine
     {
         public Shelves()
+            : this(step: null)
         {
+        }
+
+        public Shelves(Action<Shelves>? step)
+        {
+            if (step is not null) Version(2, () => step(this));
             Items = Table<int, Item>("items");
             Posts = Table<int, Post>("posts");
             Count = Cell("count", 0);

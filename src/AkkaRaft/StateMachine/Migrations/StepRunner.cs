@@ -61,6 +61,8 @@ internal sealed class StepRunner(
                 if (scope.Transaction is not null) machine.Tables!.StoreChanges();
                 machine.Tables?.Indexes.Writer.RequireUnique();
                 scope.Transaction?.LostChanges.RequireNone(machine.Tables!, actions.Staged);
+                machine.Tables?.ReplicaObjects.RequireNoLostChange();
+                machine.Tables?.ReplicaObjects.Clear();
                 // The step may have caught one of these, and gone on without a row.
                 if ((scope.Fault ?? scope.Transaction?.Unreadable ?? scope.TornWrite ?? machine.Tables?.Disk?.Fault)
                     is { } fault) throw fault;

@@ -4,7 +4,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Fails a deterministic command that has changed an object of a table, and has not written it back.</summary>
+/// <summary>Fails a deterministic handler that has changed an object of a table, and has not written it back.</summary>
 /// <remarks>
 /// Each read gives a new object, so a key may have several. Writing one of them leaves the others watched. Writing any
 /// other object ends the watch of them all, because it may be their successor, as in <c>order with { ... }</c>.
@@ -20,10 +20,10 @@ internal sealed class ReplicaObjects(TableStore store, IPayloadCodec codec, Appl
     readonly OrderedDictionary<RowKey, List<RowObject>> _copies = [];
     readonly Dictionary<StoredTable, int> _counts = [];
 
-    /// <summary>Whether the caller is a deterministic command that could change an object of this table.</summary>
+    /// <summary>Whether the caller is a deterministic command or step that could change an object of this table.</summary>
     public bool Watches<TValue>(StoredTable table) =>
         RuntimeHelpers.IsReferenceOrContainsReferences<TValue>() && typeof(TValue) != typeof(ReadOnlyMemory<byte>)
-        && scope is { IsRunning: true, IsUpgrade: false, Transaction: null } && state.Format >= Formats.SafeDefaults
+        && scope is { IsRunning: true, Transaction: null } && state.Format >= Formats.SafeDefaults
         && scope.HasOnlyTables && !codec.IsImmutable(table.ValueType!);
 
     public void Add(RowObject next)
@@ -61,7 +61,7 @@ internal sealed class ReplicaObjects(TableStore store, IPayloadCodec codec, Appl
                 // A cell's initial value has no row, and is never removed.
                 if (key.IsOf(copy.Table) && store.Encoder.WasChanged(copy)
                     && (copy.Table.KeyType is null || copy.Table.Rows.Find(copy.Row.Key).Exists))
-                    throw LostChanges.NotWrittenBack(copy, "command", mayTrack: false);
+                    throw LostChanges.NotWrittenBack(copy, scope.IsUpgrade ? "step" : "command", mayTrack: false);
             }
         }
     }
