@@ -36,7 +36,13 @@ public sealed class Blobs : TransactionalStateMachine
         Command((CollectForever collect) =>
         {
             List<byte[]> parts = [];
-            while (parts.Count < int.MaxValue) parts.Add(new byte[collect.Bytes]);
+            while (parts.Count < int.MaxValue)
+            {
+                // This is what fails in the end, so the node's own threads always have room (docs/limits.md).
+                GC.KeepAlive(GC.AllocateUninitializedArray<byte>(2 * collect.Bytes));
+                parts.Add(new byte[collect.Bytes]);
+            }
+
             return parts.Count;
         });
         Query((CountBlobs _) => (long)blobs.Count);

@@ -18,7 +18,7 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : ClusterTest(outpu
         await cluster.Launch(1, heapMegabytes: 512);
         await cluster.Client.Propose(new PutBlobs(0, 1, RowBytes), Patience);
 
-        // Large parts leave room for the node's own threads (docs/limits.md), but less than a leader needs to go on.
+        // It leaves less room than a leader needs to go on.
         var failed = await Should.ThrowAsync<CommandFailedException>(
             cluster.Client.Propose(new CollectForever(6 << 20), Patience));
 
