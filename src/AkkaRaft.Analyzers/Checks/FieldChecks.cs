@@ -3,7 +3,7 @@ using AkkaRaft.Analyzers.Flow;
 namespace AkkaRaft.Analyzers.Checks;
 
 /// <summary>
-/// Reports the changes of state outside tables. Such a change surely loses data if a handler depends on the changed
+/// Reports the changes of state outside tables. Such a change loses data if a handler depends on the changed
 /// variable. A statistic, a memoized value and a scratch buffer are harmless, so what looks like one gets a warning.
 /// </summary>
 internal sealed class FieldChecks(SourceCode code, Logging logging, Findings findings)
