@@ -13,7 +13,7 @@ internal sealed class MachineStall(SimulatedHost host)
     /// <summary>How much longer it lasts if no command arrives.</summary>
     static readonly TimeSpan LongestOverrun = TimeSpan.FromSeconds(1);
 
-    readonly List<Job> _held = [];
+    readonly List<Action> _held = [];
 
     string? _machine;
     TimeSpan? _until;
@@ -37,9 +37,11 @@ internal sealed class MachineStall(SimulatedHost host)
         });
     }
 
-    public void Hold(string actor, Job job)
+    /// <param name="actor">The blocked machine.</param>
+    /// <param name="schedule">Schedules its work again, which may then have to wait for a slow handler.</param>
+    public void Hold(string actor, Action schedule)
     {
-        if (actor != Hung) _held.Add(job);
+        if (actor != Hung) _held.Add(schedule);
     }
 
     public void OnCommands()
@@ -50,7 +52,7 @@ internal sealed class MachineStall(SimulatedHost host)
     public void End()
     {
         _until = null;
-        foreach (var job in _held) host.Kernel.Ready(host, job.Key, job.Run);
+        foreach (var schedule in _held) schedule();
         _held.Clear();
     }
 }

@@ -18,11 +18,12 @@ internal sealed class SimulationExecutor(string id, SimulatedHost host) : Execut
     {
         var queue = (run as Mailbox)?.MessageQueue as SimulationQueue;
         var key = queue?.Key ?? host.NextTaskKey();
-        if (queue is not null && host.MachineStall.Blocks(queue.Actor))
-            host.MachineStall.Hold(queue.Actor, new Job(host, key, run.Run));
+        if (queue is not null && host.MachineStall.Blocks(queue.Actor)) Hold(queue.Actor, run);
         else if (queue is not null && host.HandlerTime.Blocks(queue.Actor)) Defer(run);
         else host.Kernel.Ready(host, key, run.Run);
     }
+
+    void Hold(string actor, IRunnable run) => host.MachineStall.Hold(actor, () => Execute(run));
 
     void Defer(IRunnable run) => host.HandlerTime.Defer(() => Execute(run));
 

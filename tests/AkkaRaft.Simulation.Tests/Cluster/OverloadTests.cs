@@ -29,6 +29,27 @@ public sealed class OverloadTests
         Total(cluster).ShouldBeInRange(writes.Answered, writes.Answered + writes.OtherErrors.Count());
     }
 
+    [Fact]
+    public void The_end_of_a_stall_does_not_let_a_machine_overtake_its_slow_handler()
+    {
+        using var cluster = new SimulatedCluster(1,
+            new ClusterOptions { Nodes = 1, Clients = 2, StateMachine = () => new Shop(isTransactional: false) });
+        cluster.Start();
+        cluster.RunUntil(LeaderElected);
+        cluster.SendUntilDone(new Increase(1));
+        cluster.SlowHandlers(600.Milliseconds(), TimeSpan.Zero, 1.Seconds());
+        cluster.Send(new Increase(1));
+        cluster.RunFor(100.Milliseconds());
+        cluster.StallLeaderStateMachine(1.Seconds());
+        cluster.Send(new Increase(1), client: 2);
+        cluster.RunFor(100.Milliseconds());
+
+        cluster.EndFaults();
+
+        cluster.RunUntil(OperationsEnded);
+        Total(cluster).ShouldBe(3);
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public void Lasting_overload_is_refused_at_once_with_a_time_for_the_retry(bool isTransactional)
     {
