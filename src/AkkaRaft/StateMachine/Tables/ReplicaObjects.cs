@@ -20,7 +20,7 @@ internal sealed class ReplicaObjects(TableStore store, IPayloadCodec codec, Appl
     readonly OrderedDictionary<RowKey, List<RowObject>> _copies = [];
     readonly Dictionary<StoredTable, int> _counts = [];
 
-    /// <summary>Whether the caller is a deterministic command or step that could change an object of this table.</summary>
+    /// <summary>Whether the caller is a deterministic command or step that could change this table's objects.</summary>
     public bool Watches<TValue>(StoredTable table) =>
         RuntimeHelpers.IsReferenceOrContainsReferences<TValue>() && typeof(TValue) != typeof(ReadOnlyMemory<byte>)
         && scope is { IsRunning: true, Transaction: null } && state.Format >= Formats.SafeDefaults
