@@ -1,24 +1,20 @@
-using Akka.Hosting;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Dashboard;
 using AkkaRaft.Hosting;
 using AkkaRaft.Samples.Orders;
-using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using OpenTelemetry.Metrics;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddHealthChecks();
+builder.AddRaft<OrderBook>();
 builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("AkkaRaft").AddPrometheusExporter());
-builder.Services.AddRaft(host => host.DrainTime = builder.Configuration.GetValue<TimeSpan>("DrainTime"));
-builder.Services.AddAkka("orders", akka => akka
-    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddRaftLogger())
-    .WithRaft<OrderBook>(builder.Configuration.GetSection("Raft")));
 
 var app = builder.Build();
-app.UseRaft();
-app.MapHealthChecks("/live", new HealthCheckOptions { Predicate = check => check.Tags.Contains("live") });
-app.MapHealthChecks("/ready", new HealthCheckOptions { Predicate = check => check.Tags.Contains("ready") });
-app.MapPrometheusScrapingEndpoint();   // /metrics
+app.MapRaft();
 app.MapRaftDashboard("/raft");
 app.MapOrders();
+
+// Metrics are not for the service's callers, so they have a port of their own. Kestrel must listen there too.
+var metricsPort = app.Configuration.GetValue<int?>("MetricsPort");
+app.UseOpenTelemetryPrometheusScrapingEndpoint(http => http.Request.Path == "/metrics"
+    && (metricsPort is null ? app.Environment.IsDevelopment() : http.Connection.LocalPort == metricsPort));
 app.Run();

@@ -1,12 +1,12 @@
-using Akka.Hosting;
 using AkkaRaft;
+using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddRaft();
-builder.Services.AddAkka("seats", akka => akka.WithRaft<Seats>(builder.Configuration.GetSection("Raft")));
+builder.AddRaft<Seats>();
 
 var app = builder.Build();
+app.MapRaft();
 app.MapPut("/{seat}", (string seat, string buyer, IRaft<Seats> seats) => seats.Propose(new Reserve(seat, buyer)));
 app.MapGet("/{seat}", (string seat, IRaft<Seats> seats) => seats.Query(new BuyerOf(seat)));
 app.Run();

@@ -1,4 +1,3 @@
-using Akka.Hosting;
 using AkkaRaft;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting;
@@ -6,18 +5,13 @@ using AkkaRaft.Samples.Tickets;
 using Microsoft.AspNetCore.Mvc;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddHealthChecks();
-builder.Services.AddRaft();
-builder.Services.AddAkka("tickets", akka => akka
-    .ConfigureLoggers(loggers => loggers.ClearLoggers().AddRaftLogger())
-    .WithRaft<BoxOffice>(builder.Configuration.GetSection("Raft")));
+builder.AddRaft<BoxOffice>();
 builder.Services.AddHttpClient<IOutboxHandler<ChargeCard>, CardCharger>(
     payments => payments.BaseAddress = builder.Configuration.GetValue<Uri>("Payments"));
 builder.Services.AddSingleton<SalesProjection>().AddHostedService(all => all.GetRequiredService<SalesProjection>());
 
 var app = builder.Build();
-app.UseRaft();
-app.MapHealthChecks("/health");
+app.MapRaft();
 
 app.MapPut("/shows/{show}", async (string show, int seats, IRaft<BoxOffice> office) =>
     seats is < 1 or > 10_000 ? Results.BadRequest("A show has 1 to 10,000 seats.")

@@ -1,4 +1,5 @@
 using AkkaRaft.Hosting;
+using AkkaRaft.Hosting.Starting;
 using AkkaRaft.Hosting.Stopping;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -30,8 +31,8 @@ public static class RaftApplicationExtensions
         ArgumentNullException.ThrowIfNull(app);
         var services = app.ApplicationServices;
         if (services.GetService<RaftHostingOptions>() is not { } options)
-            throw new InvalidOperationException("UseRaft needs the services of AddRaft. Call "
-                + "builder.Services.AddRaft() before builder.Build().");
+            throw new InvalidOperationException("MapRaft and UseRaft need the services of AddRaft. Call "
+                + "builder.AddRaft<TMachine>() or builder.Services.AddRaft() before builder.Build().");
         Check(options.DrainTime, services.GetRequiredService<IOptions<HostOptions>>().Value,
             services.GetRequiredService<ILogger<HostDrain>>());
         return app.UseMiddleware<RaftMiddleware>();
@@ -40,9 +41,8 @@ public static class RaftApplicationExtensions
     static void Check(TimeSpan drain, HostOptions host, ILogger log)
     {
         if (host.ShutdownTimeout != Timeout.InfiniteTimeSpan && drain >= host.ShutdownTimeout)
-            throw new RaftSettingsException("The host refuses to start: its node would have no time to stop.",
-                [$"RaftHostingOptions.DrainTime = {drain}: it must be shorter than HostOptions.ShutdownTimeout = "
-                    + $"{host.ShutdownTimeout}."]);
+            throw EarlyRefusal.Of($"DrainTime = {drain}: it must be shorter than HostOptions.ShutdownTimeout = "
+                + $"{host.ShutdownTimeout}, or the node would have no time to stop.");
         if (host.ServicesStopConcurrently)
             log.LogWarning("HostOptions.ServicesStopConcurrently is on: the node does not wait for the web server, and "
                 + "the last requests fail. Turn it off.");

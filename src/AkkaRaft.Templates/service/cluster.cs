@@ -38,6 +38,7 @@ Process Start(int id)
     [
         Path.Combine(program, "Service.dll"), $"--urls=http://localhost:{httpPort + id - 1}", "--Raft:AutoJoin=true",
         $"--Raft:Members=[{members}]", $"--Raft:NodeId={id}", $"--Raft:DataDir={Path.Combine(data, $"{id}")}",
+        "--environment=Development",
     ]) { WorkingDirectory = service, RedirectStandardOutput = true })!;
     node.OutputDataReceived += (_, line) => Console.WriteLine($"{id}| {line.Data}");
     node.BeginOutputReadLine();

@@ -1,17 +1,12 @@
-using Akka.Hosting;
 using AkkaRaft;
 using AkkaRaft.AspNetCore;
 using AkkaRaft.Hosting;
-using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddHealthChecks();
-builder.Services.AddRaft(host => host.DrainTime = builder.Configuration.GetValue<TimeSpan>("DrainTime"));
-builder.Services.AddAkka("counter", akka => akka.WithRaft<Counter>(builder.Configuration.GetSection("Raft")));
+builder.AddRaft<Counter>();
 
 var app = builder.Build();
-app.UseRaft();
-app.MapHealthChecks("/ready", new HealthCheckOptions { Predicate = check => check.Tags.Contains("ready") });
+app.MapRaft();
 app.MapGet("/", (IRaft<Counter> counter) => counter.Query(new Get()));
 app.MapPost("/{amount}", (long amount, IRaft<Counter> counter) => counter.Propose(new Add(amount)));
 app.Run();

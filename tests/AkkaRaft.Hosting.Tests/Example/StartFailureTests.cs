@@ -11,6 +11,8 @@ public sealed class StartFailureTests : HostedTest
     [InlineData("Raft__SnapshotEntries=many", "Raft:SnapshotEntries")]
     [InlineData("Raft__Tls__Certificate=a.crt Raft__Tls__PrivateKey=a.key Raft__Tls__Authority=ca.crt", "Raft:Tls:")]
     [InlineData("DrainTime=soon", "DrainTime")]
+    [InlineData("DrainTime=1m", "ShutdownTimeout")]
+    [InlineData("Raft__SystemName=a.b", "Raft:SystemName")]
     [InlineData("AKKARAFT_FILE_MODE=0077", "AKKARAFT_FILE_MODE")]
     public async Task A_wrong_setting_ends_the_process_with_one_message(string variables, string named)
     {

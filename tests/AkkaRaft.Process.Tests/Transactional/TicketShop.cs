@@ -85,6 +85,7 @@ internal sealed class TicketShop(string folder, string cluster, int size) : IAsy
                 ["ASPNETCORE_URLS"] = UrlOf(node), ["Payments"] = UrlOf(node), ["Raft__ClusterId"] = cluster,
                 ["Raft__NodeId"] = $"{node}", ["Raft__DataDir"] = DataOf(node), ["Raft__SnapshotEntries"] = "100",
                 ["Raft__Backup__Folder"] = Archive, ["Raft__Backup__Archive"] = "true",
+                ["Raft__SystemName"] = "tickets",
             },
         };
         foreach (var member in Nodes) start.Environment[$"Raft__Members__{member - 1}"] = MemberOf(member);

@@ -24,6 +24,7 @@ internal sealed class TemplateCluster(ProcessStartInfo[] nodes, string folder, s
             [
                 "Service.dll", $"--urls={url}", "--Raft:AutoJoin=true", $"--Raft:Members=[{string.Join(',', members)}]",
                 $"--Raft:NodeId={place + 1}", $"--Raft:DataDir={Path.GetFullPath($"{folder}/node-{place + 1}")}",
+                $"--MetricsPort={new Uri(url).Port}",
             ]) { WorkingDirectory = published };
             start.Environment.Clear();
             if (isTuned) ThisProgram.Tune(start);
