@@ -12,9 +12,8 @@ namespace AkkaRaft.Dashboard;
 public static class RaftDashboardExtensions
 {
     /// <summary>Serves a page that shows the state of this process's groups, even without a leader.</summary>
-    /// <remarks>Unless the options name policies, only browsers on this machine get it, at
-    /// <c>http://localhost</c>. Name one behind a proxy: some proxies are indistinguishable from such a browser, and
-    /// would let everyone in.</remarks>
+    /// <remarks>Without a <see cref="RaftDashboardOptions.ReadPolicy"/>, the page answers 403. Only in the Development
+    /// environment do browsers on this machine get it without one, at <c>http://localhost</c>.</remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="pattern">The path of the page.</param>
     /// <param name="configure">Sets who may see it, and what it shows.</param>

@@ -3,8 +3,8 @@ namespace AkkaRaft.Dashboard;
 /// <summary>Who may see the dashboard and act on it, and what it shows.</summary>
 public sealed class RaftDashboardOptions
 {
-    /// <summary>The authorization policy that viewers must meet. Null: only browsers on this machine see the
-    /// page.</summary>
+    /// <summary>The authorization policy that viewers must meet. Null: nobody sees the page, except browsers on
+    /// this machine in the Development environment.</summary>
     public string? ReadPolicy { get; set; }
 
     /// <summary>The authorization policy that viewers must meet to transfer leadership and to run
@@ -17,7 +17,8 @@ public sealed class RaftDashboardOptions
 
     /// <summary>Whether browsers on this machine may act where there is no <see cref="ActPolicy"/>.</summary>
     /// <remarks>For a program that one user runs locally. In a service, every account on the machine could act, and so
-    /// could anyone whose requests arrive through a proxy that does not identify itself.</remarks>
+    /// could anyone whose requests arrive through a proxy that does not identify itself. They must also be
+    /// allowed to see the page: see <see cref="ReadPolicy"/>.</remarks>
     public bool LocalBrowsersMayAct { get; set; }
 
     /// <summary>Whether the nodes are polled every ten seconds while there is no viewer, so that the charts have the

@@ -50,6 +50,7 @@ public sealed class ReleasedSamplesTests(ReleasedSamples samples, ITestOutputHel
         [
             orders, "--urls=http://127.0.0.1:0", "--Raft:ClusterId=orders",
             "--Raft:NodeId=1", $"--Raft:Members:0=1=127.0.0.1:{FreePorts.InARow(1)}", "--Raft:DataDir=data",
+            "--environment=Development",   // elsewhere the dashboard needs a policy
         ]) { WorkingDirectory = folder });
         var listening = await service.Output.WaitFor("its address", line => line.Contains("Now listening"), Patience);
         using var http = new HttpClient { BaseAddress = new Uri($"http://localhost:{listening.Split(':')[^1]}") };

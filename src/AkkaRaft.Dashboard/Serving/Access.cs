@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Dashboard.Serving;
 
@@ -27,7 +28,7 @@ internal sealed class Access
     {
         var why = OtherSites.WhyNot(context.Request)
             ?? (isForScripts ? OtherSites.WhyNotForScript(context.Request) : null)
-            ?? (_options.ReadPolicy is null ? LocalBrowser.WhyNot(context, nameof(_options.ReadPolicy)) : null);
+            ?? (_options.ReadPolicy is null ? WhyNotWithoutPolicy(context) : null);
         if (why is not null)
         {
             await Answers.Refuse(context, StatusCodes.Status403Forbidden, why).NoContext();
@@ -66,6 +67,14 @@ internal sealed class Access
             + $"users must meet: {LocalBrowser.HowToAllow(nameof(_options.DataPolicy))}."
         : (await Evaluate(context, _options.DataPolicy).NoContext()).Result.Succeeded ? null
         : $"Reading rows requires the authorization policy \"{_options.DataPolicy}\".";
+
+    // A proxy on this machine can look exactly like a local browser, so that test protects no deployed service.
+    string? WhyNotWithoutPolicy(HttpContext context) =>
+        _services.GetService<IHostEnvironment>()?.IsDevelopment() == true
+            ? LocalBrowser.WhyNot(context, nameof(_options.ReadPolicy))
+            : "Outside the Development environment, the dashboard needs an authorization policy. Set the one that "
+                + $"viewers must meet: {LocalBrowser.HowToAllow(nameof(_options.ReadPolicy))}. Or run akkaraft "
+                + "dashboard, which serves this page on your own machine.";
 
     async Task<(AuthorizationPolicy Policy, PolicyAuthorizationResult Result)> Evaluate(HttpContext context,
         string name)

@@ -68,7 +68,9 @@ public sealed class LocalPage : IAsyncDisposable
     {
         var secret = RandomNumberGenerator.GetHexString(SecretDigits, lowercase: true);
         // An empty builder ignores the environment, which could add other addresses to listen on.
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        // Only in Development does the page serve local browsers without a policy. Here the secret URL guards it.
+        var builder = WebApplication.CreateEmptyBuilder(
+            new WebApplicationOptions { EnvironmentName = Environments.Development });
         // Bind both 127.0.0.1 and ::1, so that no other process can answer for localhost on this port.
         builder.WebHost.UseKestrelCore().ConfigureKestrel(web => web.ListenLocalhost(port));
         builder.Services.AddRoutingCore();

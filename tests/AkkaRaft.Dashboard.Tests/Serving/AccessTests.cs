@@ -2,6 +2,7 @@ using System.Net;
 using AkkaRaft.Dashboard.Serving;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaRaft.Dashboard.Tests.Serving;
 
@@ -14,7 +15,7 @@ public sealed class AccessTests
     [InlineData("10.0.0.7", "another machine")]
     [InlineData("::ffff:10.0.0.7", "another machine")]
     [InlineData(null, "another machine")]   // a Unix socket: as a proxy would use
-    public void Without_a_policy_only_this_machine_is_served(string? from, string? why)
+    public void In_Development_without_a_policy_only_this_machine_is_served(string? from, string? why)
     {
         var context = new DefaultHttpContext();
         context.Request.Host = new HostString("localhost", 5000);
@@ -76,6 +77,39 @@ public sealed class AccessTests
         using var answer = await page.Get(path, ("Origin", "http://shop.example"));
 
         answer.StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+    }
+
+    /// <summary>A proxy on the same machine can send exactly what a local browser sends.</summary>
+    [Theory]
+    [InlineData("Production", false)]
+    [InlineData("Production", true)]
+    [InlineData("Staging", false)]
+    public async Task Outside_Development_nobody_is_served_without_a_policy(string environment, bool mayAct)
+    {
+        await using var page = await ServedPage.Mapped(null,
+            app => app.MapRaftDashboard("/raft", options => options.LocalBrowsersMayAct = mayAct), environment);
+
+        foreach (var path in (string[])["/raft", "/raft/page.js", "/raft/data", "/raft/live", "/raft/token"])
+        {
+            using var answer = await page.Get(path);
+            answer.StatusCode.ShouldBe(HttpStatusCode.Forbidden, path);
+            (await answer.Content.ReadAsStringAsync()).ShouldContain("options.ReadPolicy");
+        }
+
+        (await page.Post("/raft/transfer", new { }, "")).StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+    }
+
+    [Fact]
+    public async Task Outside_Development_a_policy_opens_the_page()
+    {
+        await using var page = await ServedPage.Mapped(
+            builder => builder.Services.AddAuthorizationBuilder()
+                .AddPolicy("all", policy => policy.RequireAssertion(_ => true)),
+            app => app.MapRaftDashboard("/raft", options => options.ReadPolicy = "all"), "Production");
+
+        using var answer = await page.Get("/raft", ("Host", "orders.example"));
+
+        answer.StatusCode.ShouldBe(HttpStatusCode.OK);
     }
 
     [Fact]

@@ -27,9 +27,10 @@ internal sealed class ServedPage : IAsyncDisposable
             more?.Invoke(endpoints);
         });
 
-    public static async Task<ServedPage> Mapped(Action<WebApplicationBuilder>? build, Action<WebApplication> map)
+    public static async Task<ServedPage> Mapped(Action<WebApplicationBuilder>? build, Action<WebApplication> map,
+        string environment = "Development")
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { EnvironmentName = environment });
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Services.AddRoutingCore();
         builder.Logging.ClearProviders();
