@@ -143,8 +143,9 @@ public sealed class LeaseSetupTests : IAsyncLifetime
         var node = NewHost(Node, akka => akka.WithRaftCoordination());
         await node.StartAsync();
         await Eventually.Holds("health", () => Health(right), health => health.Status == HealthStatus.Healthy);
-        await Eventually.Holds("the cause", async () => (await Health(wrong)).Description!,
-            why => why.Contains("group \"cordination\""));
+        var failed = await Eventually.Holds("the cause", () => Health(wrong),
+            health => $"{health.Description} {health.Exception?.Message}".Contains("group \"cordination\""));
+        failed.Description.ShouldNotBeNull().ShouldNotContain("cordination");
 
         await node.StopAsync();
         (await Health(right)).Status.ShouldBe(HealthStatus.Degraded);

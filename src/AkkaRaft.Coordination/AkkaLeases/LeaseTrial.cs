@@ -15,6 +15,11 @@ namespace AkkaRaft.Coordination.AkkaLeases;
 [SuppressMessage("Design", "CA1031", Justification = "Any failure is the trial's result.")]
 internal sealed class LeaseTrial(ExtendedActorSystem system, RaftLocks locks, TimeSpan limit)
 {
+    /// <summary>What a failure means and what to check, without its cause.</summary>
+    public const string Consequence = "No Raft lease can be acquired, so singletons and shards do not run here, and an "
+        + "unreachable member would make the resolver down this side. Check the coordination group's name and "
+        + "addresses, and that a majority of its voters runs.";
+
     static readonly TimeSpan BetweenTries = TimeSpan.FromSeconds(1);
 
     readonly TaskCompletionSource _passed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,24 +57,14 @@ internal sealed class LeaseTrial(ExtendedActorSystem system, RaftLocks locks, Ti
         }
     }
 
-    /// <summary>Why no lease can be acquired, or null. After the trial passes, a read is enough to check.</summary>
-    public async Task<string?> WhyNot(CancellationToken cancellationToken)
+    /// <summary>Throws if no lease can be acquired. After the trial passes, a read is enough to check.</summary>
+    public async Task Check(CancellationToken cancellationToken)
     {
-        if (!_passed.Task.IsCompleted) return Explained(_cause);
-        try
-        {
-            await locks.GetHolder(Name, cancellationToken).NoContext();
-            return null;
-        }
-        catch (Exception error) when (error is not OperationCanceledException)
-        {
-            return Explained(error.Message);
-        }
+        if (!_passed.Task.IsCompleted) throw new LeaseException(_cause);
+        await locks.GetHolder(Name, cancellationToken).NoContext();
     }
 
-    static string Explained(string cause) => "No Raft lease can be acquired, so singletons and shards do not run here, "
-        + "and an unreachable member would make the resolver down this side. Check the coordination group's name and "
-        + $"addresses, and that a majority of its voters runs. {cause}";
+    static string Explained(string cause) => $"{Consequence} {cause}";
 
     async Task<bool> TryOnce()
     {

@@ -7,6 +7,7 @@ namespace AkkaRaft.Hosting.Health;
 /// The readiness check: whether a node is a member and has its group's state. Without auto-join it requires no
 /// majority, because nodes that start in turn, each when the previous one is ready, would wait forever.
 /// </summary>
+/// <remarks>Like all descriptions of <see cref="NodeChecks"/>, its reasons quote no error and no data.</remarks>
 internal static class Readiness
 {
     /// <summary>
@@ -40,9 +41,11 @@ internal static class Readiness
         var status = progress.Status;
         if (status.Role == RaftRole.Stopping) return $"Node {status.Node} has stopped, or is about to.";
         // Checked before the role, because between two retries of its storage the node briefly takes part.
-        if (status.Journal.Trouble is { } trouble) return $"Node {status.Node} waits for its storage: {trouble}";
+        if (status.Journal.Trouble is not null)
+            return $"Node {status.Node} waits for its storage. Its log and akkaraft status have the error.";
         if (status.Role == RaftRole.Recovering) return $"Node {status.Node} replays its journals.";
-        if (status.Repair.IsRepairingLog) return $"Node {status.Node} {status.Repair}.";
+        if (status.Repair.IsRepairingLog)
+            return $"Node {status.Node} is repairing its log from a leader. Run akkaraft status for the details.";
         if (status.Bootstrap.PreventedBy is { } existing)
             return $"Node {status.Node} does not bootstrap a cluster: node {existing.Id} at {existing.Address} already "
                 + $"has data. {ClustersDiagnosis.InsteadOfBootstrap}";

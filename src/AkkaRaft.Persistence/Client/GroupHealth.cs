@@ -5,6 +5,7 @@ using AkkaRaft.Persistence.Formats;
 namespace AkkaRaft.Persistence.Client;
 
 /// <summary>The plug-ins' health check: whether a persistent actor could recover now.</summary>
+/// <remarks>Anonymous callers may see its description, so the error is only in the result's exception.</remarks>
 internal static class GroupHealth
 {
     /// <summary>Longer than an election, and shorter than Akka's wait for the answer.</summary>
@@ -29,6 +30,7 @@ internal static class GroupHealth
 
     static async Task<Fault?> FaultOf(JournalGroup group, CancellationToken cancel)
     {
+        var name = group.IsPart ? $" \"{group.Name}\"" : "";
         try
         {
             await group.Link.Read(PageQuery.HeadOf(""), AnswerTimeout, cancel).NoContext();
@@ -36,12 +38,12 @@ internal static class GroupHealth
         }
         catch (RaftException error)
         {
-            var name = group.IsPart ? $" \"{group.Name}\"" : "";
-            return new Fault($"The persistence group{name} does not answer: {error.Message}", error);
+            return new Fault($"The persistence group{name} does not answer. The host's log has the error.", error);
         }
         catch (ConfigurationException wrongSlices)
         {
-            return new Fault(wrongSlices.Message, wrongSlices);
+            return new Fault($"The persistence group{name} does not fit this process's settings, such as its slices. "
+                + "The host's log has the error.", wrongSlices);
         }
     }
 

@@ -120,6 +120,7 @@ public sealed class ScheduledBackupTests : HostedTest
 
         var lagging = await WhenHealthIs(HealthStatus.Degraded);
         lagging.Description.ShouldNotBeNull().ShouldContain("cannot restore the last");
+        lagging.Description.ShouldNotContain(Folder);
         Gauge("akkaraft.archive.lag").ShouldNotBeNull().ShouldBeGreaterThan(60);
 
         File.Delete(Folder);

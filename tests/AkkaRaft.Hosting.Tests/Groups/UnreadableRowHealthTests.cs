@@ -22,6 +22,8 @@ public sealed class UnreadableRowHealthTests
 
         await Should.ThrowAsync<CommandFailedException>(bans.Propose(new Toggle("192.0.2.2"), TimeSpan.FromMinutes(1)));
         (await Becomes("state", HealthStatus.Degraded)).Entries.Values.Single().Description.ShouldNotBeNull()
+            .ShouldNotContain("192.0.2.1");
+        (await (await bans.GetGroup()).GetStatus()).Machine.Trouble.ShouldNotBeNull()
             .ShouldContain("In \"bans\", at key \"192.0.2.1\": No address.");
         await Becomes("ready", HealthStatus.Healthy);
         await bans.Propose(new Toggle("192.0.2.1"), TimeSpan.FromMinutes(1));

@@ -94,8 +94,9 @@ public sealed class HealthCheckTests : HostedTest
         (await Check(host, "live")).Status.ShouldBe(HealthStatus.Healthy);
         var ready = await Check(host, "ready");
         ready.Status.ShouldBe(HealthStatus.Unhealthy);
-        ready.Description!.ShouldStartWith("Node 1 waits for its storage: ");
-        ready.Description!.ShouldContain("No space left on device");
+        ready.Description!.ShouldStartWith("Node 1 waits for its storage");
+        ready.Description!.ShouldNotContain("No space left on device");
+        ready.Description!.ShouldContain("akkaraft status");
 
         disk.IsFull = false;
         await BecomesReady(host);
@@ -117,8 +118,8 @@ public sealed class HealthCheckTests : HostedTest
 
         var live = await Check(host, "live");
         live.Status.ShouldBe(HealthStatus.Unhealthy);
-        live.Description!.ShouldStartWith("Node 1 has stopped: ");
-        live.Description!.ShouldContain("the disk has gone");
+        live.Description!.ShouldStartWith("Node 1 has stopped");
+        live.Description!.ShouldNotContain("the disk has gone");
         (await Check(host, "ready")).Status.ShouldBe(HealthStatus.Unhealthy);
         await lost.ShouldThrowAsync<RaftException>();
     }

@@ -13,7 +13,13 @@ public sealed class HungMachineTests : HostedTest
     {
         var host = await StartHanging(stopsHost: false);
 
-        await Becomes(host, HealthStatus.Unhealthy, $"the handler of command {typeof(Increase)}");
+        var hung = await Becomes(host, HealthStatus.Unhealthy, "is stuck");
+
+        // A handler's description can include the name of a timer, which is the application's data.
+        var handler = $"the handler of command {typeof(Increase)}";
+        hung.Entries.Values.Single().Description!.ShouldNotContain(handler);
+        var group = await host.Services.GetRequiredService<IRaft<Hanging>>().GetGroup();
+        (await group.GetStatus()).Machine.Trouble.ShouldNotBeNull().ShouldContain(handler);
 
         _release.SetResult();
         await Becomes(host, HealthStatus.Healthy);

@@ -41,6 +41,20 @@ public sealed class ReadinessTests
         }, age: 9.1, silence: 9).ShouldBe(isReady);
 
     [Fact]
+    public void A_node_that_repairs_its_log_does_not_quote_the_fault()
+    {
+        var status = StatusOf(RaftRole.Follower, "2") with
+        {
+            Repair = new RaftRepairStatus { FloorTerm = new Term(1), Faults = 1, LastFault = "an error's text" },
+        };
+
+        var why = Readiness.WhyNot(new NodeProgress(status, null, null), TimeToBeHeard).ShouldNotBeNull();
+
+        why.ShouldContain("is repairing its log");
+        why.ShouldNotContain("an error's text");
+    }
+
+    [Fact]
     public void A_node_that_is_not_a_member_is_not_ready()
     {
         var status = StatusOf(RaftRole.Follower, null);

@@ -47,7 +47,9 @@ public sealed class GroupOutageTests
         blocked.ShouldAllBe(recovery => recovery.IsFaulted);
         blocked.Count(recovery => recovery.Exception!.InnerException is RaftException).ShouldBeInRange(1, 50);
         blocked[^1].Exception!.InnerException!.Message.ShouldContain("\"second\" has stopped answering");
-        (await Health(client, PersistenceHealthStatus.Degraded)).Description!.ShouldContain("\"second\" does not");
+        var health = await Health(client, PersistenceHealthStatus.Degraded);
+        health.Description!.ShouldContain("\"second\" does not");
+        health.Description!.ShouldNotContain(health.Exception.ShouldNotBeNull().Message);
 
         groups.Second.Node();
         (await Recovered(client, high)).ShouldBe(["high"]);

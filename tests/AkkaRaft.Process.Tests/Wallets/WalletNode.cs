@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace AkkaRaft.Process.Tests.Wallets;
 
-/// <summary>This assembly as a web service like the template's, until a line of input.</summary>
+/// <summary>This assembly as a web service whose /ready prints its reason, until a line of input.</summary>
 public static class WalletNode
 {
     public const string Verb = "wallets";

@@ -59,7 +59,7 @@ public sealed class WrongDeploymentTests(ITestOutputHelper output) : ClusterTest
 
     static async Task Halts(WalletPods pods, WalletBuild build, string remedy)
     {
-        (await pods.Replace(3, build)).ShouldNotBeNull($"{build} became ready").ShouldContain(remedy);
+        (await pods.Replace(3, build)).ShouldNotBeNull($"{build} became ready").ShouldNotContain(remedy);
         var holds = await pods.RunTool("holds");
         holds.ExitCode.ShouldBe(1, holds.ToString());
         holds.Output.ShouldStartWith("build: the build of node 3");

@@ -80,9 +80,13 @@ internal sealed class Rollout : ClusterDriver
         return why;
     }
 
-    public string? WhyNotReady(int node) => Progress(node) is var progress && progress.Status.Leader is null
-        ? "It has no leader."
-        : progress.WhyNotFit;
+    /// <summary>The readiness check's reason, with the details that an operator then finds in the status.</summary>
+    public string? WhyNotReady(int node) => Progress(node) switch
+    {
+        { Status.Leader: null } => "It has no leader.",
+        { WhyNotFit: { } why, Status.Machine: var machine } => $"{why} {machine.Trouble} {machine.Standby}",
+        _ => null,
+    };
 
     public NodeProgress Progress(int node)
     {

@@ -99,8 +99,9 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
     }
 
     PersistenceHealthCheckResult Health => _failure is { } failure
-        ? new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy, failure.Message, failure)
-        : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, $"The WAL in {_store!.Path} works.");
+        ? new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy,
+            "The WAL has failed. The log has the error.", failure)
+        : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, "The WAL works.");
 
     void Take(object request)
     {

@@ -54,17 +54,21 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
     public bool HoldsRequests => Fitness.IsStandby && node.State.Role == RaftRole.Leader
         && (!IsStuck || handover.HasSuccessor(OthersMayMigrate));
 
-    /// <summary>Why a deployment must not go on to the next node; null if it may.</summary>
+    /// <summary>
+    /// Why a deployment must not go on to the next node; null if it may. This is a health check's description, so it
+    /// leaves out <see cref="Finding"/>, which may quote rows and exceptions.
+    /// </summary>
     /// <remarks>Nodes that start in turn have no leader until a majority is up, and could not judge before.</remarks>
     public string? WhyNotReady => agreement.TransactionsSince is null || !_hasHadLeader ? null
         : !_hasCaughtUp ? "is behind its leader, and cannot tell yet whether its build fits the data."
-        : Problem is { } problem ? $"is in standby: {problem}"
+        : Finding is not null
+            ? "is in standby: its build serves nothing. Its log and akkaraft holds say why, and what to do."
         : agreement is { IsTransactional: false, HasMigration: true }
             ? "has a Migration, which cannot be rehearsed before the group has switched to transactions. The switch "
                 + "ends rollback, so deploy it first, in a build without the Migration."
         : Fitness.Kind == FitnessKind.Untried || (Fitness.Kind == FitnessKind.Rehearsed && majority.IsDue)
             || (Fitness.Kind == FitnessKind.Outdated && !_wasUpToDate)
-            ? $"is in standby: {Fitness.Why}."
+            ? "is in standby. Its log and akkaraft status say why."
         : null;
 
     Fitness Fitness => context.Machine.Fitness;
