@@ -139,8 +139,8 @@ public static class RaftHostingExtensions
 
     /// <summary>Connects this process to a group that runs elsewhere, with settings in code and in HOCON.</summary>
     /// <remarks>
-    /// Akka.Remote gets the settings that clients need, unless they were set before this call. Nodes must also be able
-    /// to reach this process at its address.
+    /// Akka.Remote gets the settings that clients need, unless they were set before this call. Without a host in its
+    /// settings, the process listens only on loopback, and nodes reply over its own connections.
     /// </remarks>
     /// <typeparam name="T">Any type that identifies the group in <see cref="IRaft{T}"/>.</typeparam>
     /// <param name="akka">The builder of <c>AddAkka</c>.</param>

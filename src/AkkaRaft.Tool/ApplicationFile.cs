@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
-using System.Net;
+using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using AkkaRaft.Hosting.Reading;
@@ -24,18 +25,26 @@ static class ApplicationFile
     {
         if (file is null) return ours;
         var theirs = Parts(ConfigFile.ReadAny(file), "remote", "raft");
-        var host = theirs.GetString($"{Tcp}.public-hostname", "") is { Length: > 0 } known ? known
-            : theirs.GetString($"{Tcp}.hostname", "") is { Length: > 0 } listens && !IsAnyAddress(listens) ? listens
-            : ours.GetString($"{Tcp}.hostname", "");
         // The file's transport settings are meant for the application's transport. If there are none, use AkkaRaft's,
         // which can report why no node answers.
         var transport = theirs.GetString(ConfigFile.TransportKey,
             file.Exists || theirs.HasPath(Tcp) ? ConfigFile.AkkasTransport : ours.GetString(ConfigFile.TransportKey));
-        // On a node's machine the node's port is in use, so take a free one. Keep the host name, which the TLS
-        // certificate names.
-        return ConfigurationFactory.ParseString($"{Tcp} {{ public-hostname = \"{host}\", public-port = 0, "
-                + $"transport-class = \"{transport}\" }}")
+        return ConfigurationFactory.ParseString($"{ConfigFile.TransportKey} = \"{transport}\"")
             .WithFallback(ours).WithFallback(theirs);
+    }
+
+    /// <summary>The secret in a service's settings; null if there is none, or the file is HOCON.</summary>
+    /// <exception cref="FormatException">The file is unusable.</exception>
+    public static RaftSecretSetup? SecretIn(FileInfo? file) =>
+        file is not null && ServiceSettings.Is(file) && ServiceSettings.SecretIn(file) is { } secret
+        && !string.IsNullOrWhiteSpace(secret) ? new RaftSecretSetup(secret) : null;
+
+    /// <summary>What an ActorSystem with remoting needs: its configuration, and the file's secret.</summary>
+    /// <exception cref="FormatException">The file is unusable.</exception>
+    public static ActorSystemSetup SetupOf(Config config, FileInfo? file)
+    {
+        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
+        return SecretIn(file) is { } secret ? setup.And(secret) : setup;
     }
 
     /// <summary>An offline command's configuration. <paramref name="ours"/> takes precedence over the file.</summary>
@@ -124,8 +133,4 @@ static class ApplicationFile
             root.Set([name], value);
         return root.ToConfig();
     }
-
-    static bool IsAnyAddress(string host) =>
-        IPAddress.TryParse(host, out var address)
-        && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any));
 }

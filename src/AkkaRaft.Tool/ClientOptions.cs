@@ -66,10 +66,10 @@ public sealed class ClientOptionSet
             CustomParser = Parsed.As(DurationText.Parse),
         };
         _config = ConfigFile.Option(app.ServesAnyGroup
-            ? "The HOCON file or appsettings.json of one of the application's nodes or clients. It supplies the TLS "
-                + "settings and anything not set by an option. [default without --cluster: ./appsettings.json and the "
-                + "environment]"
-            : "A HOCON file with client settings, such as hocon/tls.conf. Required if the nodes use TLS.");
+            ? "The HOCON file or appsettings.json of one of the application's nodes or clients. It supplies the secret "
+                + "or the certificates, and anything not set by an option. [default without --cluster: "
+                + "./appsettings.json and the environment]"
+            : "A HOCON file with client settings, such as hocon/tls.conf. A secret goes into AKKARAFT_SECRET.");
     }
 
     /// <summary>The <c>--timeout</c> option, exposed for a command that gives it another meaning.</summary>

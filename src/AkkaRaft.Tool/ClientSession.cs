@@ -18,11 +18,11 @@ public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyn
     {
         ArgumentNullException.ThrowIfNull(app);
         ArgumentNullException.ThrowIfNull(options);
-        var ours = ProgramHocon.Client(HostPort.LocalTowards(HostPort.Parse(options.Peers[0].Address)), options.Log);
+        var ours = ProgramHocon.Client(options.Log);
         var config = app.ServesAnyGroup
             ? ApplicationFile.ForClient(ours, options.ConfigFile)
             : ConfigFile.Over(ours, options.ConfigFile);
-        var system = ActorSystem.Create($"{app.Name}-client", BootstrapSetup.Create().WithConfig(config));
+        var system = ActorSystem.Create($"{app.Name}-client", ApplicationFile.SetupOf(config, options.ConfigFile));
         return new ClientSession(system, RaftClient.Create(system, RaftClientSettings.Default
             .WithClusterId(options.Cluster)
             .WithGroupId(options.Group ?? RaftClientSettings.Default.GroupId)

@@ -53,9 +53,9 @@ public sealed class NodeHost(NodeId node, HostPort listen, FileInfo? file, LogLe
         return code;
     }
 
-    static (ActorSystem, RaftGroup) Start(string name, Config config, Func<ActorSystem, RaftGroup> startNode)
+    (ActorSystem, RaftGroup) Start(string name, Config config, Func<ActorSystem, RaftGroup> startNode)
     {
-        var system = ActorSystem.Create(name, BootstrapSetup.Create().WithConfig(config));
+        var system = ActorSystem.Create(name, ApplicationFile.SetupOf(config, file));
         try
         {
             return (system, startNode(system));

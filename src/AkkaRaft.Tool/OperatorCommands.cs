@@ -26,6 +26,7 @@ public static class OperatorCommands
         BackupCommands.Create(app),
         .. ArchiveCommands.Create(app),
         TransferCommand.Create(app),
+        SecretCommands.Create(),
         CertsCommands.Create(),
         .. CoordinationGroup.Commands(app),
     ];

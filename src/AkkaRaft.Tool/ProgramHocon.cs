@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Event;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tool;
 
@@ -20,16 +21,10 @@ public static class ProgramHocon
         }
         """);
 
-    /// <summary>The configuration of a client, on a free port.</summary>
-    /// <param name="host">This machine's address as the nodes see it.</param>
+    /// <summary>The configuration of a client, which listens only on loopback, whatever a file says.</summary>
     /// <param name="log">The log level.</param>
-    public static Config Client(string host, LogLevel log) => Parse(log,
-        $$"""
-        akka.remote.dot-netty.tcp {
-          hostname = "{{host}}"
-          port = 0
-        }
-        """);
+    public static Config Client(LogLevel log) =>
+        Parse(log, $"akka.remote.dot-netty.tcp {{\n{ClientAddress.NewHocon()}\n}}");
 
     /// <summary>The configuration for work on a stopped node's data, without remoting.</summary>
     /// <param name="log">The log level.</param>

@@ -27,20 +27,27 @@ static class ServiceSettings
 
     /// <param name="file">The main file, or that of an environment beside it.</param>
     /// <exception cref="FormatException">A file or a setting is unusable.</exception>
-    public static Config Read(FileInfo file)
+    public static Config Read(FileInfo file) => Load(file).Hocon;
+
+    /// <summary>The setting <c>Secret</c>; null if there is none.</summary>
+    /// <inheritdoc cref="Read(FileInfo)" path="/param|/exception" />
+    public static string? SecretIn(FileInfo file) => Load(file).Secret;
+
+    static (Config Hocon, string? Secret) Load(FileInfo file)
     {
         var folder = file.DirectoryName!;
         var environment = Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")
             ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT");
         try
         {
-            if (file.Name != Here.Name) return Read(folder, file.Name);
-            var settings = Read(folder, FileOf(environment ?? Environments.Production));
-            if (environment is not null || NodeKeys.Any(settings.HasPath) || !IsInDevelopment(folder)) return settings;
+            if (file.Name != Here.Name) return Load(folder, file.Name);
+            var settings = Load(folder, FileOf(environment ?? Environments.Production));
+            if (environment is not null || NodeKeys.Any(settings.Hocon.HasPath) || !IsInDevelopment(folder))
+                return settings;
             if (!Interlocked.Exchange(ref s_hasAssumedDevelopment, true))
                 StderrLogger.Say("The settings name no nodes, so the Development environment is assumed. For another "
                     + "cluster, export the service's Raft__ variables, or set DOTNET_ENVIRONMENT.");
-            return Read(folder, FileOf(Environments.Development));
+            return Load(folder, FileOf(Environments.Development));
         }
         catch (Exception unusable) when (unusable is InvalidDataException or FormatException or IOException
             or UnauthorizedAccessException)
@@ -51,7 +58,7 @@ static class ServiceSettings
         }
     }
 
-    static Config Read(string folder, string ofEnvironment)
+    static (Config Hocon, string? Secret) Load(string folder, string ofEnvironment)
     {
         var sources = new ConfigurationBuilder();
         foreach (var path in new[] { Here.Name, ofEnvironment }.Select(name => Path.Combine(folder, name)))
@@ -60,7 +67,8 @@ static class ServiceSettings
         }
 
         var isDevelopment = ofEnvironment.Equals(FileOf(Environments.Development), StringComparison.OrdinalIgnoreCase);
-        return AppSettings.ToHocon(sources.AddEnvironmentVariables().Build(), isDevelopment ? folder : null);
+        var all = sources.AddEnvironmentVariables().Build();
+        return (AppSettings.ToHocon(all, isDevelopment ? folder : null), AppSettings.SecretOf(all));
     }
 
     static string FileOf(string environment) => $"{Stem}.{environment}.json";

@@ -213,9 +213,9 @@ public sealed class Raft : IExtension
     MachineCodec NewCodec()
     {
         var types = PayloadTypes.Get(_system);
-        if (AccessControl.Of(_system) is not { Mode: not Tls.TlsRoleMode.Off } access) return new MachineCodec(types);
-        if (access.IsEnforced) types.Codec.ReadOnlyWithSafeSerializers();
-        return new MachineCodec(types) { ToleratesUnsafe = why => access.Tolerates($"a node would not start: {why}") };
+        if (AccessControl.Of(_system) is not { } access) return new MachineCodec(types);
+        access.Protect(types.Codec);
+        return new MachineCodec(types) { OnUnsafe = access.RefuseRestricted };
     }
 
     string Address => $"{_system.Provider.DefaultAddress.Host}:{_system.Provider.DefaultAddress.Port}";
@@ -253,6 +253,7 @@ public sealed class Raft : IExtension
                 Observer = NodeObservers.Of(hooks.Observer, trace is null ? null : new ProtocolTrace(trace)),
                 Resources = hooks.Resources
                     ?? (_setup.IsSimulated ? () => RaftResources.Unknown : new ResourceGauge(stores.Folder).Read),
+                PlainPeers = () => TlsTransport.PlainPeersOf(_system),
                 DataPath = stores.DataPath,
                 Addresses = stores.Addresses,
                 Activity = activity,

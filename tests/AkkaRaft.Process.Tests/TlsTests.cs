@@ -61,10 +61,12 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         (await cluster["1"].Process!.Exited.WaitAsync(Patience)).ShouldNotBe(0);
         var said = OwnLine(cluster["1"].LastLines(10));
         said.ShouldContain(
-            "The remoting of this ActorSystem refuses to start: its TLS is not in order. Nothing was started.");
+            "The remoting of this ActorSystem refuses to start: its security settings are not in order.");
         said.ShouldContain($"akka.raft.tls.certificate = \"{wrong.Certificate}\": ");
         said.ShouldContain(reason);
 
+        // A client advertises no host that its certificate could name.
+        if (what == "other-host") return;
         var client = await RunWith(wrong, "get", "k", "--peers", cluster.Peers, "--config",
             cluster.ConfigFile!.FullName);
         client.ExitCode.ShouldNotBe(0);
@@ -110,7 +112,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         {
             await cluster[id].Process!.Errors.WaitFor("the refusal", line => speaksTls
                 ? line.Contains("was refused: the certificate \"CN=stranger\" was issued by \"CN=foreign\"")
-                : line.Contains("did not complete the TLS handshake") && line.Contains("does not speak TLS"), Patience);
+                : line.Contains("was refused: it does not use TLS"), Patience);
             cluster[id].LastLines(1000).ShouldNotContain(line => line.Contains("peer 3 found"));
         }
 
@@ -142,22 +144,23 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
         run.ExitCode.ShouldBe(3, $"{run}");
         run.Errors[^1].ShouldContain("definitely not applied");
         await cluster["1"].Process!.Errors.WaitFor("the refusal",
-            line => line.Contains("A connection from 127.0.0.1 did not complete the TLS handshake"), Patience);
+            line => line.Contains("A connection from 127.0.0.1 was refused: it does not use TLS"), Patience);
     });
 
-    /// <summary>The default is 127.0.0.1.</summary>
-    [Theory, InlineData(false), InlineData(true), Slow]
-    public Task Server_warns_when_it_listens_at_more_than_this_machine(bool wider) => WithCluster(1, async cluster =>
+    [Fact, Slow]
+    public Task Server_listens_on_loopback_and_refuses_more_without_a_secret() => WithCluster(1, async cluster =>
     {
         var node = cluster["1"];
-        if (wider) node.MoreArguments.AddRange(["--listen", $"0.0.0.0:{node.Address.Split(':')[1]}"]);
-
+        var port = System.Net.IPEndPoint.Parse(node.Address).Port;
         await cluster.Start(Patience);
+        ListensOnlyAt("127.0.0.1", port).ShouldBeTrue();
+        await node.Stop();
 
-        node.LastLines(100).Count(line => line.Contains("akka.remote.dot-netty.tcp.hostname = \"0.0.0.0\": other "
-            + "machines can reach this node's port")).ShouldBe(wider ? 1 : 0);
-        ListensOnlyAt("127.0.0.1",
-            int.Parse(node.Address.Split(':')[1], System.Globalization.CultureInfo.InvariantCulture)).ShouldBe(!wider);
+        node.MoreArguments.AddRange(["--listen", $"0.0.0.0:{port}"]);
+        node.Start();
+
+        (await node.Process!.Exited.WaitAsync(Patience)).ShouldNotBe(0);
+        node.LastLines(10).ShouldContain(line => line.Contains("akkaraft secret new"));
     });
 
     static bool ListensOnlyAt(string address, int port) =>

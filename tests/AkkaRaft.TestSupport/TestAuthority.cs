@@ -38,7 +38,7 @@ internal sealed class TestAuthority : IDisposable
 
     public string KeyPem => _certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
 
-    /// <summary>Writes <c>name.crt</c> and <c>name.key</c>. The default <paramref name="end"/> is in a month.</summary>
+    /// <summary>Writes <c>name.crt</c> and <c>name.key</c>: by default those of a node, for a month.</summary>
     public TestCertificate Issue(string name, string host = "127.0.0.1", DateTimeOffset? end = null,
         string? password = null, string? onlyFor = null, string[]? roles = null, DateTimeOffset? start = null)
     {
@@ -47,7 +47,7 @@ internal sealed class TestAuthority : IDisposable
         var names = new SubjectAlternativeNameBuilder();
         if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
         else Array.ForEach(host.Split(','), names.AddDnsName);
-        foreach (var role in roles ?? []) names.AddUri(new Uri($"akkaraft:{role}"));
+        foreach (var role in roles ?? ["node"]) names.AddUri(new Uri($"akkaraft:{role}"));
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
             onlyFor is null ? [new Oid(ServerAuth), new Oid(ClientAuth)] : [new Oid(onlyFor)], critical: false));

@@ -24,7 +24,7 @@ internal sealed class ClusterClient : IAsyncDisposable
         // Akka.Remote's errors about killed nodes would disturb the screen.
         var silence = ConfigurationFactory.ParseString("akka { loglevel = OFF, loggers = [] }");
         var setup = BootstrapSetup.Create()
-            .WithConfig(silence.WithFallback(ConfigFile.Over(ProgramHocon.Client("127.0.0.1", LogLevel.ErrorLevel),
+            .WithConfig(silence.WithFallback(ConfigFile.Over(ProgramHocon.Client(LogLevel.ErrorLevel),
                 configFile)));
         var system = ActorSystem.Create("launcher", setup);
         return new ClusterClient(system, RaftClient.Create(system, RaftClientSettings.Default

@@ -4,7 +4,10 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace AkkaRaft.Hosting.Health;
 
-/// <summary>Is Degraded while the process's certificate is about to expire, or a TLS file cannot be used.</summary>
+/// <summary>
+/// Is Degraded while the process accepts plain connections beside a secret, its certificate is about to expire, or a
+/// file of TLS cannot be used.
+/// </summary>
 /// <remarks>
 /// It is not part of readiness. The certificates of a cluster often expire together, and all nodes would then leave the
 /// load balancer although they still work.

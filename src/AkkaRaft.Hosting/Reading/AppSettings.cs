@@ -42,6 +42,10 @@ internal static class AppSettings
         return hocon.WithFallback(BackupFoldersOf(sections.Where(section => !IsOfClient(section))));
     }
 
+    /// <summary>The service's secret, which must stay out of HOCON; null if it has none.</summary>
+    public static string? SecretOf(IConfiguration configuration) => SectionsOf(configuration)
+        .Select(section => OptionSource.Of(section, OptionKeys.OfClient).Secret).OfType<string>().FirstOrDefault();
+
     static Config BackupFoldersOf(IEnumerable<IConfigurationSection> nodes)
     {
         var block = new HoconBlock();
@@ -91,9 +95,6 @@ internal static class AppSettings
         block.Set(["akka", "raft"], options.Values.Root);
         if (options.ValuesOf(OptionScope.Host).GetString(OptionKeys.SystemName, null) is { } system)
             defaults.Set($"akka.raft.client.{OptionKeys.SystemName}", system);
-        // The certificate names the node's host.
-        if (remoting.Given.HasPath(Transport.TlsSettings.Section) && remoting.PublicHost is { } host)
-            defaults.Set(OptionKeys.Host, host);
         if (isSingle)
         {
             defaults.Set($"akka.raft.{SettingKeys.NodeId}", SingleNode.Id);

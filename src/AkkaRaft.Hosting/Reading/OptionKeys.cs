@@ -49,6 +49,7 @@ internal static class OptionKeys
     public const string DnsUseIpv6 = Tcp + ".dns-use-ipv6";
     public const string RequestTimeout = "request-timeout";
     public const string SystemName = "system-name";
+    public const string Secret = "secret";
 
     static readonly IReadOnlyList<OptionKey> OfRemoting =
     [
@@ -57,6 +58,7 @@ internal static class OptionKeys
         new(nameof(RaftRemotingOptions.BindHost), typeof(string), BindHost, OptionScope.System),
         new(nameof(RaftRemotingOptions.BindPort), typeof(int), BindPort, OptionScope.System),
         new(nameof(RaftRemotingOptions.DnsUseIpv6), typeof(bool), DnsUseIpv6, OptionScope.System),
+        new(nameof(RaftRemotingOptions.Secret), typeof(string), Secret, OptionScope.Host),
         .. Section<RaftTlsOptions>(nameof(RaftRemotingOptions.Tls), TlsSettings.Section, OptionScope.System),
     ];
 

@@ -23,6 +23,9 @@ internal sealed class OptionSource(IReadOnlyList<OptionKey> keys, Func<string, s
     /// <summary>The values of the node or client, under their HOCON keys.</summary>
     public Config Values => ValuesOf(OptionScope.Group);
 
+    /// <summary>The option <c>Secret</c>; null if it is not set.</summary>
+    public string? Secret => ValuesOf(OptionScope.Host).GetString(OptionKeys.Secret, null);
+
     public Config ValuesOf(OptionScope scope) => _blocks[(int)scope].ToConfig();
 
     /// <summary>The user's name for the option with this HOCON key.</summary>
@@ -96,6 +99,8 @@ internal sealed class OptionSource(IReadOnlyList<OptionKey> keys, Func<string, s
 
         if (isList && items.Count > 0 && items.All(item => item.Value is not null))
             Set(option, items.Select(item => item.Value!));
+        else if (option.Key == OptionKeys.Secret && items.Count > 0 && string.IsNullOrEmpty(value.Value))
+            Set(option, string.Join(',', items.Select(item => item.Value)));
         else if (items.Count > 0)
             _errors.Add($"{PathOf(option)}: it must be {(isList ? "a list of texts" : "a single value")}.");
         else if (isList && value.Value is "")   // an empty list of JSON

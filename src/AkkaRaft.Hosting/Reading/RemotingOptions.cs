@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using AkkaRaft.Settings;
-using AkkaRaft.Tls;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Reading;
@@ -11,24 +10,12 @@ namespace AkkaRaft.Hosting.Reading;
 /// <param name="node">The node's settings; null for a client.</param>
 internal sealed class RemotingOptions(OptionSource options, Config hocon, RaftSettings? node)
 {
-    const string AdaptersKey = OptionKeys.Tcp + ".applied-adapters";
-
     readonly Config _given = options.ValuesOf(OptionScope.System);
 
     bool HasTls => _given.HasPath(TlsSettings.Section);
 
     /// <summary>The settings that the options give. They override the application's HOCON.</summary>
-    public Config Given
-    {
-        get
-        {
-            if (!HasTls || Transport.OpenPortWarning.IsMutual(hocon)) return _given;
-            var tls = new HoconBlock();
-            tls.Set("akka.remote.adapters.raft-tls", $"{typeof(TlsAdapterProvider).FullName},AkkaRaft");
-            tls.Set(AdaptersKey, [.. hocon.GetStringList(AdaptersKey, []), "raft-tls"]);
-            return _given.WithFallback(tls.ToConfig());
-        }
-    }
+    public Config Given => _given;
 
     /// <summary>Fallbacks that bind the process to its public address.</summary>
     public Config Defaults

@@ -19,11 +19,11 @@ internal sealed class HostedTransport : AkkaTransport
     /// <summary>Called by Akka.Remote.</summary>
     public HostedTransport(ActorSystem system, Config config)
     {
-        (System, Config) = (system, config);
+        (System, Config) = (system, ClientAddress.UnlessNamed(config, system));
         try
         {
-            SocketSettings.Create(config);
-            _chosen = new SocketTransport(system, config);
+            SocketSettings.Create(Config);
+            _chosen = new SocketTransport(system, Config);
         }
         catch (RaftSettingsException unsupported)
         {
@@ -32,7 +32,7 @@ internal sealed class HostedTransport : AkkaTransport
                 + $"these settings: {string.Join(" ", unsupported.Errors)} To keep DotNetty without this warning, set "
                 + $"{SocketSettings.TransportKey} = \"{SocketSettings.DotNettyTransport}\" before WithRaft.");
             _chosen = (AkkaTransport)Activator.CreateInstance(
-                Type.GetType(SocketSettings.DotNettyTransport, throwOnError: true)!, system, config)!;
+                Type.GetType(SocketSettings.DotNettyTransport, throwOnError: true)!, system, Config)!;
         }
     }
 

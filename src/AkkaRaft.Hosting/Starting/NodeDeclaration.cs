@@ -8,6 +8,7 @@ using AkkaRaft.Hosting.Backups;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Hosting.Stopping;
 using AkkaRaft.Settings;
+using AkkaRaft.Transport;
 using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
@@ -61,10 +62,10 @@ internal sealed class NodeDeclaration
                 + "started.");
         (resolver.GetService(typeof(InMemoryRaft)) as InMemoryRaft)?.CheckApplied(system);
         var own = ((ExtendedActorSystem)system).Provider.DefaultAddress;
-        if (_developmentFolder is not null && own.Host == "0.0.0.0")
+        if (_developmentFolder is not null && (own.Host == "0.0.0.0" || ClientAddress.Is(own.Host)))
             throw new RaftSettingsException($"Group \"{Group}\" cannot run as a single node. Nothing was started.",
                 [$"{_options.PathOf(OptionKeys.Host)} is required, such as 127.0.0.1: the ActorSystem was made before "
-                    + "the host's start, and listens at all addresses."]);
+                    + "the host's start, without an address."]);
         var (settings, backups) = Read(system.Settings.Config, system.Name, $"{own.Host}:{own.Port}",
             resolver.GetService);
         var services = resolver.GetService<IServiceProvider>();

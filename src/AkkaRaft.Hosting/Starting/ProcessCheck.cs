@@ -23,7 +23,7 @@ internal static class ProcessCheck
         var hocon = RemotingDefaults.HoconOf(akka);
         var time = akka.Setups.OfType<RaftSetup>().LastOrDefault()?.TimeProvider ?? TimeProvider.System;
         GroupStarts.Refuse("The process refuses to start:", AddressErrors(hocon, options),
-            TlsErrors(hocon, time).Select(options.WithOptionName),
+            TlsErrors(akka, time).Select(options.WithOptionName),
             !OperatingSystem.IsWindows() && FilePermissions.SettingError is { } mode ? [mode] : []);
     }
 
@@ -51,16 +51,16 @@ internal static class ProcessCheck
         }
     }
 
-    static IEnumerable<string> TlsErrors(Config hocon, TimeProvider time)
+    static IEnumerable<string> TlsErrors(AkkaConfigurationBuilder akka, TimeProvider time)
     {
-        if (!OpenPortWarning.IsMutual(hocon)) return [];
+        var hocon = RemotingDefaults.HoconOf(akka);
+        if (!OpenPorts.HasAdapter(hocon)) return [];
         try
         {
-            var settings = TlsSettings.Create(hocon);
-            var host = hocon.GetString(OptionKeys.Host, "") is { Length: > 0 } named ? named
-                : hocon.GetString(OptionKeys.BindHost, "");
-            var files = CertificateFiles.Open(settings, host, NoLogger.Instance, time);
-            DenyListFile.Open(settings.DenyList, files.Current.Identity, NoLogger.Instance);
+            var transport = hocon.GetConfig(OptionKeys.Tcp);
+            if (RemotingDefaults.IsOurTransport(hocon))
+                transport = ClientAddress.UnlessNamed(transport, RemotingDefaults.IsClustered(akka));
+            Protection.Open(hocon, transport, SecretSetting.Of(HostedSecret.Of(akka)), NoLogger.Instance, time);
             return [];
         }
         catch (RaftSettingsException refused)

@@ -35,13 +35,14 @@ internal static class RemotingDefaults
         akka.AddHocon(defaults.ToConfig().WithFallback(Raft.RemotingConfig()), HoconAddMode.Append);
     }
 
-    /// <summary>Adds the address and TLS that the options of a node or client give.</summary>
+    /// <summary>Adds the address, the secret and TLS that the options of a node or client give.</summary>
     /// <returns>Their errors.</returns>
     public static IReadOnlyList<string> AddOptions(AkkaConfigurationBuilder akka, OptionSource options,
         RaftSettings? node)
     {
         var remoting = new RemotingOptions(options, HoconOf(akka), node);
-        List<string> errors = [.. remoting.Errors()];
+        List<string> errors =
+            [.. remoting.Errors(), .. HostedSecret.Add(akka, options.Secret, options.PathOf(OptionKeys.Secret))];
         if (errors.Count > 0) return errors;
         if (!remoting.Given.IsEmpty) akka.AddHocon(remoting.Given, HoconAddMode.Prepend);
         if (!remoting.Defaults.IsEmpty) akka.AddHocon(remoting.Defaults, HoconAddMode.Append);
@@ -56,6 +57,7 @@ internal static class RemotingDefaults
         foreach (var key in (string[])[OptionKeys.BindPort, OptionKeys.Port]) local.Set(key, "0");
         local.Set($"{Remoting}.applied-adapters", []);
         akka.AddHocon(local.ToConfig(), HoconAddMode.Prepend);
+        akka.AddSetup(RaftSecretSetup.Ignored);
         // A test's first request meets a cold process, often on a busy build machine.
         akka.AddHocon("akka.raft.client.request-timeout = 30s", HoconAddMode.Append);
     }
@@ -74,7 +76,7 @@ internal static class RemotingDefaults
     /// <summary>The HOCON that the application has added until now.</summary>
     public static Config HoconOf(AkkaConfigurationBuilder akka) => akka.Configuration.GetOrElse(Config.Empty);
 
-    /// <summary>Whether our transport would give peers the wildcard address, at which nobody can reach it.</summary>
+    /// <summary>Whether our transport would give peers no address at which they can reach it.</summary>
     public static bool AdvertisesNoHost(Config system) => IsOurTransport(system)
         && (system.GetString(OptionKeys.Host, "") is { Length: > 0 } host ? host
             : system.GetString(OptionKeys.BindHost, "")) is "" or "0.0.0.0" or "::";
@@ -91,7 +93,7 @@ internal static class RemotingDefaults
         hocon.GetTimeSpan($"{Detector}.acceptable-heartbeat-pause", TimeSpan.FromSeconds(120))
         + hocon.GetTimeSpan($"{Detector}.heartbeat-interval", TimeSpan.FromSeconds(4));
 
-    static bool IsClustered(AkkaConfigurationBuilder akka) =>
+    public static bool IsClustered(AkkaConfigurationBuilder akka) =>
         akka.ActorRefProvider.HasValue
             ? akka.ActorRefProvider.Value is ProviderSelection.Cluster
             : HoconOf(akka).GetString(Provider, "").Contains("cluster", StringComparison.OrdinalIgnoreCase);

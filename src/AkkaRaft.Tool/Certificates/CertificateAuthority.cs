@@ -1,14 +1,9 @@
-using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaRaft.Authorization;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tool;
-
-/// <summary>What a certificate says of its holder.</summary>
-internal sealed record CertificateHolder(
-    X500DistinguishedName Subject, CertificateRole Role, IReadOnlyList<string> Hosts);
 
 /// <summary>A certificate and its private key, as PEM.</summary>
 internal sealed record IssuedCertificate(string Certificate, string Key);
@@ -30,18 +25,10 @@ internal sealed class CertificateAuthority : IDisposable
 
     public DateTime Expiry => _own.NotAfter;
 
-    public static X500DistinguishedName SubjectOf(string name)
-    {
-        var subject = new X500DistinguishedNameBuilder();
-        subject.AddCommonName(name);
-        return subject.Build();
-    }
-
     public static IssuedCertificate Create(string name, DateTimeOffset now, TimeSpan lifetime)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = Request(SubjectOf(name), key, isAuthority: true);
-        using var created = request.CreateSelfSigned(now - ClockSkew, now + lifetime);
+        using var created = CertificateIssuer.Root(name, key, now - ClockSkew, now + lifetime);
         return Pem(created, key);
     }
 
@@ -79,31 +66,8 @@ internal sealed class CertificateAuthority : IDisposable
     public IssuedCertificate Issue(CertificateHolder holder, DateTimeOffset now, TimeSpan lifetime)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = Request(holder.Subject, key, isAuthority: false);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddUri(new Uri($"{CertificateRole.UriPrefix}{holder.Role}"));
-        foreach (var host in holder.Hosts)
-        {
-            if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
-            else names.AddDnsName(host);
-        }
-
-        request.CertificateExtensions.Add(names.Build());
-        // Also for clients: a node reconnects to one for which it has a reply.
-        request.CertificateExtensions.Add(
-            new X509EnhancedKeyUsageExtension([CertificateUsage.Server, CertificateUsage.Client], critical: false));
-        // It tells two CAs of one name apart.
-        if (_own.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault() is { } issuer)
-            request.CertificateExtensions.Add(
-                X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(issuer));
-
-        using var ecdsa = _own.GetECDsaPrivateKey();
-        using var rsa = _own.GetRSAPrivateKey();
-        var signer = ecdsa is not null ? X509SignatureGenerator.CreateForECDsa(ecdsa)
-            : X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1);
         var end = now + lifetime < _own.NotAfter ? now + lifetime : _own.NotAfter;
-        using var issued = request.Create(
-            _own.SubjectName, signer, now - ClockSkew, end, RandomNumberGenerator.GetBytes(16));
+        using var issued = CertificateIssuer.Issue(_own, holder, key, now - ClockSkew, end);
         var pem = Pem(issued, key);
         // Peers trust only the root, and need the way to it.
         return _own.Subject == _own.Issuer ? pem
@@ -111,18 +75,6 @@ internal sealed class CertificateAuthority : IDisposable
     }
 
     public void Dispose() => _own.Dispose();
-
-    static CertificateRequest Request(X500DistinguishedName subject, ECDsa key, bool isAuthority)
-    {
-        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(
-            new X509BasicConstraintsExtension(isAuthority, isAuthority, 0, critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(isAuthority
-            ? X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign
-            : X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
-        return request;
-    }
 
     static X509Certificate2? WithKey(X509Certificate2 certificate, PemFile key)
     {

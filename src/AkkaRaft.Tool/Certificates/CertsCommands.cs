@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using AkkaRaft.Authorization;
@@ -39,39 +38,34 @@ internal static class CertsCommands
 
     static Command Issue()
     {
-        var name = new Argument<string>("name")
-            { Description = "The holder's name, for the logs and the files.", CustomParser = Parsed.As(HolderName) };
-        var role = new Option<string>("--role") { Description = "What the holder may do.", Required = true };
-        role.AcceptOnlyFromAmong("node", "operator", "client");
-        var groups = Many("--group", "For a client: a group that it may use, or * for all. May be repeated.",
-            text => CertificateRole.Client([text]).Groups[0]);
-        var readOnly = new Option<bool>("--read-only") { Description = "For a client: it may send no commands." };
-        var hosts = Many("--host", "A host name or IP address of the holder, as others call it; *.DOMAIN for several. "
-            + "May be repeated. Required for a node, and for others until the nodes enforce roles.", Host);
+        var holder = new HolderOptions(
+            "The holder's name, for the logs and the files.", "node", "operator", "client");
+        var hosts = new Option<string[]>("--host")
+        {
+            Description = "A host name or IP address of the holder, as others call it; *.DOMAIN for several. May be "
+                + "repeated. Required for a node, and for others while the nodes only audit roles.",
+            HelpName = "NAME",
+            CustomParser = Parsed.AsMany(Host),
+        };
         var (folder, days, force) = (Folder("Where NAME.crt, NAME.key and ca.crt are written."), Days(365), Force());
         var authority = AuthorityFolder("--dir");
         var command = new Command("issue", "Issues a certificate with a role.")
-            { name, role, groups, readOnly, hosts, folder, authority, days, force };
+            { hosts, folder, authority, days, force };
+        holder.AddTo(command);
         command.Validators.Add(result =>
         {
-            var kind = result.GetResult(role)?.Tokens is [.., var last] ? last.Value : null;
-            if (kind == "node" && result.GetResult(hosts) is null)
+            if (holder.KindIn(result) == "node" && result.GetResult(hosts) is null)
                 result.AddError("A node's certificate must name its host. Add --host NAME or --host IP.");
-            if (kind == "client" && result.GetResult(groups) is null)
-                result.AddError("Which groups may the client use? Add --group NAME; an unnamed group is default.");
-            if (kind is "node" or "operator" && (result.GetResult(groups) is not null || IsGiven(result, readOnly)))
-                result.AddError($"--group and --read-only limit only a client. The role {kind} covers all groups.");
         });
         command.SetAction(result => Run(() =>
         {
             var (to, now) = (result.GetRequiredValue(folder), DateTimeOffset.UtcNow);
             using var issuer = CertificateAuthority.Open(result.GetValue(authority) ?? to, now);
-            var holder = new CertificateHolder(CertificateAuthority.SubjectOf(result.GetRequiredValue(name)),
-                result.GetRequiredValue(role) is not "client" and var kind ? CertificateRole.Parse(kind)
-                    : CertificateRole.Client(result.GetRequiredValue(groups), result.GetValue(readOnly)),
-                result.GetValue(hosts) ?? []);
-            return Store(issuer.Issue(holder, now, Lifetime(result, days)),
-                CertificateFolder.PathsOf(to, result.GetRequiredValue(name)), issuer, result.GetValue(force));
+            var name = holder.NameIn(result);
+            var described = new CertificateHolder(
+                CertificateIssuer.SubjectOf(name), holder.RoleIn(result), result.GetValue(hosts) ?? []);
+            return Store(issuer.Issue(described, now, Lifetime(result, days)), CertificateFolder.PathsOf(to, name),
+                issuer, result.GetValue(force));
         }));
         return command;
     }
@@ -149,8 +143,6 @@ internal static class CertsCommands
             StderrLogger.Say($"Only the user {Environment.UserName} can read {to.Key}. If its process runs as another "
                 + "user, change the file's owner.");
         if (chain[0].NotAfter == issuer.Expiry) StderrLogger.Say("It expires with its CA, which you must rotate then.");
-        if (CertificateProblem.Hosts(chain[0]).Count == 0)
-            StderrLogger.Say("Without --host, only nodes with roles = enforce or check-client-host = off accept it.");
         if (File.Exists(Path.ChangeExtension(trusted, ".key")))
             StderrLogger.Say("The CA's key is in the same folder. Do not copy ca.key to a node or client.");
         return ExitCodes.Done;
@@ -184,14 +176,6 @@ internal static class CertsCommands
             ? throw new FormatException($"{certificate} has the name of a CA's file or of a key. Rename it first.")
             : Path.ChangeExtension(certificate, ".key");
 
-    static string HolderName(string text) =>
-        text.Equals(CertificateAuthority.Name, StringComparison.OrdinalIgnoreCase)
-            ? throw new FormatException("The name ca is that of the CA's own files. Choose another one.")
-        : text is { Length: > 0 and <= 64 } && char.IsAsciiLetterOrDigit(text[0])
-            && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' or '@') ? text
-        : throw new FormatException($"\"{text}\" is not a name. Write up to 64 letters, digits and - _ . @, beginning "
-            + "with a letter or digit.");
-
     static string Host(string text) =>
         Uri.CheckHostName(text.StartsWith("*.", StringComparison.Ordinal) ? text[2..] : text) != UriHostNameType.Unknown
         && !text.Contains("]:", StringComparison.Ordinal) && text is not ("0.0.0.0" or "::")
@@ -200,12 +184,7 @@ internal static class CertsCommands
             : throw new FormatException($"\"{text}\" is not a host. Write the name or IP address that others call, "
                 + "without a port.");
 
-    static bool IsGiven(CommandResult result, Option<bool> option) => result.GetResult(option) is { Implicit: false };
-
     static TimeSpan Lifetime(ParseResult result, Option<int> days) => TimeSpan.FromDays(result.GetValue(days));
-
-    static Option<string[]> Many(string name, string description, Func<string, string> parse) =>
-        new(name) { Description = description, HelpName = "NAME", CustomParser = Parsed.AsMany(parse) };
 
     static Option<string> Folder(string description) =>
         new("--dir") { Description = description, HelpName = "FOLDER", DefaultValueFactory = _ => DefaultFolder };

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 
 namespace AkkaRaft.Tool;
 
@@ -21,23 +20,6 @@ public sealed record HostPort(string Host, int Port)
             throw new FormatException($"\"{text}\" is not an address. Write host:port, with a port from 1 to "
                 + $"{IPEndPoint.MaxPort}, such as 0.0.0.0:4051.");
         return new HostPort(text[..colon], port);
-    }
-
-    /// <summary>The local address from which this machine would reach the node. Sends nothing.</summary>
-    public static string LocalTowards(HostPort node)
-    {
-        try
-        {
-            using var socket = new Socket(SocketType.Dgram, ProtocolType.Udp);
-            socket.Connect(node.Host, node.Port);
-            var address = ((IPEndPoint)socket.LocalEndPoint!).Address;
-            return (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
-        }
-        catch (SocketException)
-        {
-            // There is no route yet. Any address will do, because replies use the client's own connection.
-            return IPAddress.Loopback.ToString();
-        }
     }
 
     /// <summary><c>host:port</c>.</summary>

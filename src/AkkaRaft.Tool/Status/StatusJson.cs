@@ -74,6 +74,7 @@ public static class StatusJson
                 { ["used_bytes"] = status.Resources.HeapBytes, ["limit_bytes"] = status.Resources.HeapLimit },
             ["disk"] = status.Resources.DiskBytes == 0 ? null : new JsonObject
                 { ["free_bytes"] = status.Resources.DiskFreeBytes, ["size_bytes"] = status.Resources.DiskBytes },
+            ["plain_peers"] = new JsonArray([.. status.PlainPeers.Select(host => JsonValue.Create(host))]),
             ["started_at"] = status.StartedAt?.ToString("yyyy-MM-ddTHH:mm:ss.fffZ",
                 System.Globalization.CultureInfo.InvariantCulture),
             ["uptime_ms"] = Ms(status.Uptime),

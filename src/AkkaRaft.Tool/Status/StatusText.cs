@@ -52,6 +52,8 @@ public static class StatusText
                 text += $"\nnode {answer.Status.Node} has heard of another cluster of this name, from {other}\n";
             if (answer.Status.Snapshot.Receiving is { } coming)
                 text += $"\nnode {answer.Status.Node} receives a snapshot from node {coming.Peer}: {Of(coming)}\n";
+            if (answer.Status.PlainPeers is [_, ..] plain)
+                text += $"\nnode {answer.Status.Node} is connected without TLS to {string.Join(", ", plain)}\n";
             foreach (var dropped in answer.Status.Dropped)
                 text += $"\nnode {answer.Status.Node} has dropped {dropped.Count} messages: {dropped.Reason}\n";
         }

@@ -44,6 +44,9 @@ internal sealed record PeerIdentity(string Subject, string Key, CertificateRole?
     /// <summary>The keys of the configured CAs in the chain with which a handshake has accepted the peer.</summary>
     public ImmutableHashSet<string> AuthorityKeys { get; init; } = [];
 
+    /// <summary>The name of the secret or CA with which this side has answered that handshake.</summary>
+    public string? AuthorityName { get; init; }
+
     /// <summary>Reads a certificate that need not be trustworthy.</summary>
     /// <param name="certificate">The certificate.</param>
     /// <param name="subjects">

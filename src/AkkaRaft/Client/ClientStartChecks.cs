@@ -1,6 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
-using AkkaRaft.Settings;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Client;
@@ -18,9 +16,11 @@ internal static class ClientStartChecks
 
         errors.AddRange(RemotingChecks.FrameErrors(system.Settings.Config,
             ("akka.raft.client.max-batch-bytes", settings.MaxBatchBytes)));
-        errors.AddRange(RemotingChecks.TlsErrors(system.Settings.Config));
+        errors.AddRange(RemotingChecks.AccessErrors((ExtendedActorSystem)system));
+        if (((ExtendedActorSystem)system).Provider.DefaultAddress.Host is "0.0.0.0" or "[::]")
+            errors.Add($"{SocketSettings.Section}.public-hostname is not set, so nodes would take all clients for one. "
+                + "Remove hostname (BindHost in appsettings.json), or set public-hostname (Host) to this machine's "
+                + "address.");
         if (errors.Count > 0) throw RaftClientSettings.Refusal(errors);
-        if (UnusedTlsWarning.Warning(system.Settings.Config) is { } unused && Notices.Of(system).IsNew(unused))
-            Logging.GetLogger(system, typeof(RaftClient)).Warning("{0}", unused);
     }
 }

@@ -51,6 +51,9 @@ internal sealed record RaftNodeOptions
     /// <summary>Measures the heap and the disk. It is called often, on the node's thread.</summary>
     public Func<RaftResources> Resources { get; init; } = () => RaftResources.Unknown;
 
+    /// <inheritdoc cref="RaftStatus.PlainPeers" />
+    public Func<IReadOnlyList<string>> PlainPeers { get; init; } = () => [];
+
     public INodeObserver? Observer { get; init; }
 
     public IOutboxSender Outbox { get; init; } = new OutboxHandlers();

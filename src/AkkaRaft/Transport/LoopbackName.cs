@@ -19,23 +19,37 @@ internal sealed class LoopbackName(Config config, Func<string, AddressFamily, IP
 
     public static LoopbackName Of(ActorSystem system) => system.WithExtension<LoopbackName, LoopbackNameProvider>();
 
+    /// <summary>Whether only this machine reaches a port that is bound to the host.</summary>
+    public static bool IsLoopback(string host, AddressFamily family) => IsLiteral(host)
+        || (Uri.CheckHostName(host) == UriHostNameType.Dns && Resolved(host, family, Dns.GetHostAddresses) is not null);
+
+    static bool IsLiteral(string host) =>
+        host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address));
+
     static string? WarningOf(Config config, Func<string, AddressFamily, IPAddress[]> lookUp)
     {
         var host = config.GetString($"{Tcp}.hostname", "");
-        if (Uri.CheckHostName(host) != UriHostNameType.Dns || OpenPortWarning.IsLoopback(host)) return null;
+        if (Uri.CheckHostName(host) != UriHostNameType.Dns || IsLiteral(host)) return null;
         var isV6 = SettingSpelling.IsOn(config, $"{Tcp}.dns-use-ipv6");
+        if (Resolved(host, isV6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork, lookUp) is not { } address)
+            return null;
+        return $"{Tcp}.hostname = {SettingText.Of(host)} resolves to {address} here, a loopback address: the node "
+            + "listens only there, and other machines cannot reach it. If they should, correct the name in "
+            + $"/etc/hosts, or set {Tcp}.hostname (BindHost in appsettings.json) to \"{(isV6 ? "::" : "0.0.0.0")}\""
+            + " or this machine's address, and keep the name in public-hostname (Host).";
+    }
+
+    // The name's first address, if all of them are on loopback.
+    static IPAddress? Resolved(string host, AddressFamily family, Func<string, AddressFamily, IPAddress[]> lookUp)
+    {
         try
         {
-            var addresses = lookUp(host, isV6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork);
-            if (addresses.Length == 0 || !addresses.All(IPAddress.IsLoopback)) return null;
-            return $"{Tcp}.hostname = {SettingText.Of(host)} resolves to {addresses[0]} here, a loopback address: the "
-                + "node listens only there, and other machines cannot reach it. If they should, correct the name in "
-                + $"/etc/hosts, or set {Tcp}.hostname (BindHost in appsettings.json) to \"{(isV6 ? "::" : "0.0.0.0")}\""
-                + " or this machine's address, and keep the name in public-hostname (Host).";
+            var addresses = lookUp(host, family);
+            return addresses.All(IPAddress.IsLoopback) ? addresses.FirstOrDefault() : null;
         }
         catch (SocketException)
         {
-            // The transport has already resolved the name and is listening, so there is nothing to report.
             return null;
         }
     }

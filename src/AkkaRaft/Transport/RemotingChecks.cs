@@ -16,8 +16,7 @@ internal static class RemotingChecks
     public const string QuarantineKey = "akka.remote.prune-quarantine-marker-after";
     public const string ReuseKey = "akka.remote.dot-netty.tcp.tcp-reuse-addr";
     const string ProviderKey = "akka.actor.provider";
-    const string ArteryKey = "akka.remote.artery.enabled";
-    const string TransportsKey = "akka.remote.enabled-transports";
+    const string SslKey = $"{SocketSettings.Section}.{SocketSettings.SslKey}";
 
     /// <summary>The allowance for paths, manifests and headers in each frame.</summary>
     public const int FrameOverhead = 8 * 1024;
@@ -30,9 +29,15 @@ internal static class RemotingChecks
     public static IReadOnlyList<string> Check(ExtendedActorSystem system, RaftSettings settings)
     {
         var hasPeers = settings.Members.Count > 1 || settings.Join || settings.AutoJoin;
-        if (TlsTransport.FilesOf(system)?.RequireForNode(hasPeers) is { } problem)
+        if (TlsTransport.CredentialsOf(system)?.RequireForNode(hasPeers) is { } problem)
             throw new RaftSettingsException(
                 $"{settings.Refusal} its peers would reject its certificate. Nothing was started.", [problem]);
+        if (ClientAddress.Is(system.Provider.DefaultAddress.Host))
+            throw new RaftSettingsException($"{settings.Refusal} its ActorSystem has no address. Nothing was started.",
+                [$"{SocketSettings.Section}.hostname is not set. Set it and port to this node's address."]);
+        if (AccessErrors(system).ToList() is [_, ..] open)
+            throw new RaftSettingsException(
+                $"{settings.Refusal} the port of its ActorSystem is not protected. Nothing was started.", open);
         return Check(
             system.Settings.Config, system.Provider is IRemoteActorRefProvider, settings, LoopbackName.Of(system));
     }
@@ -57,7 +62,6 @@ internal static class RemotingChecks
                 (settings.PathOf(SettingKeys.MaxCommandSize), settings.MaxCommandSize),
                 (settings.PathOf(SettingKeys.AppendMaxBytes), settings.AppendMaxBytes),
                 (settings.PathOf(SettingKeys.SnapshotChunkBytes), settings.SnapshotChunkBytes)),
-            .. TlsErrors(config),
         ];
         if (errors.Count > 0)
             throw new RaftSettingsException($"{settings.Refusal} the remoting of its ActorSystem does not fit its "
@@ -82,20 +86,12 @@ internal static class RemotingChecks
         }
     }
 
-    /// <summary>The errors if TLS or roles are configured, but would not protect every connection.</summary>
-    public static IEnumerable<string> TlsErrors(Config config)
-    {
-        if (!OpenPortWarning.IsMutual(config)) return TlsSettings.ErrorsWithoutTls(config);
-        if (config.GetBoolean(ArteryKey, false))
-        {
-            return [$"{ArteryKey} = on: AkkaRaft's TLS and roles do not apply to Artery, so any host that reaches its "
-                + "port could read and change the data. Set it to off."];
-        }
-
-        return config.GetStringList(TransportsKey, []).Where(transport => !OpenPortWarning.IsMutual(config, transport))
-            .Select(transport => $"{TransportsKey} has {transport}: AkkaRaft's TLS and roles do not apply to that "
-                + "transport, so any host that reaches its port could read and change the data. Remove it.");
-    }
+    /// <summary>The errors of a system with remoting of its own, whose ports the adapter does not protect.</summary>
+    public static IEnumerable<string> AccessErrors(ExtendedActorSystem system) =>
+        system.Provider is not IRemoteActorRefProvider || RaftSetup.Of(system).IsSimulated
+        || RaftSecretSetup.Of(system) == RaftSecretSetup.Ignored
+            ? []
+            : OpenPorts.Errors(system.Settings.Config, SecretSetting.Of(system), system.Provider.DefaultAddress.Host);
 
     static List<string> Warnings(Config config, string? ofLoopbackName)
     {
@@ -118,8 +114,14 @@ internal static class RemotingChecks
         }
 
         if (ofLoopbackName is not null) warnings.Add(ofLoopbackName);
-        if (OpenPortWarning.Warning(config, ofLoopbackName is not null) is { } open) warnings.Add(open);
-        if (UnusedTlsWarning.Warning(config) is { } unused) warnings.Add(unused);
+        if (SettingSpelling.IsOn(config, SslKey))
+        {
+            warnings.Add(
+                $"{SslKey} = on: Akka.Remote ends the whole ActorSystem, and this node with it, when a connection that "
+                + "it opens fails in the handshake: one peer with an expired certificate, or killed at that moment, "
+                + "stops the others. Use a secret instead (docs/security.md).");
+        }
+
         // After a pause, a node may see connections from a peer's old and new process, and quarantine the live one.
         // Akka.Cluster needs the long-lived marker to keep downed nodes out.
         var quarantine = config.GetTimeSpan(QuarantineKey, TimeSpan.Zero);

@@ -6,9 +6,9 @@ using AkkaTransport = Akka.Remote.Transport.Transport;
 namespace AkkaRaft.Tls;
 
 /// <summary>
-/// Adds mutual TLS to Akka.Remote: <c>akka.remote.dot-netty.tcp.applied-adapters = ["raft-tls"]</c>;
-/// <c>hocon/tls.conf</c> has all keys. Unlike <c>enable-ssl</c> it trusts only the configured certificate authority
-/// (CA), checks both hosts, reports a rejection to both sides, and never ends the ActorSystem.
+/// Adds mutual TLS to Akka.Remote, with a secret or with certificates, and refuses to listen beyond loopback without
+/// either. <c>Raft.RemotingConfig()</c> installs it. Unlike <c>enable-ssl</c> it trusts only the cluster's own
+/// certificate authority (CA), reports a rejection to both sides, and never ends the ActorSystem.
 /// </summary>
 public sealed class TlsAdapterProvider : ITransportAdapterProvider
 {

@@ -31,9 +31,10 @@ internal static partial class SettingsPage
         `DataDir` in the section `Raft`, or the environment variable `Raft__DataDir`. The names beside
         `akka.raft.client` are for the section of [a process without a node](hosting.md#a-process-without-a-node).
 
-        Most clusters need only `ClusterId`, `Members`, `NodeId` and `DataDir`, and in production [`Tls`](security.md)
-        and [`Backup`](backups.md). Write durations as `100ms`, `5s` or `1m`, and sizes as `64KiB` or `1MiB`. The
-        defaults of `akka.raft.tls` are those of [tls.conf](../hocon/tls.conf), and apply only if TLS is on.
+        Most clusters need only `ClusterId`, `Members`, `NodeId` and `DataDir`, and in production
+        [`Secret`](security.md) and [`Backup`](backups.md). Write durations as `100ms`, `5s` or `1m`, and sizes as
+        `64KiB` or `1MiB`. The values of `akka.raft.tls` are those of [tls.conf](../hocon/tls.conf), which is for
+        certificates of your own.
 
         | setting | default | meaning |
         |---|---|---|

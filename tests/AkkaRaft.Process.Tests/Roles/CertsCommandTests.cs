@@ -62,7 +62,7 @@ public sealed class CertsCommandTests(ITestOutputHelper output) : ServedTest(out
         using var authority = new TestAuthority(user.Path, "ca");
         (string File, string Why)[] wrong =
         [
-            (authority.Issue("none").Certificate, "has no valid role"),
+            (authority.Issue("none", roles: []).Certificate, "has no valid role"),
             (authority.Issue("two", roles: ["node", "operator"]).Certificate, "It has 2 roles"),
             (authority.Issue("old", end: DateTimeOffset.UtcNow.AddDays(-1), roles: ["node"]).Certificate,
                 "has expired"),

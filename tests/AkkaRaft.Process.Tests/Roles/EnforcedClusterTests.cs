@@ -17,7 +17,7 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
         var (folder, released) = (cluster.DataFolder, await ReleasedPrograms.Of("Hashmap"));
         using var authority = new TestAuthority(Directory.CreateDirectory(Path.Combine(folder, "tls")).FullName, "ca");
         await File.WriteAllTextAsync(Path.Combine(folder, "tls", "ca.key"), authority.KeyPem);
-        foreach (var name in (string[])["node", "shop"]) authority.Issue(name);
+        foreach (var name in (string[])["node", "shop"]) authority.Issue(name, roles: []);
         foreach (var node in cluster.Nodes) (node.Program, node.ConfigFile) = (released, Settings(folder, "node"));
         await cluster.Start(Patience);
         await using var shop = DriveSession.Start(cluster, 4, timeout: "60s", program: released);
@@ -29,7 +29,7 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
             progress.Note(operation);
         }, end.Token);
 
-        await RestartEach(null);
+        await RestartEach("audit");
         await Bash.Succeeds(folder, $"{Issue} node --role node --host 127.0.0.1\n"
             + $"{Issue} shop --role client --group default --host 127.0.0.1\n"
             + $"{Issue} reports --role client --group default --read-only --host 127.0.0.1");
@@ -49,7 +49,7 @@ public sealed class EnforcedClusterTests(ITestOutputHelper output) : ServedTest(
         (await reader.Exited.WaitAsync(Patience)).ShouldBe(3);
         reader.Errors.Lines.ShouldContain(line => line.Contains("needs the role client:default"));
 
-        async Task RestartEach(string? mode)
+        async Task RestartEach(string mode)
         {
             foreach (var node in cluster.Nodes)
             {

@@ -76,9 +76,7 @@ public sealed class ReferenceConfTests
 
         settings.Errors().ShouldBeEmpty();
         config.GetString("akka.actor.provider").ShouldBe("remote");
-        RemotingChecks.Check(config, isRemote: true, settings).ShouldHaveSingleItem().ShouldContain("without TLS");
-        var tls = ConfigurationFactory.ParseString(RepositoryRoot.Read("hocon", "tls.conf"));
-        RemotingChecks.Check(tls.WithFallback(config), isRemote: true, settings).ShouldBeEmpty();
+        RemotingChecks.Check(config, isRemote: true, settings).ShouldBeEmpty();
         settings.Self!.Address.ShouldBe($"{tcp.GetString("public-hostname")}:{tcp.GetInt("public-port")}");
     }
 

@@ -68,19 +68,19 @@ public sealed class AnyGroupTests : IDisposable
     [InlineData("recover", "1", "--cluster", "c", "--data", "d")]
     public void An_unneeded_setting_is_not_required(params string[] args) => Root().Parse(args).Errors.ShouldBeEmpty();
 
-    /// <summary>The node's port is taken, and its certificate is for its host.</summary>
+    /// <summary>The node's port is taken, and a command must not open one of its own to others.</summary>
     [Fact]
-    public void A_client_with_the_file_of_a_node_has_a_port_of_its_own_and_the_hosts_name()
+    public void A_client_with_the_file_of_a_node_has_an_address_of_its_own()
     {
-        var ours = ConfigurationFactory.ParseString($"{Tcp} {{ hostname = \"10.0.0.9\", port = 0 }}");
+        var ours = ProgramHocon.Client(Akka.Event.LogLevel.WarningLevel);
         File.WriteAllText(
             _file, $"{Tcp} {{ hostname = node1, port = 4051, public-port = 4051, maximum-frame-size = 256000b }}");
 
         var config = ApplicationFile.ForClient(ours, new FileInfo(_file));
 
         (config.GetInt($"{Tcp}.port"), config.GetInt($"{Tcp}.public-port")).ShouldBe((0, 0));
-        config.GetString($"{Tcp}.hostname").ShouldBe("10.0.0.9");
-        config.GetString($"{Tcp}.public-hostname").ShouldBe("node1");
+        config.GetString($"{Tcp}.hostname").ShouldBe("127.0.0.1");
+        config.GetString($"{Tcp}.public-hostname").ShouldEndWith(".invalid");
         config.GetByteSize($"{Tcp}.maximum-frame-size").ShouldBe(256_000);
     }
 

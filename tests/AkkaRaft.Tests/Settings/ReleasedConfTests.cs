@@ -19,7 +19,7 @@ public sealed partial class ReleasedConfTests
         RaftSettings.Create(released.GetConfig("akka.raft")).Errors().ShouldBeEmpty();
         RaftClientSettings.Create(released.GetConfig("akka.raft")).Errors().ShouldBeEmpty();
         Should.Throw<RaftSettingsException>(() => TlsSettings.Create(released)).Errors
-            .ShouldAllBe(error => error.Contains("there is no such file"));
+            .ShouldAllBe(error => error.Contains("there is no such file") || error.Contains("Use audit until"));
     }
 
     /// <summary>Akka only warns of a missing serializer type, and then writes JSON.</summary>

@@ -83,20 +83,6 @@ public sealed class RemotingChecksTests : IAsyncLifetime
         refusal.Errors.Count.ShouldBe(2);
     }
 
-    [Theory]
-    [InlineData("akka.remote.artery.enabled", "on")]
-    [InlineData("akka.remote.enabled-transports", "[akka.remote.other]")]
-    [InlineData("akka.remote.enabled-transports", "[akka.remote.dot-netty.tcp, akka.remote.other]")]
-    public void A_transport_that_bypasses_TLS_is_refused(string key, string value)
-    {
-        var plain = ConfigurationFactory.ParseString($"{key} = {value}");
-        var withTls = plain.WithFallback(ConfigurationFactory.ParseString(RepositoryRoot.Read("hocon", "tls.conf")));
-
-        Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(withTls, true, SettingsAt("h:1")))
-            .Errors.ShouldHaveSingleItem().ShouldStartWith(key);
-        RemotingChecks.Check(plain, true, SettingsAt("h:1")).ShouldBeEmpty();
-    }
-
     static Config RemoteConfig(string frame) => ConfigurationFactory.ParseString($$"""
         akka.remote { retry-gate-closed-for = 200ms, dot-netty.tcp.maximum-frame-size = {{frame}} }
         """);

@@ -55,16 +55,16 @@ public sealed class CertificateWatchTests : IAsyncLifetime
     public async Task A_renewal_that_arrives_early_is_used_once_it_is_valid()
     {
         var (system, log) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("node")), _time);
-        var files = AkkaRaft.Transport.TlsTransport.FilesOf(system)!;
-        var old = files.Current.Identity.Key;
+        var files = AkkaRaft.Transport.TlsTransport.CredentialsOf(system)!;
+        var old = files.Current.Entries[0].Identity.Key;
 
         _systems.Authority.Issue("node", start: _time.GetUtcNow().AddSeconds(10));
-        files.Current.Identity.Key.ShouldBe(old);
+        files.Current.Entries[0].Identity.Key.ShouldBe(old);
         _time.Advance(TimeSpan.FromSeconds(1));
         await log.Has("is not used", "is not valid before");
         _time.Advance(TimeSpan.FromSeconds(11));
 
-        files.Current.Identity.Key.ShouldNotBe(old);
+        files.Current.Entries[0].Identity.Key.ShouldNotBe(old);
     }
 
     [Theory]
@@ -142,7 +142,7 @@ public sealed class CertificateWatchTests : IAsyncLifetime
     {
         var both = $"{_systems.Authority.Pem}\n{_systems.Foreign.Pem}";
         var (system, log) = _systems.Start(_systems.Hocon(_systems.Authority.Issue("node"), Write("ca", both)), _time);
-        var files = AkkaRaft.Transport.TlsTransport.FilesOf(system)!;
+        var files = AkkaRaft.Transport.TlsTransport.CredentialsOf(system)!;
         if (isHalfRenewed) Write("node.key", _systems.Foreign.KeyPem);
 
         Write("ca", both[..^100]);

@@ -15,7 +15,7 @@ public sealed class HostNameTests : IAsyncLifetime
     public async Task DisposeAsync() => await _systems.DisposeAsync();
 
     [Fact]
-    public void A_loopback_name_causes_its_own_warning_and_none_about_an_open_port()
+    public void A_loopback_name_causes_a_warning()
     {
         var warning = WarningsAt("own").ShouldHaveSingleItem();
 
@@ -29,8 +29,7 @@ public sealed class HostNameTests : IAsyncLifetime
 
     [Theory]
     [InlineData("four"), InlineData("unknown")]
-    public void Any_other_name_is_an_open_port(string host) =>
-        WarningsAt(host).ShouldHaveSingleItem().ShouldContain("other machines can reach this node's port");
+    public void Any_other_name_is_no_warning(string host) => WarningsAt(host).ShouldBeEmpty();
 
     [Theory]
     [InlineData("six", AddressFamily.InterNetwork, "\"six\" resolves only to IPv6 (::1)", "dns-use-ipv6 = on")]

@@ -18,7 +18,7 @@ public sealed class TlsStartTests : IAsyncLifetime
         var refusal = _systems.Refusal(_systems.Hocon(new TestCertificate("/no/such.crt", ""), "/no/ca.crt"));
 
         refusal.Message.ShouldStartWith(
-            "The remoting of this ActorSystem refuses to start: its TLS is not in order. Nothing was started.");
+            "The remoting of this ActorSystem refuses to start: its security settings are not in order.");
         refusal.Errors.Count.ShouldBe(3);
         refusal.Errors[0].ShouldStartWith("akka.raft.tls.certificate = \"/no/such.crt\": there is no such file");
         refusal.Errors[1].ShouldStartWith("akka.raft.tls.private-key is not set");

@@ -20,10 +20,15 @@ internal sealed class TlsSystems : IAsyncDisposable
 
     public TestAuthority Foreign { get; }
 
-    public string Hocon(TestCertificate certificate, string? authority = null, string more = "") => $$"""
-        {{Remoting(0)}}
+    /// <summary>On loopback, and without TLS unless a secret or certificates are added.</summary>
+    public static string WithAdapter => $"""
+        {Remoting(0)}
         akka.remote.adapters.raft-tls = "AkkaRaft.Tls.TlsAdapterProvider,AkkaRaft"
         akka.remote.dot-netty.tcp.applied-adapters = ["raft-tls"]
+        """;
+
+    public string Hocon(TestCertificate certificate, string? authority = null, string more = "") => $$"""
+        {{WithAdapter}}
         akka.raft.tls {
           certificate = "{{certificate.Certificate}}", private-key = "{{certificate.Key}}"
           authority = "{{authority ?? Authority.File}}"
@@ -46,21 +51,22 @@ internal sealed class TlsSystems : IAsyncDisposable
         """;
 
     public (ExtendedActorSystem System, Lines Lines) Start(string hocon, TimeProvider? time = null,
-        string name = "tls")
+        string name = "tls", string? secret = null)
     {
         var lines = new Lines();
         var setup = BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(hocon)).And(lines);
         if (time is not null) setup = setup.And(RaftSetup.Create().WithTimeProvider(time));
+        if (secret is not null) setup = setup.And(new RaftSecretSetup(secret));
         var system = ActorSystem.Create(name, setup);
         _systems.Add(system);
         return ((ExtendedActorSystem)system, lines);
     }
 
-    public RaftSettingsException Refusal(string hocon)
+    public RaftSettingsException Refusal(string hocon, string? secret = null)
     {
         try
         {
-            Start(hocon);
+            Start(hocon, secret: secret);
         }
         catch (Exception failed)
         {

@@ -99,7 +99,7 @@ public sealed class TlsTransportTests : IAsyncLifetime
         var (atGood, atPlain) = (TlsSystems.Echo(good), TlsSystems.Echo(plain));
 
         plain.ActorSelection(atGood.Replace("akka.tls.tcp", "akka.tcp")).Tell("let me in");
-        await log.Has("A connection from 127.0.0.1 did not complete the TLS handshake", "does not speak TLS");
+        await log.Has("A connection from 127.0.0.1 was refused: it does not use TLS");
 
         good.ActorSelection(atPlain.Replace("akka.tcp", "akka.tls.tcp")).Tell("hello");
         await log.Has(

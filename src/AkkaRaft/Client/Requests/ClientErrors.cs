@@ -108,7 +108,7 @@ internal static class ClientErrors
         + $"{view.LastKnown?.ToString() ?? "none"}). "
         + $"{(view.LastRefusal is { } said ? $"The last answer: {said} " : "")}{known} Retry. If it persists, check "
         + "that a majority of the nodes is running, and that addresses, cluster id, group, the nodes' ActorSystem "
-        + "name (SystemName) and TLS (hocon/tls.conf, on both sides or on none) are right.",
+        + "name (SystemName) and the secret or the certificates are right.",
         view.LastKnown);
 
     public static OutcomeUnknownException NodeGone(Attempt attempt) =>

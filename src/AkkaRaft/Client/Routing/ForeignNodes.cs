@@ -4,7 +4,7 @@ namespace AkkaRaft.Client;
 
 /// <summary>
 /// Nodes at the client's addresses that will not serve it: those of another cluster, as after a restore, and those with
-/// which a TLS handshake is refused.
+/// which a handshake is refused.
 /// </summary>
 internal sealed class ForeignNodes(AccessControl? access)
 {
@@ -28,7 +28,7 @@ internal sealed class ForeignNodes(AccessControl? access)
             ? new NotLeaderException($"{error.Message} Another cluster answers at {count} of its addresses. {_detail}",
                 error.Leader) { IsOtherCluster = 2 * count > members }
         : access?.RecentRefusal is { } refusal
-            ? new NotLeaderException($"{error.Message} The last TLS handshake with {refusal.At.Host}:{refusal.At.Port} "
+            ? new NotLeaderException($"{error.Message} The last handshake with {refusal.At.Host}:{refusal.At.Port} "
                 + $"was refused, which a retry does not change: {refusal.Why}", error.Leader)
         : error;
 }

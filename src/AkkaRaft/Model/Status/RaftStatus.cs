@@ -43,6 +43,12 @@ public sealed record RaftStatus(
     /// <summary>The skew of its wall clock.</summary>
     public RaftClockStatus Clock { get; init; } = RaftClockStatus.Unknown;
 
+    /// <summary>
+    /// While its process has both a secret and the entry <c>none</c>: up to 32 hosts with which it is connected without
+    /// TLS.
+    /// </summary>
+    public IReadOnlyList<string> PlainPeers { get; init; } = [];
+
     /// <summary>The members, as in its log; null while it recovers.</summary>
     public RaftConfiguration? Configuration { get; init; }
 

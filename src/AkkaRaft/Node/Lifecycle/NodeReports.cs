@@ -88,6 +88,7 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
                 { Build = active?.Peers.Build.ToString("x16", CultureInfo.InvariantCulture)[^8..] },
             Resources = context.Resources,
             Clock = context.ClockStatus,
+            PlainPeers = context.Options.PlainPeers(),
             StateCheck = context.Machine.Check,
             Machine = context.Machine.Status,
             Actions = context.Machine.ActionStatus with { NeededKeyBytes = status.Actions.NeededKeyBytes },

@@ -21,8 +21,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     volatile Type[] _declared = [];
     volatile AgreedCodec? _agreed;
 
-    /// <summary>Decides whether the node may start with a serializer that is unsafe for the given reason.</summary>
-    public Predicate<string>? ToleratesUnsafe { get; init; }
+    /// <summary>Is told why, if the machine starts with a serializer that is not safe for clients' bytes.</summary>
+    public Action<string>? OnUnsafe { get; init; }
 
     public TypeChanges Changes => _process.Changes;
 
@@ -39,8 +39,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
         _declared = [.. types];
         Own.Codec.Admit(_declared);
         _process.Admit(_declared);
-        if (ToleratesUnsafe is { } tolerates && _process.WhyUnsafe(_ => true) is { } why && !tolerates(why))
-            throw new ArgumentException(why);
+        if (OnUnsafe is not null && _process.WhyUnsafe(_ => true) is { } why) OnUnsafe(why);
     }
 
     /// <remarks>A type that follows from the machine's declarations is part of its build, like the handlers. Any other

@@ -32,7 +32,11 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public static PayloadCodec Get(ActorSystem system) => PayloadTypes.Get(system).Codec;
 
     /// <inheritdoc cref="PayloadBindings.ReadsOnlySafe" />
-    public void ReadOnlyWithSafeSerializers() => bindings.ReadsOnlySafe = true;
+    public bool ReadsOnlySafe
+    {
+        get => bindings.ReadsOnlySafe;
+        set => bindings.ReadsOnlySafe = value;
+    }
 
     public void Admit(IEnumerable<Type> admitted)
     {

@@ -27,6 +27,6 @@ internal static class SafeSerializers
 
     public static string WhyNot(Type type, Serializer serializer) =>
         $"\"{type}\" is bound to {serializer.GetType().Name}, which builds any type that a client's bytes name. "
-        + "akka.raft.tls.roles = enforce does not allow that. Remove the binding from "
-        + "akka.actor.serialization-bindings; if data was stored with it, see docs/security.md first.";
+        + "Such a process serves only peers with the role node. Give the client the secret itself, or remove the "
+        + "binding from akka.actor.serialization-bindings; if data was stored with it, see docs/security.md first.";
 }

@@ -22,6 +22,8 @@ internal sealed class AccessControl(
     readonly ConcurrentDictionary<ConnectionGuard, bool> _open = [];
     readonly ConcurrentDictionary<ConnectionGuard, bool> _dialed = [];
     readonly ConcurrentDictionary<string, NodeId> _nodes = [];
+    readonly ConcurrentDictionary<string, string?> _authorityByTag = [];
+    readonly SerializerGate _serializers = new();
     volatile Refusal? _lastRefusal;
 
     public TlsRoleMode Mode => settings.Roles;
@@ -39,7 +41,7 @@ internal sealed class AccessControl(
     /// <summary>For a client's error, which would otherwise say only that no node answers.</summary>
     public Refusal? RecentRefusal => _lastRefusal is { } last && time.GetElapsedTime(last.When) < Recent ? last : null;
 
-    /// <summary>Null for a system without TLS.</summary>
+    /// <summary>Null for a system without the adapter.</summary>
     public static AccessControl? Of(ActorSystem system) => BySystem.TryGetValue(system, out var found) ? found : null;
 
     public void Register(ActorSystem system) => BySystem.AddOrUpdate(system, this);
@@ -51,9 +53,22 @@ internal sealed class AccessControl(
 
     /// <summary>
     /// Clients are often behind NAT, so only a node's certificate must name its host. Without <c>enforce</c> every
-    /// certificate has a node's rights.
+    /// certificate has a node's rights. With a secret, nodes name themselves, so a host would prove nothing.
     /// </summary>
-    public bool ChecksHostOf(PeerIdentity peer) => !(IsEnforced && peer.IsRestricted);
+    public bool ChecksHostOf(PeerIdentity peer) => settings.HasCertificates && !(IsEnforced && peer.IsRestricted);
+
+    /// <summary>The secret that the client at this address has last used. Its token is of no other one.</summary>
+    public string? AuthorityAt(Address dialed) =>
+        HolderAddress.IsTagged(dialed) ? _authorityByTag.GetValueOrDefault(HolderAddress.TagIn(dialed)) : null;
+
+    /// <inheritdoc cref="SerializerGate.Protect" />
+    public void Protect(PayloadCodec codec) => _serializers.Protect(codec);
+
+    /// <summary>Called for a state machine that needs a serializer which no restricted peer may reach.</summary>
+    public void RefuseRestricted(string why) => _serializers.Yield(why, () =>
+    {
+        foreach (var guard in _open.Keys) CloseIfUnsafe(guard);
+    });
 
     /// <summary>Why a valid certificate of the CA may not connect to the holder of <paramref name="own"/>.</summary>
     public string? WhyRefused(PeerIdentity peer, PeerIdentity own, Address? dialed)
@@ -66,12 +81,13 @@ internal sealed class AccessControl(
 
         var why = peer switch
         {
-            _ when Mode == TlsRoleMode.Off => null,
             { Role: null } => peer.WhyNoRole,
             { IsRestricted: true } when own.IsRestricted =>
                 $"neither the certificate {peer} nor {own} has the role node, and clients connect only to nodes.",
             _ when IsEnforced && dialed is not null && !HolderAddress.Suits(dialed, peer) =>
                 $"the certificate {peer} is not that of the node or client that is expected at this address.",
+            { IsRestricted: true } when _serializers.Admit(IsEnforced) is { } binding =>
+                $"the certificate {peer} is not a node's, and {binding}",
             _ => null,
         };
         if (why is null) return null;
@@ -80,7 +96,7 @@ internal sealed class AccessControl(
     }
 
     /// <summary>False with <c>enforce</c>; otherwise logs what that would do.</summary>
-    public bool Tolerates(string consequence)
+    bool Tolerates(string consequence)
     {
         if (!IsEnforced) _denials.Warn($"With {TlsSettings.RolesKey} = enforce, {consequence}");
         return !IsEnforced;
@@ -98,8 +114,10 @@ internal sealed class AccessControl(
         var guard = new ConnectionGuard(this, peer, dialed, connection);
         _open[guard] = true;
         if (dialed is not null && peer.IsRestricted) _dialed[guard] = true;
-        // The list may have changed since the handshake read it.
+        if (peer.IsRestricted) _authorityByTag[HolderAddress.TagOf(peer)] = peer.AuthorityName;
+        // Both may have changed since the handshake read them.
         CloseIfDenied(guard, denied.Current);
+        CloseIfUnsafe(guard);
         return guard;
     }
 
@@ -125,9 +143,11 @@ internal sealed class AccessControl(
         foreach (var guard in _open.Keys.Where(guard => !trustedKeys.IsSupersetOf(guard.Identity.AuthorityKeys)))
         {
             guard.Close("its certificate authority is no longer trusted");
-            _denials.Warn($"A connection is closed: the certificate {guard.Identity} is from a CA that was removed "
-                + $"from {TlsSettings.AuthorityKey} = {SettingText.Of(settings.Authority)}. A peer that has a new "
-                + "certificate reconnects by itself.");
+            var removed = settings.HasCertificates
+                ? $"a CA that was removed from {TlsSettings.AuthorityKey} = {SettingText.Of(settings.Authority)}"
+                : $"{guard.Identity.AuthorityName}, which was removed from the list of secrets";
+            _denials.Warn($"A connection is closed: the certificate {guard.Identity} is from {removed}. A peer that "
+                + "has new credentials reconnects by itself.");
         }
     }
 
@@ -150,6 +170,11 @@ internal sealed class AccessControl(
         DenialCounts.Add(guard.Identity, TlsRoleMode.Enforce);
         _denials.Warn($"A connection is closed: the certificate {guard.Identity} is in {TlsSettings.DenyListKey} = "
             + $"{SettingText.Of(settings.DenyList)}.");
+    }
+
+    void CloseIfUnsafe(ConnectionGuard guard)
+    {
+        if (IsEnforced && guard.Identity.IsRestricted && _serializers.Refusal is { } why) guard.Close(why);
     }
 
     public sealed record Refusal(Address At, string Why, long When);

@@ -2,7 +2,6 @@ using Akka.Actor;
 using AkkaRaft.Authorization;
 using AkkaRaft.Protocol;
 using AkkaRaft.Serialization;
-using AkkaRaft.Tls;
 using Google.Protobuf;
 
 namespace AkkaRaft.Transport;
@@ -48,7 +47,6 @@ internal sealed class ConnectionGuard(
     public ByteString? Inbound(ByteString frame)
     {
         if (_isClosed) return null;
-        if (control.Mode == TlsRoleMode.Off) return frame;
         if (_link is not { } link) return Handshake(frame);
         if (!identity.IsRestricted && !IsOperatorRequest(AkkaFrames.PeekManifest(frame))) return frame;
         var read = AkkaFrames.TryRead<Pdu.Frame>(frame);
@@ -67,7 +65,7 @@ internal sealed class ConnectionGuard(
     public ByteString? Outbound(ByteString frame)
     {
         if (_isClosed) return null;
-        if (control.Mode == TlsRoleMode.Off || !identity.IsRestricted) return frame;
+        if (!identity.IsRestricted) return frame;
         var read = AkkaFrames.TryRead<Pdu.Frame>(frame);
         if (read?.Control is not null) return frame;
         if (_link is not { } link) return Filters ? null : frame;

@@ -18,7 +18,7 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
     public DenyList Current => _current;
 
     /// <exception cref="RaftSettingsException">The file is unusable, or denies this system's own key.</exception>
-    public static DenyListFile Open(string path, PeerIdentity own, ILoggingAdapter log)
+    public static DenyListFile Open(string path, Keyring own, ILoggingAdapter log)
     {
         var list = path.Length == 0 ? DenyList.Empty : DenyList.Read(path);
         var file = new DenyListFile(path, log) { _current = list, _lastRead = list };
@@ -50,15 +50,19 @@ internal sealed class DenyListFile(string path, ILoggingAdapter log)
     }
 
     /// <summary>What is wrong with the list for the holder of <paramref name="own"/>; null if nothing is.</summary>
-    public TlsFinding? Finding(PeerIdentity own) => WhyNoStart(own) is not { } problem ? null
-        : TlsFinding.Of($"{problem} Until that is corrected, this system cannot restart"
-            + (_current.Problem is null ? "." : ", and no key is removed from the list."));
-
-    string? WhyNoStart(PeerIdentity own)
+    public TlsFinding? Finding(Keyring own)
     {
-        var problem = _current.Problem ?? (_current.Keys.Contains(own.Key)
-            ? $"It denies this system's own certificate {own}. Issue a new one."
-            : null);
+        if (WhyNoStart(own) is not { } problem) return null;
+        var text = $"{problem} Until that is corrected, this system cannot restart"
+            + (_current.Problem is null ? "." : ", and no key is removed from the list.");
+        return TlsFinding.Of(text) with { Summary = "The deny list would keep this system from restarting." };
+    }
+
+    string? WhyNoStart(Keyring own)
+    {
+        var denied = own.Entries.FirstOrDefault(entry => _current.Keys.Contains(entry.Identity.Key))?.Identity;
+        var problem = _current.Problem
+            ?? (denied is null ? null : $"It denies this system's own certificate {denied}. Issue a new one.");
         return problem is null ? null : $"{TlsSettings.DenyListKey} = {SettingText.Of(path)}: {problem}";
     }
 

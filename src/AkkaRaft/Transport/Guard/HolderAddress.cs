@@ -30,6 +30,10 @@ internal static class HolderAddress
 
     public static bool IsTagged(Address address) => address.System.Contains(Separator, StringComparison.Ordinal);
 
+    /// <summary>The tag of an address that <see cref="IsTagged"/>.</summary>
+    public static string TagIn(Address tagged) =>
+        tagged.System[tagged.System.LastIndexOf(Separator, StringComparison.Ordinal)..];
+
     /// <summary>Whether each path below the address is parsed to it, and not to another that is hidden in it.</summary>
     public static bool IsPlain(Address address) =>
         address.System is { Length: > 0 and <= MaxSystemName } name
@@ -38,6 +42,6 @@ internal static class HolderAddress
         && ActorPath.TryParse($"{address}/user", out var path) && address.Equals(path.Address);
 
     // Not of the key, so that a renewed certificate keeps its address.
-    static string TagOf(PeerIdentity holder) => Separator + Convert.ToHexStringLower(
+    public static string TagOf(PeerIdentity holder) => Separator + Convert.ToHexStringLower(
         SHA256.HashData(Encoding.UTF8.GetBytes($"{holder.Role} {holder.Subject}")).AsSpan(0, TagBytes));
 }

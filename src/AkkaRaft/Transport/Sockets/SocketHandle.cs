@@ -46,7 +46,7 @@ internal sealed class SocketHandle : AssociationHandle
     {
         _transport = transport;
         _frames = new FrameReader(transport.Settings.MaxFrame, transport.Settings.IsBigEndian)
-            { OnFirst = OnFirstFrame };
+            { OnFirst = OnHandshake };
         _batch = new FrameWriter(transport.Settings.IsBigEndian);
         _shutdownNotice = new ShutdownNotice(transport.System);
         Socket = socket;
@@ -132,8 +132,8 @@ internal sealed class SocketHandle : AssociationHandle
     [Obsolete("Use the method that states reasons to make sure disassociation reasons are logged.")]
     public override void Disassociate()
     {
-        // Any other listener is TLS, which sends its own notice.
-        if (_listener is ActorHandleEventListener or MisnamedSystems.Listener) _shutdownNotice.SendIfDue(this);
+        // TLS writes only records, and sends its own notice.
+        if (_hasWritten) _shutdownNotice.SendIfDue(this);
         Close();
     }
 
@@ -243,6 +243,7 @@ internal sealed class SocketHandle : AssociationHandle
     }
 
     /// <summary>Reports Akka.Remote's handshake, which says who the peer is.</summary>
+    /// <remarks>A first frame of TLS is none, and is ignored. <see cref="TlsHandle"/> reports the real one.</remarks>
     public void OnHandshake(ByteString handshake) => SilenceWatch.Start(_transport, this, handshake);
 
     /// <summary>Whether the connection is open, and nothing has come since then, read or unread.</summary>
@@ -251,17 +252,11 @@ internal sealed class SocketHandle : AssociationHandle
         lock (_gate) return !_closing && !Socket.Poll(0, SelectMode.SelectRead) && ReceivedAt == receivedAt;
     }
 
-    // With TLS, the first frame is not Akka.Remote's: TlsHandle reports that one.
-    void OnFirstFrame(ByteString frame)
-    {
-        if (_listener is not FrameStream) OnHandshake(frame);
-    }
-
     void Begin(Task<IHandleEventListener> listener)
     {
         lock (_gate)
         {
-            _listener = IsInbound || listener.Result is not ActorHandleEventListener ? listener.Result
+            _listener = IsInbound || listener.Result is FrameStream ? listener.Result
                 : new MisnamedSystems.Listener(MisnamedSystems.Of(_transport.System), RemoteAddress, listener.Result);
             if (_closed) _listener.Notify(new Disassociated(DisassociateInfo.Unknown));
         }

@@ -115,8 +115,8 @@ internal sealed record SocketSettings
             UsesWorkerPool = reader.Switch(WorkerPoolKey),
         };
         if (reader.Switch(SslKey))
-            reader.Add(SslKey, "these sockets have no TLS of their own. Either include hocon/tls.conf, which puts "
-                + "raft-tls over them (docs/security.md), and set it to off; or keep Akka.Remote's TLS with its own "
+            reader.Add(SslKey, "these sockets have no TLS of their own. Either use a secret or certificates "
+                + "(docs/security.md), and set it to off; or keep Akka.Remote's TLS with its own "
                 + $"transport: {TransportKey} = \"{DotNettyTransport}\".");
         if (read.MaxFrame < SmallestFrame) reader.Add(FrameKey, $"it must be at least {SmallestFrame}B.");
         if (read.MaxWaiting <= 0) reader.Add(MaxWaitingKey, "it must be positive, such as 64MiB.");

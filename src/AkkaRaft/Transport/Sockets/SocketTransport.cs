@@ -43,14 +43,14 @@ internal sealed class SocketTransport : AkkaTransport
     public SocketTransport(ActorSystem system, Config config)
     {
         System = system;
-        Config = config;
+        Config = ClientAddress.UnlessNamed(config, system);
         SchemeIdentifier = SocketAddresses.Scheme;
         Log = Logging.GetLogger(system, typeof(SocketTransport));
         Time = RaftSetup.Of((ExtendedActorSystem)system).TimeProvider;
         _refusals = new RefusalLog(Log, Time);
         Aborts = new RefusalLog(Log, Time);
         // Lazy, so that Listen reports invalid settings.
-        _settings = new Lazy<SocketSettings>(() => SocketSettings.Create(config));
+        _settings = new Lazy<SocketSettings>(() => SocketSettings.Create(Config));
         FlushWait = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
         HeartbeatInterval = system.Settings.Config.GetTimeSpan(
             "akka.remote.transport-failure-detector.heartbeat-interval", TimeSpan.FromSeconds(4));

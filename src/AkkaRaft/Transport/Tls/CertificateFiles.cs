@@ -8,6 +8,7 @@ namespace AkkaRaft.Transport;
 
 /// <summary>Reloads the certificate files when they change, so that a renewal needs no restart.</summary>
 internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggingAdapter log, TimeProvider time)
+    : ICredentials
 {
     /// <summary>Rejected files may become usable without a change, for example when their validity begins.</summary>
     static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
@@ -23,20 +24,18 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
 
     public TlsSettings Settings => settings;
 
-    /// <summary>The certificates in use. Unlike <see cref="Current"/>, it never waits for the disk.</summary>
-    public TlsCertificates InUse => _current;
+    public Keyring InUse => new([_current]);
 
-    /// <summary>Why the present files are not in use; null if they are.</summary>
-    public TlsFinding? Rejection => _rejection;
+    public IReadOnlyList<CertificateExpiry> Expiries => _current.Expiries;
 
-    public TlsCertificates Current
+    public Keyring Current
     {
         get
         {
             lock (_lock)
             {
                 ReloadIfChanged();
-                return _current;
+                return InUse;
             }
         }
     }
@@ -67,8 +66,12 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
         }
     }
 
+    public IEnumerable<TlsFinding> Findings(DateTimeOffset now) => Expiries
+        .Select(expiry => expiry.Finding(Settings, now)).Concat(_current.Skipped.Select(TlsFinding.Of))
+        .Append(_rejection).OfType<TlsFinding>();
+
     string? WhyNotForNode(TlsCertificates certificates, bool hasPeers) =>
-        Settings.Roles != TlsRoleMode.Off && certificates.Identity.IsRestricted
+        certificates.Identity.IsRestricted
             ? $"{TlsSettings.CertificateKey} = {SettingText.Of(Settings.Certificate)}: the certificate "
                 + $"{certificates.Identity} is not a node's. Issue one with akkaraft certs issue --role node."
         : hasPeers
@@ -79,10 +82,6 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
     {
         if (Settings.Roles == TlsRoleMode.Audit && _current.Identity.WhyNoRole is { } why)
             log.Warning("With {0} = enforce, this system would not start: {1}", TlsSettings.RolesKey, why);
-        if (Settings.Roles == TlsRoleMode.Off && _current.Identity.Role is not null)
-            log.Warning("This system has the certificate {0}, but {1} = off: it accepts everything from every "
-                + "certificate of the CA. Set it to audit, then to enforce (docs/security.md).", _current.Identity,
-                TlsSettings.RolesKey);
     }
 
     void WarnOfUsage()
@@ -100,9 +99,10 @@ internal sealed class CertificateFiles(TlsSettings settings, string host, ILoggi
         // A removed CA must lose its trust even while this system's own certificate is expired or half renewed.
         var trusting = problem is null ? null : _current.WithNewAuthorities(Settings);
         (_current, _hash, _triedAt) = (trusting ?? _current, hash, time.GetTimestamp());
-        _rejection = problem is null ? null : new TlsFinding(hash, "The changed certificate is not used; the previous "
-            + $"one stays in use{(trusting is null ? ", and so do the previous CAs" : "")}. The files are tried again "
-            + $"every {SettingText.Of(RetryInterval)}; a restart would fail now. {problem}");
+        var summary = "The changed certificate is not used; the previous one stays in use"
+            + $"{(trusting is null ? ", and so do the previous CAs" : "")}. The files are tried again every "
+            + $"{SettingText.Of(RetryInterval)}; a restart would fail now.";
+        _rejection = problem is null ? null : new TlsFinding(hash, $"{summary} {problem}") { Summary = summary };
     }
 
     // Returns why the files cannot be used, or null.

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
 
 namespace AkkaRaft.Transport;
@@ -9,6 +10,7 @@ namespace AkkaRaft.Transport;
 internal static class CertificateProblem
 {
     const int ShownNames = 8;
+    const int ShownLength = 100;
 
     /// <summary>
     /// Why the certificate is rejected, or null. <paramref name="host"/> is null for an incoming connection.
@@ -25,6 +27,13 @@ internal static class CertificateProblem
         _ when errors != SslPolicyErrors.None => $"the certificate {Title(certificate)} cannot be accepted ({errors}).",
         _ => null,
     };
+
+    /// <summary>For a process with secrets, and a certificate that is from none of them.</summary>
+    public static string OfOtherSecret(X509Certificate2 certificate, TlsCertificates own) =>
+        "the two processes use different secrets: the peer's certificate is from "
+        + $"{UnreadableFormat.Printable(TlsCertificates.IssuerOf(certificate), ShownLength)}, and this process's from "
+        + $"{own.AuthorityName}. The first entry of the connecting process must be a secret that the other still "
+        + "lists, or a token of such a secret.";
 
     public static string OfChain(X509Certificate2 certificate, X509Chain? chain, DateTimeOffset now, string authority)
     {

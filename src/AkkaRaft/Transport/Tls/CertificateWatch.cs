@@ -10,23 +10,25 @@ namespace AkkaRaft.Transport;
 /// <param name="Text">What is wrong, and what to do.</param>
 internal sealed record TlsFinding(string Id, string Text)
 {
+    /// <summary>Replaces a text that may quote an exception in a health check, which strangers may read.</summary>
+    public string? Summary { get; init; }
+
     public static TlsFinding Of(string text) => new(text, text);
 }
 
 /// <summary>
-/// Rereads a system's TLS files every second, closes the connections that they no longer allow, and reports what needs
-/// an operator. Handshakes alone would not do, because the nodes of a stable cluster have none for months.
+/// Rereads a system's secrets or certificates every second, closes the connections that they no longer allow, and
+/// reports what needs an operator. Handshakes alone would not do: the nodes of a stable cluster have none for months.
 /// </summary>
-internal sealed class CertificateWatch(
-    CertificateFiles files, DenyListFile denied, AccessControl access, ILoggingAdapter log, TimeProvider time)
-    : IDisposable
+internal sealed class CertificateWatch(ICredentials credentials, DenyListFile denied, AccessControl access,
+    PlainConnections plain, ILoggingAdapter log, TimeProvider time) : IDisposable
 {
     static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
     static readonly ConditionalWeakTable<ActorSystem, CertificateWatch> BySystem = [];
 
     Dictionary<string, long> _warnedAt = [];
-    ImmutableHashSet<string> _trustedBefore = [];
+    Keyring _before = new([]);
     volatile TlsFinding? _failure;
     volatile ITimer? _timer;
 
@@ -42,7 +44,8 @@ internal sealed class CertificateWatch(
     /// <summary>What needs an operator; null if nothing does, or the system has no TLS. It reads no file.</summary>
     public static string? ProblemOf(ActorSystem system) =>
         BySystem.TryGetValue(system, out var watch) && watch.Findings() is [_, ..] all
-            ? string.Join(' ', all.Select(finding => finding.Text))
+            ? string.Join(' ', all.Select(finding =>
+                finding.Summary is { } summary ? $"{summary} The log says why." : finding.Text))
             : null;
 
     public void Start(ActorSystem system)
@@ -63,17 +66,18 @@ internal sealed class CertificateWatch(
         try
         {
             access.ApplyDenyList();
-            // A file that is being rewritten lacks CAs for a moment, so a removal counts at the second check in a row.
-            var trusted = files.Current.AuthorityKeys;
-            access.ApplyAuthorities(trusted.Union(_trustedBefore));
-            _trustedBefore = trusted;
+            // A file that is being rewritten lacks entries for a moment, so a removal counts at the second check.
+            var keyring = credentials.Current;
+            access.ApplyAuthorities(keyring.AuthorityKeys.Union(_before.AuthorityKeys));
+            plain.Apply(keyring, _before);
+            _before = keyring;
             _failure = null;
         }
         catch (Exception failed)
         {
             // An exception on a timer's thread would end the process.
-            _failure = TlsFinding.Of($"The files of {TlsSettings.Section} could not be read again, so their previous "
-                + $"contents stay in use. Check them. {failed.Message}");
+            const string Unread = "The files of TLS could not be read again, so their previous contents stay in use.";
+            _failure = new TlsFinding(failed.Message, $"{Unread} Check them. {failed.Message}") { Summary = Unread };
         }
 
         _warnedAt = Findings().ToDictionary(finding => finding.Id, WarnIfDue);
@@ -91,19 +95,11 @@ internal sealed class CertificateWatch(
 
     List<TlsFinding> Findings()
     {
-        var own = files.InUse;
-        TlsFinding?[] all =
-        [
-            .. own.Expiries.Select(expiry => expiry.Finding(files.Settings, time.GetUtcNow())),
-            .. own.Skipped.Select(TlsFinding.Of),
-            files.Rejection,
-            denied.Finding(own.Identity),
-            _failure,
-        ];
+        TlsFinding?[] all = [.. credentials.Findings(time.GetUtcNow()), denied.Finding(credentials.InUse), _failure];
         return [.. all.OfType<TlsFinding>().DistinctBy(finding => finding.Id)];
     }
 
-    IEnumerable<(string Kind, string Holder, double Seconds)> SecondsLeft() => files.InUse.Expiries.Select(expiry => (
-        expiry.IsAuthority ? "authority" : "own", files.InUse.Identity.Subject,
+    IEnumerable<(string Kind, string Holder, double Seconds)> SecondsLeft() => credentials.Expiries.Select(expiry => (
+        expiry.IsAuthority ? "authority" : "own", credentials.InUse.Entries[0].Identity.Subject,
         (expiry.At - time.GetUtcNow()).TotalSeconds));
 }

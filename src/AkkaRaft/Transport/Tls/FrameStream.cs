@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka.Event;
 using Akka.Remote.Transport;
@@ -14,12 +15,14 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     /// <summary>Limits the memory that an unauthenticated peer can use.</summary>
     const int LargestHandshake = 256 * 1024;
 
+    // The thread that has read a frame also decrypts it and hands it to Akka.Remote, which saves a wakeup.
     readonly Channel<ByteString> _received = Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions
-        { SingleReader = true });
+        { SingleReader = true, AllowSynchronousContinuations = true });
 
     ReadOnlyMemory<byte> _rest;
     long _receivedInHandshake;
     volatile bool _authenticated;
+    volatile IOException? _aborted;
 
     /// <summary>The event that ended the association; null if it is open, or this side ended it.</summary>
     public Disassociated? End { get; private set; }
@@ -27,8 +30,8 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     /// <summary>Why the association ended, for error messages.</summary>
     public string? Why { get; private set; }
 
-    /// <summary>Whether the peer has closed the connection and sent nothing, as a probe of the port does.</summary>
-    public bool WasProbe => End is not null && Interlocked.Read(ref _receivedInHandshake) == 0;
+    /// <summary>Whether the peer has answered that it has no TLS.</summary>
+    public bool IsPeerPlain { get; private set; }
 
     public override bool CanRead => true;
 
@@ -51,7 +54,8 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     public void Abort(string why)
     {
         Why ??= why;
-        _received.Writer.TryComplete(new IOException(why));
+        _aborted = new IOException(why);
+        _received.Writer.TryComplete();
         below.Disassociate(why, log);
     }
 
@@ -59,6 +63,10 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     {
         switch (ev)
         {
+            case InboundPayload { Payload: var payload } when !_authenticated && payload == FirstFrame.Mismatch:
+                IsPeerPlain = true;
+                Abort("it has no TLS");
+                break;
             case InboundPayload { Payload: var payload }:
                 if (!_authenticated && Interlocked.Add(ref _receivedInHandshake, payload.Length) > LargestHandshake)
                     Abort($"more than {LargestHandshake} bytes came before the handshake was done");
@@ -76,11 +84,17 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
         }
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         while (_rest.IsEmpty)
         {
-            if (!await _received.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false)) return 0;
+            var isOpen = await _received.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false);
+            // The thread that reads the sockets must not run a handshake, which reads files and signs. And the one
+            // that reports the end may hold the socket's lock, for which a writer waits while it holds that of TLS.
+            if (!isOpen || !_authenticated)
+                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            if (!isOpen) return _aborted is { } aborted ? throw aborted : 0;
             if (_received.Reader.TryRead(out var next)) _rest = next.Memory;
         }
 

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Remote.Transport;
 
 namespace AkkaRaft.Transport;
 
@@ -12,6 +13,13 @@ internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider time)
 
     readonly Lock _lock = new();
     readonly Dictionary<string, long> _loggedAt = new(StringComparer.Ordinal);
+
+    /// <summary>Logs why a connection is refused, and returns the exception that ends it.</summary>
+    public InvalidAssociationException Refuse(string why)
+    {
+        Warn(why);
+        return new InvalidAssociationException(why);
+    }
 
     /// <param name="message">The warning.</param>
     /// <param name="key">What makes two warnings the same, if their texts differ in details such as a port.</param>

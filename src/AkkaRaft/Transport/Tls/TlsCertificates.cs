@@ -18,6 +18,9 @@ internal sealed class TlsCertificates(
 
     public PeerIdentity Identity => identity;
 
+    /// <summary>The common name of the certificate's issuer. For a secret, it is the secret's name.</summary>
+    public string AuthorityName { get; } = IssuerOf(own);
+
     public SslStreamCertificateContext Context { get; } =
         SslStreamCertificateContext.Create(own, intermediates, offline: true);
 
@@ -29,6 +32,9 @@ internal sealed class TlsCertificates(
 
     /// <summary>A warning for each certificate in the files that could not be read.</summary>
     public IReadOnlyList<string> Skipped { get; private init; } = [];
+
+    public static string IssuerOf(X509Certificate2 certificate) =>
+        certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true);
 
     /// <exception cref="RaftSettingsException">A file is unusable; names file and key.</exception>
     public static TlsCertificates Load(TlsSettings settings) => Load(settings, []);
@@ -96,7 +102,8 @@ internal sealed class TlsCertificates(
                 ?? CertificateProblem.OfChain(Own, chain, now, settings.Authority)
                 + " Every peer would refuse it. Make a new one, as docs/security.md says.");
 
-        if (settings.Roles == TlsRoleMode.Enforce && identity.WhyNoRole is { } noRole) yield return where + noRole;
+        if (settings.Roles == TlsRoleMode.Enforce && identity.WhyNoRole is { } noRole)
+            yield return $"{where}{noRole} Until all certificates have roles, set {TlsSettings.RolesKey} = audit.";
 
         if (host.Length == 0
             || CertificateProblem.AsAddress(host) is { } any
@@ -106,7 +113,8 @@ internal sealed class TlsCertificates(
                 + "is not an address at which other systems find this one. Set it to the host that the others use, and "
                 + "that its certificate names.";
         }
-        else if (settings.CheckClientHost && !identity.IsRestricted && !CertificateProblem.Names(Own, host))
+        else if (settings.CheckClientHost && !identity.IsRestricted && !ClientAddress.Is(host)
+            && !CertificateProblem.Names(Own, host))
         {
             yield return where
                 + $"{CertificateProblem.OfName(Own, host)} That is this system's own address. Make one whose "

@@ -1,25 +1,32 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Net.Security;
 using Akka.Event;
 using Akka.Remote.Transport;
 using Google.Protobuf;
+using AkkaTransport = Akka.Remote.Transport.Transport;
 
 namespace AkkaRaft.Transport;
 
 /// <summary>An authenticated TLS association. Each payload is prefixed with its length.</summary>
-internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, SslStream tls, long largestPayload,
-    ILoggingAdapter log, ShutdownNotice shutdownNotice)
-    : AbstractTransportAdapterHandle(below, TlsTransport.Scheme), IGuardedConnection
+internal sealed class TlsHandle(
+    AssociationHandle below, FrameStream frames, SslStream tls, AkkaTransport transport, ILoggingAdapter log)
+    : AssociationHandle(below.LocalAddress.WithProtocol(transport.SchemeIdentifier),
+        below.RemoteAddress.WithProtocol(transport.SchemeIdentifier)), IGuardedConnection, IHandleEventListener
 {
-    const int LengthBytes = sizeof(int);
+    const int LengthBytes = FrameReader.HeadBytes;
+
+    /// <summary>The most that one TLS record holds.</summary>
+    const int RecordBytes = 16 * 1024;
 
     readonly Lock _writing = new();
+    readonly ShutdownNotice _shutdownNotice = new(transport.System);
     bool _broken;
+    bool _hasReceived;
     volatile bool _hasWritten;
     ConnectionGuard? _guard;
+    IHandleEventListener? _listener;
 
-    bool IsFull => WrappedHandle is SocketHandle { IsFull: true };
+    bool IsFull => below is SocketHandle { IsFull: true };
 
     // A denied frame counts as sent, or Akka.Remote would retry it. So does the handshake: see SocketHandle.Write.
     public override bool Write(ByteString payload)
@@ -32,19 +39,19 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
 
     public void Reply(ByteString frame)
     {
-        if (!IsFull && frame.Length <= largestPayload) Send(frame);
+        if (!IsFull && frame.Length <= transport.MaximumPayloadBytes) Send(frame);
     }
 
     public void Close(string why) => frames.Abort(why);
 
     bool Send(ByteString payload)
     {
-        shutdownNotice.Observe(payload);
+        _shutdownNotice.Observe(payload);
         var length = payload.Length + LengthBytes;
         var buffer = ArrayPool<byte>.Shared.Rent(length);
         try
         {
-            BinaryPrimitives.WriteInt32BigEndian(buffer, payload.Length);
+            FrameReader.WriteHead(buffer, payload.Length, bigEndian: true);
             payload.Span.CopyTo(buffer.AsSpan(LengthBytes));
             lock (_writing)
             {
@@ -59,7 +66,7 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
             // Part of the payload may have been sent, so the rest of the stream would be unreadable.
             lock (_writing) _broken = true;
             // Akka.Remote treats false as backpressure, and would retry forever.
-            WrappedHandle.Disassociate("a TLS record could not be sent", log);
+            below.Disassociate("a TLS record could not be sent", log);
             return false;
         }
         finally
@@ -71,8 +78,8 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
     [Obsolete("Use the method that states reasons to make sure disassociation reasons are logged.")]
     public override void Disassociate()
     {
-        shutdownNotice.SendIfDue(this);
-        WrappedHandle.Disassociate("the association over it was ended", log);
+        _shutdownNotice.SendIfDue(this);
+        below.Disassociate("the association over it was ended", log);
     }
 
     /// <summary>Delivers inbound payloads to the listener until the stream ends. Call it once, first.</summary>
@@ -80,34 +87,33 @@ internal sealed class TlsHandle(AssociationHandle below, FrameStream frames, Ssl
     {
         _guard = guard;
         var listener = await ReadHandlerSource.Task.ConfigureAwait(false);
-        if (ofOutbound is not null) listener = new MisnamedSystems.Listener(ofOutbound, RemoteAddress, listener);
-        var head = new byte[LengthBytes];
-        var isFirst = true;
+        _listener = ofOutbound is null ? listener : new MisnamedSystems.Listener(ofOutbound, RemoteAddress, listener);
+        var payloads = new FrameReader((int)transport.MaximumPayloadBytes, bigEndian: true);
+        var record = new byte[RecordBytes];
         try
         {
-            while (await tls.ReadAtLeastAsync(head, LengthBytes, throwOnEndOfStream: false)
-                .ConfigureAwait(false) == LengthBytes)
-            {
-                var length = BinaryPrimitives.ReadInt32BigEndian(head);
-                if (length < 0 || length > largestPayload) break;
-                var payload = GC.AllocateUninitializedArray<byte>(length);
-                await tls.ReadExactlyAsync(payload).ConfigureAwait(false);
-                if (guard.Inbound(UnsafeByteOperations.UnsafeWrap(payload)) is not { } admitted) continue;
-                if (isFirst) (WrappedHandle as SocketHandle)?.OnHandshake(admitted);
-                isFirst = false;
-                listener.Notify(new InboundPayload(admitted));
-            }
+            while (await tls.ReadAsync(record).ConfigureAwait(false) is > 0 and var count)
+                payloads.Read(record.AsSpan(0, count), this);
         }
-        catch (Exception ended) when (ended is IOException or ObjectDisposedException)
+        catch (Exception ended) when (ended is IOException or ObjectDisposedException or InvalidDataException)
         {
         }
         finally
         {
             guard.OnEnded();
             lock (_writing) _broken = true;
-            WrappedHandle.Disassociate("its TLS stream has ended", log);
-            listener.Notify(frames.End ?? new Disassociated(DisassociateInfo.Unknown));
+            below.Disassociate("its TLS stream has ended", log);
+            _listener.Notify(frames.End ?? new Disassociated(DisassociateInfo.Unknown));
             await tls.DisposeAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Called by <see cref="Pump"/> with each decrypted payload.</summary>
+    public void Notify(IHandleEvent ev)
+    {
+        if (_guard!.Inbound(((InboundPayload)ev).Payload) is not { } admitted) return;
+        if (!_hasReceived) (below as SocketHandle)?.OnHandshake(admitted);
+        _hasReceived = true;
+        _listener!.Notify(new InboundPayload(admitted));
     }
 }

@@ -26,13 +26,15 @@ internal sealed record TlsSettings(
         [CertificateKey, PrivateKeyKey, PasswordKey, AuthorityKey, CheckClientHostKey, HandshakeTimeoutKey,
             WarnBeforeExpiryKey, RolesKey, SubjectRolesKey, DenyListKey];
 
-    public const string Refusal = "The remoting of this ActorSystem refuses to start: its TLS is not in order. "
-        + "Nothing was started.";
+    public const string Refusal = "The remoting of this ActorSystem refuses to start: its security settings are not in "
+        + "order. Nothing was started.";
+
+    static readonly string[] CertificateKeys = [CertificateKey, PrivateKeyKey, PasswordKey, AuthorityKey];
 
     static readonly Lazy<Config> Defaults = new(() => ConfigurationFactory.ParseString("""
         certificate = "", private-key = "", private-key-password = "", authority = ""
         check-client-host = on, handshake-timeout = 10s, warn-before-expiry = 14d
-        roles = off, subject-roles = [], deny-list = ""
+        roles = enforce, subject-roles = [], deny-list = ""
         """));
 
     public TlsRoleMode Roles { get; init; }
@@ -41,6 +43,16 @@ internal sealed record TlsSettings(
 
     /// <summary>The deny list's file; empty if there is none.</summary>
     public string DenyList { get; init; } = "";
+
+    /// <summary>Whether TLS uses certificate files, and not a secret.</summary>
+    public bool HasCertificates => Certificate.Length > 0;
+
+    /// <summary>The keys and variables that are set and switch on TLS with certificates.</summary>
+    public static IReadOnlyList<string> NamedCertificates(Config config) =>
+    [
+        .. CertificateKeys.Where(key => Variable(key) is not null).Select(VariableOf),
+        .. CertificateKeys.Where(key => !string.IsNullOrEmpty(config.GetString(key, ""))),
+    ];
 
     /// <exception cref="RaftSettingsException">Lists all errors.</exception>
     public static TlsSettings Create(Config config)
@@ -56,21 +68,15 @@ internal sealed record TlsSettings(
             reader.Time(NameOf(HandshakeTimeoutKey), allowInfinite: true),
             reader.Time(NameOf(WarnBeforeExpiryKey), allowInfinite: true))
         {
-            Roles = reader.Parsed(NameOf(RolesKey), ParseMode, TlsRoleMode.Off),
+            Roles = reader.Parsed(NameOf(RolesKey), ParseMode, TlsRoleMode.Enforce),
             SubjectRoles = [.. reader.ParsedList(NameOf(SubjectRolesKey), SubjectRole.Parse)],
             DenyList = Text(reader, DenyListKey),
         };
         if (read.SubjectRoles.GroupBy(one => one.Name)
             .FirstOrDefault(same => same.DistinctBy(one => $"{one.Role}").Count() > 1)?.First() is { } twice)
             reader.Add(NameOf(SubjectRolesKey), $"it names \"{twice.Subject}\" twice. Give each subject one role.");
-        List<string> errors =
-        [
-            .. reader.Errors.Values.Order(StringComparer.Ordinal),
-            .. FileErrors(reader, CertificateKey, read.Certificate, "the file of this system's certificate (PEM)"),
-            .. FileErrors(reader, PrivateKeyKey, read.PrivateKey, "the file of the certificate's private key (PEM)"),
-            .. FileErrors(reader, AuthorityKey, read.Authority,
-                "the PEM file of the certificate authority (CA) that issued all node and client certificates"),
-        ];
+        List<string> errors = [.. reader.Errors.Values.Order(StringComparer.Ordinal)];
+        if (NamedCertificates(config).Count > 0) errors.AddRange(CertificateErrors(reader, read));
         if (read.DenyList.Length > 0)
             errors.AddRange(FileErrors(reader, DenyListKey, read.DenyList, "a file, which may be empty"));
         errors.AddRange(UnknownKeys(config));
@@ -83,21 +89,12 @@ internal sealed record TlsSettings(
     /// <summary>The environment variable that overrides a key, so that a shared file needs no password.</summary>
     public static string VariableOf(string key) => "AKKARAFT_TLS_" + NameOf(key).Replace('-', '_').ToUpperInvariant();
 
-    /// <summary>The error if roles or a deny list are set without TLS, and so would protect nothing.</summary>
-    public static IEnumerable<string> ErrorsWithoutTls(Config config) =>
-        from key in new[] { RolesKey, DenyListKey }
-        let value = (key == DenyListKey ? Variable(key) : null) ?? config.GetString(key, "") ?? ""
-        where value.Length > 0 && !value.Equals("off", StringComparison.OrdinalIgnoreCase)
-            && !OpenPortWarning.IsMutual(config)
-        select $"{key} = {SettingText.Of(value)}: it has no effect, because TLS is off. Include hocon/tls.conf on all "
-            + "nodes and clients alike (docs/security.md), or remove it.";
-
     static TlsRoleMode ParseMode(string text) => text.ToUpperInvariant() switch
     {
-        "OFF" => TlsRoleMode.Off,
         "AUDIT" => TlsRoleMode.Audit,
         "ENFORCE" => TlsRoleMode.Enforce,
-        _ => throw new FormatException("it must be off, audit or enforce."),
+        _ => throw new FormatException("it must be enforce or audit. Release 0.6 had off, with which every certificate "
+            + "could do everything. Use audit until all certificates have roles (docs/security.md)."),
     };
 
     static string NameOf(string key) => key[(Section.Length + 1)..];
@@ -115,6 +112,14 @@ internal sealed record TlsSettings(
         .Where(key => !Keys.Contains(key))
             .Select(key => $"{key}: there is no such setting. hocon/tls.conf lists all of "
             + $"them.{NearestKey.Hint(key, Keys)}");
+
+    static IEnumerable<string> CertificateErrors(SettingsReader reader, TlsSettings read) =>
+    [
+        .. FileErrors(reader, CertificateKey, read.Certificate, "the file of this system's certificate (PEM)"),
+        .. FileErrors(reader, PrivateKeyKey, read.PrivateKey, "the file of the certificate's private key (PEM)"),
+        .. FileErrors(reader, AuthorityKey, read.Authority,
+            "the PEM file of the certificate authority (CA) that issued all node and client certificates"),
+    ];
 
     static IEnumerable<string> FileErrors(SettingsReader reader, string key, string path, string meaning)
     {

@@ -1,93 +1,111 @@
 using System.Net;
-using System.Net.Security;
 using System.Runtime.CompilerServices;
-using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
-using AkkaRaft.Authorization;
 using AkkaRaft.Settings;
 using AkkaTransport = Akka.Remote.Transport.Transport;
 
 namespace AkkaRaft.Transport;
 
 /// <summary>
-/// A transport adapter that runs mutual TLS inside Akka.Remote's frames. No byte of Akka's protocol is sent or read
-/// before both ends have accepted each other's certificate.
+/// The transport adapter that decides who may connect. It runs mutual TLS inside Akka.Remote's frames, and lets a
+/// connection without TLS pass only if the <see cref="Keyring"/> allows that. Both kinds share one port.
 /// </summary>
-internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEventListener
+internal sealed class TlsTransport : AkkaTransport, IAssociationEventListener
 {
-    /// <summary>This adapter's part of an address, as in <c>akka.tls.tcp://</c>.</summary>
-    public const string Scheme = "tls";
+    static readonly ConditionalWeakTable<ActorSystem, TlsTransport> BySystem = [];
 
-    /// <summary>The part of the handshake's time after which DNS is given up, so that the peer learns why.</summary>
-    const double LookupShare = 0.8;
-
-    static readonly SchemeAugmenter Augmenter = new(Scheme);
-    static readonly ConditionalWeakTable<ActorSystem, CertificateFiles> Opened = [];
-
+    readonly AkkaTransport _below;
     readonly ExtendedActorSystem _system;
     readonly ILoggingAdapter _log;
     readonly TimeProvider _time;
     readonly RefusalLog _refusals;
+    readonly PlainConnections _plain = new();
+    readonly TaskCompletionSource<IAssociationEventListener> _upstream =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    CertificateFiles? _files;
-    AccessControl? _access;
+    // Set by Listen, which Akka.Remote calls first.
+    Protection _protection = null!;
+    AccessControl _access = null!;
+    TlsHandshake _handshake = null!;
     CertificateWatch? _watch;
-    SourceHostCheck? _sources;
-    Task<IAssociationEventListener>? _upstream;
+    bool _hasClientAddress;
 
     public TlsTransport(AkkaTransport below, ExtendedActorSystem system)
-        : base(below)
     {
-        _system = system;
+        (_below, _system) = (below, system);
         _log = Logging.GetLogger(system, typeof(TlsTransport));
         _time = RaftSetup.Of(system).TimeProvider;
         _refusals = new RefusalLog(_log, _time);
         Config = below.Config;
         System = system;
+        // A secret leaves the addresses as they are, so that a running cluster can adopt it.
+        var hasCertificates = TlsSettings.NamedCertificates(system.Settings.Config).Count > 0;
+        SchemeIdentifier = hasCertificates ? $"tls.{below.SchemeIdentifier}" : below.SchemeIdentifier;
     }
 
     /// <summary>Finds the addresses of a name in a certificate. Null: as the operating system does.</summary>
     public Func<string, Task<IPAddress[]>>? Names { get; init; }
 
-    protected override SchemeAugmenter SchemeAugmenter => Augmenter;
+    public override long MaximumPayloadBytes => _below.MaximumPayloadBytes;
 
-    CertificateFiles Files => _files ?? throw new InvalidOperationException("The transport does not listen yet.");
+    /// <summary>Null for a system without a secret or certificates.</summary>
+    public static ICredentials? CredentialsOf(ActorSystem system) =>
+        BySystem.TryGetValue(system, out var transport) ? transport._protection.Credentials : null;
 
-    AccessControl Access => _access ?? throw new InvalidOperationException("The transport does not listen yet.");
+    /// <summary>The hosts with which a system that has a secret is still connected without TLS.</summary>
+    public static IReadOnlyList<string> PlainPeersOf(ActorSystem system) =>
+        BySystem.TryGetValue(system, out var transport) && transport._protection.Credentials?.InUse.Entries.Count > 0
+            ? transport._plain.Hosts
+            : [];
 
-    /// <summary>The system's certificate files; null for a system without TLS.</summary>
-    public static CertificateFiles? FilesOf(ActorSystem system) =>
-        Opened.TryGetValue(system, out var files) ? files : null;
-
-    public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
+    // Asynchronous, so that a refusal fails the task. If this threw, Akka.Remote would wait for its timeout.
+    public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        try
+        _protection = Protection.Open(_system.Settings.Config, Config, SecretSetting.Of(_system), _log, _time);
+        _access = new AccessControl(_protection.Settings, _protection.Denied, () => _system.Provider.DefaultAddress,
+            Logging.GetLogger(_system, typeof(AccessControl)), _time);
+        _access.Register(_system);
+        _handshake = new TlsHandshake(this, _protection.Settings, _access, new SourceHostCheck(Names), _refusals, _log);
+        BySystem.AddOrUpdate(_system, this);
+
+        var (address, listener) = await _below.Listen().ConfigureAwait(false);
+        _hasClientAddress = ClientAddress.Is(address.Host);
+        if (_protection.Credentials is { } credentials)
         {
-            var settings = TlsSettings.Create(_system.Settings.Config);
-            _files = CertificateFiles.Open(settings, OwnHost(), _log, _time);
-            Opened.AddOrUpdate(_system, _files);
-            var log = Logging.GetLogger(_system, typeof(AccessControl));
-            var denied = DenyListFile.Open(settings.DenyList, _files.Current.Identity, log);
-            _access = new AccessControl(settings, denied, () => _system.Provider.DefaultAddress, log, _time);
-            _access.Register(_system);
-            _watch = new CertificateWatch(_files, denied, _access, _log, _time);
-            _sources = new SourceHostCheck(Names);
-            return base.Listen();
+            _watch = new CertificateWatch(credentials, _protection.Denied, _access, _plain, _log, _time);
+            _watch.Start(_system);
         }
-        catch (RaftSettingsException refusal)
-        {
-            // If this threw, Akka.Remote would wait for its timeout.
-            return Task.FromException<(Address, TaskCompletionSource<IAssociationEventListener>)>(refusal);
-        }
+
+        _ = AcceptOnceStarted(listener);
+        return (address.WithProtocol(SchemeIdentifier), _upstream);
     }
+
+    public override bool IsResponsibleFor(Address remote) => _below.IsResponsibleFor(remote);
+
+    public override Task<bool> ManagementCommand(object message) => _below.ManagementCommand(message);
 
     public override Task<bool> Shutdown()
     {
         _watch?.Dispose();
-        return base.Shutdown();
+        return _below.Shutdown();
+    }
+
+    public override async Task<AssociationHandle> Associate(Address remoteAddress)
+    {
+        if (ClientAddress.Is(remoteAddress.Host))
+            throw new InvalidAssociationException($"The client {remoteAddress} has disconnected.");
+        try
+        {
+            var handle = await Dial(remoteAddress.WithProtocol(_below.SchemeIdentifier)).ConfigureAwait(false);
+            return _hasClientAddress ? new NewIncarnation(handle, _log) : handle;
+        }
+        catch (Exception failed) when (failed is not InvalidAssociationException)
+        {
+            // Any failure ends only this association.
+            throw new InvalidAssociationException(failed.Message, failed);
+        }
     }
 
     public void Notify(IAssociationEvent ev)
@@ -95,33 +113,33 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
         if (ev is InboundAssociation { Association: var below }) _ = Admit(below);
     }
 
-    protected override Task<IAssociationEventListener> InterceptListen(Address listenAddress,
-        Task<IAssociationEventListener> listenerTask)
+    async Task AcceptOnceStarted(TaskCompletionSource<IAssociationEventListener> below)
     {
-        _upstream = listenerTask;
-        _watch!.Start(_system);
-        return Task.FromResult<IAssociationEventListener>(this);
+        await _upstream.Task.ConfigureAwait(false);
+        below.TrySetResult(this);
     }
 
-    protected override void InterceptAssociate(Address remoteAddress,
-        TaskCompletionSource<AssociationHandle> statusPromise) => _ = Connect(remoteAddress, statusPromise);
-
-    async Task Connect(Address remote, TaskCompletionSource<AssociationHandle> promise)
+    async Task<AssociationHandle> Dial(Address remote)
     {
-        try
+        var below = await _below.Associate(remote).ConfigureAwait(false);
+        var (keyring, peer) = (_protection.Keyring, $"The system at {remote.Host}:{remote.Port}");
+        // A tagged address belongs to the holder of a token, whose replies nobody else may get.
+        if (keyring.Entries.Count > 0 && (!keyring.DialsPlain || HolderAddress.IsTagged(remote)))
+            return await _handshake.Run(below, ReadWith, keyring, peer, remote).ConfigureAwait(false);
+
+        var handle = new PlainHandle(below, _plain, _log) { OnAnswer = OnAnswer };
+        _ = handle.Open(ReadWith);
+        return handle;
+
+        void ReadWith(IHandleEventListener listener) => below.ReadHandlerSource.TrySetResult(listener);
+
+        void OnAnswer(bool demandsTls)
         {
-            var below = await WrappedTransport.Associate(remote).ConfigureAwait(false);
-            promise.TrySetResult(await Secure(below, $"The system at {remote.Host}:{remote.Port}", remote)
-                .ConfigureAwait(false));
-        }
-        catch (InvalidAssociationException failed)
-        {
-            promise.TrySetException(failed);
-        }
-        catch (Exception failed)
-        {
-            // Any failure ends only this association.
-            promise.TrySetException(new InvalidAssociationException(failed.Message, failed));
+            const string Why = "it accepts only TLS, and this process has connected without. Give this process the "
+                + $"cluster's secret or a token, as the first entry of Raft:Secret or {SecretSetting.Variable}; or "
+                + "its certificates, if the cluster uses those (docs/security.md).";
+            _access.OnDialed(remote, demandsTls ? Why : null);
+            if (demandsTls) _refusals.Warn($"{peer} refuses this one: {Why}");
         }
     }
 
@@ -129,132 +147,54 @@ internal sealed class TlsTransport : AbstractTransportAdapter, IAssociationEvent
     {
         try
         {
-            var peer = CertificateProblem.AsAddress(below.RemoteAddress.Host)?.ToString() ?? below.RemoteAddress.Host;
-            var handle = await Secure(below, $"A connection from {peer}", dialed: null).ConfigureAwait(false);
-            (await _upstream!.ConfigureAwait(false)).Notify(new InboundAssociation(handle));
+            var handle = await Accept(below).ConfigureAwait(false);
+            (await _upstream.Task.ConfigureAwait(false)).Notify(new InboundAssociation(handle));
         }
         catch (Exception failed)
         {
             // Already logged, unless it was a probe.
+            below.Disassociate("it was not admitted", _log);
             _log.Debug("No association with {0}: {1}", below.RemoteAddress, failed.Message);
         }
     }
 
-    /// <summary>Runs the handshake. <paramref name="dialed"/> is null for an incoming connection.</summary>
-    /// <exception cref="InvalidAssociationException">One side refuses the other, or the connection has
-    /// ended.</exception>
-    async Task<TlsHandle> Secure(AssociationHandle below, string peer, Address? dialed)
+    async Task<AssociationHandle> Accept(AssociationHandle below)
     {
-        var settings = Files.Settings;
-        var frames = new FrameStream(below, _log);
-        var tls = new SslStream(frames);
-        var limit = _system.Scheduler.Advanced.ScheduleOnceCancelable(
-            settings.HandshakeTimeout, () =>
-                frames.Abort($"it did not answer within {TlsSettings.HandshakeTimeoutKey} = "
-                    + $"{SettingText.Of(settings.HandshakeTimeout)}"));
-        using var lookups = new CancellationTokenSource(settings.HandshakeTimeout * LookupShare, _time);
-        string? problem = null;
-        below.ReadHandlerSource.TrySetResult(frames);
-        try
-        {
-            (var identity, problem) = await Authenticate(tls, dialed).ConfigureAwait(false);
-            if (problem is null && dialed is null && settings.CheckClientHost && Access.ChecksHostOf(identity!)
-                && await _sources!.Problem(tls.RemoteCertificate, below.RemoteAddress.Host, lookups.Token)
-                    .ConfigureAwait(false) is { } ofHost)
-                problem = !identity!.IsRestricted ? ofHost
-                    : $"{ofHost} Until {TlsSettings.RolesKey} = enforce, issue every certificate with --host.";
-            var theirs = await HandshakeResult.Exchange(tls, problem).ConfigureAwait(false);
-            if (dialed is not null) Access.OnDialed(dialed, problem ?? theirs);
-            if (problem is not null) throw RefusedHere(peer, problem);
-            if (theirs is not null)
-                throw Refused($"{peer} refuses this one: it says that {theirs} Here {TlsSettings.CertificateKey} = "
-                    + $"{SettingText.Of(settings.Certificate)}; akkaraft certs explain shows it.");
+        var host = CertificateProblem.AsAddress(below.RemoteAddress.Host)?.ToString() ?? below.RemoteAddress.Host;
+        var peer = $"A connection from {host}";
+        var first = new FirstFrame(below, _log);
+        below.ReadHandlerSource.TrySetResult(first);
+        var isTls = await BeginsWithTls(first, peer).ConfigureAwait(false);
 
-            frames.Trust();
-            var handle = new TlsHandle(below, frames, tls, MaximumPayloadBytes, _log, new ShutdownNotice(_system));
-            var guard = Access.Guard(identity!, dialed, handle);
-            _ = handle.Pump(guard, dialed is null ? null : MisnamedSystems.Of(_system));
+        var keyring = _protection.Keyring;
+        if (isTls && keyring.Entries.Count > 0)
+            return await _handshake.Run(below, first.PassTo, keyring, peer, dialed: null).ConfigureAwait(false);
+        if (!isTls && keyring.AcceptsPlain)
+        {
+            var handle = new PlainHandle(below, _plain, _log);
+            _ = handle.Open(first.PassTo);
             return handle;
         }
-        catch (Exception failed)
-        {
-            await tls.DisposeAsync().ConfigureAwait(false);
-            below.Disassociate("the TLS handshake failed", _log);
-            if (failed is InvalidAssociationException || (dialed is null && frames.WasProbe)) throw;
-            // The peer may have given up while this side waited for DNS. That is no fault of its TLS.
-            if (problem is not null) throw RefusedHere(peer, problem);
-            throw Refused($"{peer} did not complete the TLS handshake: "
-                + $"{frames.Why ?? failed.GetBaseException().Message.TrimEnd('.')}. It was stopped meanwhile, or does "
-                + "not speak TLS as this one does: all nodes and clients need hocon/tls.conf.");
-        }
-        finally
-        {
-            limit.Cancel();
-        }
+
+        below.Write(FirstFrame.Mismatch);
+        throw _refusals.Refuse(isTls
+            ? $"{peer} was refused: it uses TLS, and this process has neither a secret nor certificates."
+            : $"{peer} was refused: it does not use TLS. If it belongs here, give it a token or the secret, or a "
+                + "certificate if the cluster uses those (docs/security.md).");
     }
 
-    InvalidAssociationException RefusedHere(string peer, string problem) => Refused($"{peer} was refused: {problem} "
-        + "Nothing was sent to it or taken from it. If it belongs here, give it a certificate as docs/security.md "
-        + "says.");
-
-    InvalidAssociationException Refused(string why)
+    async Task<bool> BeginsWithTls(FirstFrame first, string peer)
     {
-        _refusals.Warn(why);
-        return new InvalidAssociationException(why);
-    }
-
-    // Returns who the peer is, and why it is refused. Without a problem, there is an identity.
-    async Task<(PeerIdentity? Identity, string? Problem)> Authenticate(SslStream tls, Address? dialed)
-    {
-        var calledHost = dialed?.Host;
-        var (own, now, authority) = (Files.Current, _time.GetUtcNow(), Files.Settings.Authority);
-        (PeerIdentity? Identity, string? Problem) peer = (null, "its certificate was not validated.");
-
-        // Always accepts, because a rejection inside the handshake would not give the peer a reason. Secure rejects it.
-        bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+        var limit = _protection.Settings.HandshakeTimeout;
+        try
         {
-            var shown = certificate as X509Certificate2;
-            var identity = shown is null ? null : PeerIdentity.Of(shown, Files.Settings.SubjectRoles)
-                with { AuthorityKeys = own.AuthorityKeysIn(chain!) };
-            var host = identity is null || Access.ChecksHostOf(identity) ? calledHost : null;
-            if (host != calledHost) errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
-            peer = (identity, CertificateProblem.Of(shown, chain, errors, host, now, authority));
-            return true;
+            return await first.IsTls.WaitAsync(limit).ConfigureAwait(false)
+                ?? throw new InvalidAssociationException("It has sent nothing, like a probe of the port.");
         }
-
-        if (calledHost is null)
+        catch (TimeoutException)
         {
-            await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
-            {
-                ServerCertificateContext = own.Context,
-                ClientCertificateRequired = true,
-                CertificateChainPolicy = own.Policy(now),
-                RemoteCertificateValidationCallback = Validate,
-                EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-                // A resumed session would not show the certificate again.
-                AllowTlsResume = false,
-            }).ConfigureAwait(false);
+            throw _refusals.Refuse($"{peer} was closed: it did not begin a handshake within "
+                + $"{TlsSettings.HandshakeTimeoutKey} = {SettingText.Of(limit)}.");
         }
-        else
-        {
-            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
-            {
-                TargetHost = calledHost.Trim('[', ']'),
-                ClientCertificateContext = own.Context,
-                CertificateChainPolicy = own.Policy(now),
-                RemoteCertificateValidationCallback = Validate,
-                EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-                AllowTlsResume = false,
-            }).ConfigureAwait(false);
-        }
-
-        return peer with { Problem = peer.Problem ?? Access.WhyRefused(peer.Identity!, own.Identity, dialed) };
-    }
-
-    string OwnHost()
-    {
-        var tcp = _system.Settings.Config.GetConfig(SocketSettings.Section);
-        var known = tcp.GetString("public-hostname", "");
-        return known.Length > 0 ? known : tcp.GetString("hostname", "");
     }
 }

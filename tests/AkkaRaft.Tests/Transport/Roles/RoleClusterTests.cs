@@ -127,24 +127,23 @@ public sealed class RoleClusterTests
         await cluster.LogOf(1).Has("Operator action", "CN=ann", "requests to put the row a of the table \"files\"");
     }
 
-    [Theory, InlineData("off"), InlineData("audit")]
-    public async Task Without_enforce_everything_is_allowed_and_audit_says_what_would_not_be(string mode)
+    [Fact]
+    public async Task Audit_allows_everything_and_says_what_enforce_would_not()
     {
-        await using var cluster = new RoleCluster(1, mode, Newtonsoft);
+        await using var cluster = new RoleCluster(1, "audit", Newtonsoft);
         await cluster.StartAll();
         var reader = cluster.Visit(
-            cluster.Tls.Authority.Issue("a", roles: ["client:default:read-only"]), "off", Newtonsoft);
-        var released = cluster.Visit(cluster.Tls.Authority.Issue("b"), "off", Newtonsoft);
+            cluster.Tls.Authority.Issue("a", roles: ["client:default:read-only"]), "audit", Newtonsoft);
+        var released = cluster.Visit(cluster.Tls.Authority.Issue("b", roles: []), "audit", Newtonsoft);
 
         (await reader.Client.Propose(Small)).ShouldBe(1);
         (await released.Client.Propose(Small)).ShouldBe(1);
 
-        await reader.Log.Has("roles = off: it accepts everything");
         var (log, hostless) = (cluster.LogOf(1), cluster.Visit("client:default"));
         await hostless.KnocksUntil(log, "was refused", "names elsewhere.invalid, and not 127.0.0.1");
-        string[] warnings = ["access would be denied to the certificate \"CN=a\"", "a node would not start",
+        string[] warnings = ["access would be denied to the certificate \"CN=a\"", "which builds any type",
             "a connection would be refused: the certificate \"CN=b\" has no valid role"];
-        warnings.Count(warning => log.All.Any(line => line.Contains(warning))).ShouldBe(mode == "audit" ? 3 : 0);
+        warnings.Count(warning => log.All.Any(line => line.Contains(warning))).ShouldBe(3);
     }
 
     [Theory]
@@ -160,7 +159,7 @@ public sealed class RoleClusterTests
         var wrong = cluster.Tls.Authority.Issue("wrong", host,
             roles: roles.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
-        var visitor = cluster.Visit(wrong, "off", "akka.raft.tls.check-client-host = off");
+        var visitor = cluster.Visit(wrong, "audit", "akka.raft.tls.check-client-host = off");
 
         await visitor.KnocksUntil(visitor.Log, "refuses this one", why);
         cluster.Tls.Refusal(cluster.Tls.Hocon(wrong, more: "roles = enforce")).Message.ShouldContain(why);
@@ -237,7 +236,7 @@ public sealed class RoleClusterTests
         await cluster.StartAll();
         await cluster.Nodes.Stop(1);
 
-        var impostor = cluster.Visit(cluster.Tls.Authority.Issue("impostor", roles: ["operator"]), "off",
+        var impostor = cluster.Visit(cluster.Tls.Authority.Issue("impostor", roles: ["operator"]), "audit",
             $"akka.remote.dot-netty.tcp.port = {cluster.Nodes.AddressOf(1).Split(':')[1]}", name: "tally");
         var place = await Recorder.Start(impostor.System, "default");
         place.Send(impostor.System, $"{cluster.SystemOf(2).Provider.DefaultAddress}/system/raft-default/node",
@@ -274,7 +273,7 @@ public sealed class RoleClusterTests
         ((Piece)await asker.Next()).Bytes!.Bytes.Length.ShouldBe(100);
     }
 
-    [Theory, InlineData("off"), InlineData("enforce")]
+    [Theory, InlineData("audit"), InlineData("enforce")]
     public async Task The_deny_list_closes_open_connections_and_refuses_new_ones(string mode)
     {
         await using var cluster = new RoleCluster(1, mode);
@@ -299,13 +298,14 @@ public sealed class RoleClusterTests
     [InlineData("""
         akka.actor.serialization-bindings { "AkkaRaft.Tests.Transport.Roles.Fetch, AkkaRaft.Tests" = akka-misc }
         """)]
-    public async Task A_node_does_not_start_with_a_serializer_that_builds_any_type(string binding)
+    public async Task A_node_with_a_serializer_that_builds_any_type_refuses_clients(string binding)
     {
         await using var cluster = new RoleCluster(1, more: binding);
+        await cluster.StartAll();
 
-        var refused = await Should.ThrowAsync<RaftNodeException>(cluster.Start(1).WhenReady);
+        var shop = cluster.Visit("client:default");
 
-        refused.Message.ShouldContain("which builds any type that a client's bytes name");
+        await shop.KnocksUntil(shop.Log, "refuses this one", "which builds any type that a client's bytes name");
     }
 
     [Fact]
@@ -314,6 +314,7 @@ public sealed class RoleClusterTests
         await using var cluster = new RoleCluster(1,
             more: Newtonsoft.Replace("Transport.Roles.FileAway", "Groups.Increase"));
         await cluster.StartAll();
+        await cluster.Visit("client:default").Client.GetStatus(First);
         var codec = PayloadTypes.Get(cluster.SystemOf(1)).Register<Groups.Increase>().Codec;
 
         Should.Throw<PayloadUnreadableException>(
@@ -322,19 +323,18 @@ public sealed class RoleClusterTests
     }
 
     [Fact]
-    public async Task A_node_does_not_start_with_the_certificate_of_a_client_or_with_roles_but_no_TLS()
+    public async Task A_node_does_not_start_with_the_certificate_of_a_client()
     {
         await using var cluster = new RoleCluster(1);
         var (certificate, key) = cluster.Issue("shop", "client:default");
         cluster.Nodes.Configure($$"""akka.raft.tls { certificate = "{{certificate}}", private-key = "{{key}}" }""");
-        await using var plain = new Groups.LocalCluster(1, more: "akka.raft.tls.roles = enforce");
 
         Should.Throw<RaftSettingsException>(() => cluster.Start(1)).Message.ShouldContain("is not a node's");
-        Should.Throw<RaftSettingsException>(() => plain.Start(1)).Message.ShouldContain("because TLS is off");
     }
 
     [Theory]
-    [InlineData("roles = on", "it must be off, audit or enforce")]
+    [InlineData("roles = on", "it must be enforce or audit")]
+    [InlineData("roles = off", "Use audit until all certificates have roles")]
     [InlineData("subject-roles = [node]", "is not ROLE=SUBJECT")]
     [InlineData("subject-roles = [\"node=node1\"]", "is not ROLE=SUBJECT")]
     [InlineData("subject-roles = [\"client=CN=a\"]", "\"client\" is not a role")]

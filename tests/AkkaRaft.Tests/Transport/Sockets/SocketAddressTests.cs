@@ -16,7 +16,7 @@ public sealed class SocketAddressTests : IAsyncLifetime
     [Theory]
     [InlineData("hostname = 127.0.0.1", "127.0.0.1")]
     [InlineData("hostname = localhost", "localhost")]
-    [InlineData("hostname = \"\"", "0.0.0.0")]
+    [InlineData("hostname = \"\", public-hostname = localhost", "localhost")]
     [InlineData("hostname = \"0.0.0.0\", public-hostname = localhost", "localhost")]
     [InlineData("hostname = \"::1\"", "[::1]")]
     [InlineData("hostname = \"::\", public-hostname = \"127.0.0.1\"", "127.0.0.1")]

@@ -53,7 +53,7 @@ public sealed class SocketSettingsTests
     }
 
     [Theory]
-    [InlineData("enable-ssl = on", "raft-tls", "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote")]
+    [InlineData("enable-ssl = on", "a secret or certificates", "Akka.Remote.Transport.DotNetty.TcpTransport,Akka.Remote")]
     [InlineData("transport-protocol = udp", "Leave it at tcp")]
     [InlineData("enable-backwards-compatibility = on", "Leave it at false")]
     [InlineData("server-socket-worker-pool.pool-size-max = 9", "Leave it at 2")]
