@@ -44,10 +44,10 @@ internal static class BarCommands
         New(OwnBar.Sizes, "Clusters of three, five and seven nodes: the cost of each additional node.", [],
         (run, _) => SizesBar.Measure(run));
 
-    static Command Tls() => New(OwnBar.Tls, "A cluster with raft-tls beside one without.", [],
+    static Command Tls() => New(OwnBar.Tls, "A cluster with a secret beside one without.", [],
         (run, _) => TlsBar.Measure(run));
 
-    static Command Roles() => New(OwnBar.Roles, "A cluster that enforces roles beside one with TLS alone.", [],
+    static Command Roles() => New(OwnBar.Roles, "A client with a token beside one with the secret.", [],
         (run, _) => TlsBar.MeasureRoles(run));
 
     static Command Embedded()

@@ -19,7 +19,7 @@ internal sealed record OwnBar(
 
     public static OwnBar Sizes { get; } = new("sizes", "Five and seven nodes", 5, 3, SizesBar.Measure);
 
-    public static OwnBar Tls { get; } = new("tls", "TLS", 5, 2, TlsBar.Measure);
+    public static OwnBar Tls { get; } = new("tls", "TLS", 7, 2, TlsBar.Measure);
 
     public static OwnBar Roles { get; } = new("roles", "Roles", 9, 1, TlsBar.MeasureRoles);
 

@@ -1,22 +1,25 @@
 using System.Text.Json;
+using AkkaRaft.Authorization;
 using AkkaRaft.Benchmarks.Comparing;
 using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
-using AkkaRaft.TestSupport;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>A cluster and its client with raft-tls take turns with one without. There is no goal.</summary>
+/// <summary>What a secret costs: its TLS, and the checks of a client's role.</summary>
 internal static class TlsBar
 {
-    static readonly Work[] s_works = [Work.Writes1000, Work.Writes1];
+    static readonly (Work Work, double? Goal)[] s_works =
+        [(Work.Writes1000, null), (Work.Writes100, 0.9), (Work.Writes1, 0.85)];
+
     static readonly TimeSpan s_firstWarmUp = TimeSpan.FromSeconds(20);
 
+    /// <summary>A cluster with a secret, whose client has a token, takes turns with one without TLS.</summary>
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run)
     {
         await using var plain = await RunningContender.Start(new RaftContender(), Path.Combine(run.Folder, "plain"));
-        await using var tls = await RunningContender.Start(new RaftContender(settings: Settings(run.Folder)),
-            Path.Combine(run.Folder, "tls"));
+        await using var tls = await RunningContender.Start(WithToken(run.Folder), Path.Combine(run.Folder, "tls"));
         RunningContender[] turns = [plain, tls];
         foreach (var cluster in turns)
         {
@@ -24,40 +27,37 @@ internal static class TlsBar
             cluster.Pause();
         }
 
-        var ratios = s_works.ToDictionary(work => work, _ => new List<double>());
+        var ratios = s_works.ToDictionary(row => row.Work, _ => new List<double>());
         for (var round = 1; round <= run.Rounds; round++, Array.Reverse(turns))
         {
             var rates = new Dictionary<(RunningContender, Work), double>();
             foreach (var cluster in turns)
             {
                 await cluster.Resume();
-                foreach (var work in s_works)
+                foreach (var (work, _) in s_works)
                     rates[(cluster, work)] = (await cluster.Client.Run(
                         new LoadRequest(work.Kind, work.InFlight, 0, TimeSpan.Zero, run.Measured))).PerSecond;
                 cluster.Pause();
             }
 
-            foreach (var work in s_works)
+            foreach (var (work, _) in s_works)
             {
                 ratios[work].Add(rates[(tls, work)] / rates[(plain, work)]);
                 run.Say($"round {round} of {run.Rounds}, {work.Name}: {rates[(tls, work)]:0}/s with TLS, {rates[(plain, work)]:0}/s without");
             }
         }
 
-        return [.. s_works.Select(work =>
-            new BarResult($"{work.Name}, with TLS", "none",
-                $"{Spread.Of([.. ratios[work]])!.Times} the rate without TLS", Met: null))];
+        return [.. s_works.Select(row => new BarResult($"{row.Work.Name}, with a secret and a token",
+            row.Goal is { } goal ? FormattableString.Invariant($"at least {goal} x") : "none",
+            $"{Spread.Of([.. ratios[row.Work]])!.Times} the rate without TLS",
+            Met: row.Goal is null ? null : Spread.MedianOf(ratios[row.Work]) >= row.Goal))];
     }
 
-    /// <summary>Compares a cluster that enforces roles, and whose client has the role client, with TLS alone.</summary>
+    /// <summary>Compares a client that has a token with one that has the secret, and so is not checked.</summary>
     public static async Task<IReadOnlyList<BarResult>> MeasureRoles(BarRun run)
     {
-        using var authority = new TestAuthority(run.Folder, "authority");
-        const string Enforce = "\nakka.raft.tls.roles = enforce";
-        var enforcing = new RaftContender(settings: Settings(authority, "node", "node") + Enforce)
-            { ClientSettings = Settings(authority, "client", $"client:{RaftClientSettings.Default.GroupId}") };
-        await using var roles = await RunningContender.Start(enforcing, Path.Combine(run.Folder, "roles"));
-        await using var tls = await RunningContender.Start(new RaftContender(settings: Settings(authority, "plain")),
+        await using var roles = await RunningContender.Start(WithToken(run.Folder), Path.Combine(run.Folder, "roles"));
+        await using var tls = await RunningContender.Start(new RaftContender(settings: Settings(run.Folder)),
             Path.Combine(run.Folder, "tls"));
         await Task.WhenAll(roles.WarmUp(s_firstWarmUp), tls.WarmUp(s_firstWarmUp));
 
@@ -66,22 +66,22 @@ internal static class TlsBar
             $"{Spread.Of(ratios)!.Times} those with TLS alone", Spread.MedianOf(ratios) >= 0.95)];
     }
 
-    /// <summary>Creates certificates in the folder, and returns the HOCON that uses them.</summary>
-    public static string Settings(string folder)
+    /// <summary>Creates a secret in the folder, and returns the HOCON that names it.</summary>
+    public static string Settings(string folder) => Stored(folder, "nodes.secret", ClusterSecret.New());
+
+    static RaftContender WithToken(string folder)
     {
-        using var authority = new TestAuthority(folder, "authority");
-        return Settings(authority, "node");
+        var text = ClusterSecret.New();
+        using var secret = new ClusterSecret(text);
+        var token = secret.Issue("bench", CertificateRole.Client([RaftClientSettings.Default.GroupId.Value]));
+        return new RaftContender(settings: Stored(folder, "issuer.secret", text))
+            { ClientSettings = Stored(folder, "client.secret", token) };
     }
 
-    static string Settings(TestAuthority authority, string name, params string[] roles)
+    static string Stored(string folder, string name, string text)
     {
-        var (certificate, key) = authority.Issue(name, roles: roles);
-        return $"""
-            akka.remote.adapters.raft-tls = "AkkaRaft.Tls.TlsAdapterProvider,AkkaRaft"
-            akka.remote.dot-netty.tcp.applied-adapters = ["raft-tls"]
-            akka.raft.tls.certificate = {JsonSerializer.Serialize(certificate)}
-            akka.raft.tls.private-key = {JsonSerializer.Serialize(key)}
-            akka.raft.tls.authority = {JsonSerializer.Serialize(authority.File)}
-            """;
+        var file = Path.Combine(folder, name);
+        File.WriteAllText(file, text);
+        return $"bench.secret = {JsonSerializer.Serialize(file)}";
     }
 }

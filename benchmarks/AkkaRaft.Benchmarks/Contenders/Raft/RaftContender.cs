@@ -35,7 +35,7 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 
     public Task<IStoreClient> Connect(string endpoints)
     {
-        var system = ActorSystem.Create("bench-client",
+        var system = RaftHocon.SystemOf("bench-client",
             ConfigurationFactory.ParseString(settings).WithFallback(RaftHocon.OurClient));
         var config = system.Settings.Config;
         RaftClient[] clients = [.. RaftHocon.GroupsOf(config).Select(group => RaftClient.Create(system,

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using AkkaRaft.Benchmarks.Workers;
 
@@ -13,7 +14,7 @@ internal static class RaftNodeProgram
         RaftMember[] members = [.. endpoints.Split(',').Select(RaftMember.Parse)];
         var config = ConfigurationFactory.ParseString(settings)
             .WithFallback(RaftHocon.OurNode(members.Single(member => member.Id.Value == id).Address));
-        using var system = ActorSystem.Create(RaftHocon.SystemName, config);
+        using var system = RaftHocon.SystemOf(RaftHocon.SystemName, config);
         var own = RaftSettings.Create(system);
         own = own.WithClusterId(RaftHocon.Cluster).WithNodeId(NodeId.Parse(id)).WithMembers(own.Join ? [] : members)
             .WithDataDir(folder);
@@ -72,6 +73,14 @@ internal static class RaftHocon
     public static Config OurClient { get; } = Ours(Client);
 
     public static Config OurNode(string address) => Ours(Node(address));
+
+    /// <summary><c>bench.secret</c> is the file with the process's secret or token.</summary>
+    public static ActorSystem SystemOf(string name, Config config)
+    {
+        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
+        return ActorSystem.Create(name,
+            config.GetString("bench.secret", null) is { } file ? setup.And(new RaftSecretSetup(file)) : setup);
+    }
 
     /// <summary>The default group, and further ones up to the number in <c>bench.groups</c>.</summary>
     public static IEnumerable<GroupId> GroupsOf(Config config) => Enumerable.Range(1, config.GetInt("bench.groups", 1))
