@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace AkkaRaft.Process.Tests.Manual;
@@ -17,6 +18,8 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
         await user.Shell(Page["create"]);
         (await Type("cat .gitignore")).ShouldContain("\n*.key\n");
         (await Type("cat .dockerignore")).ShouldContain("\n**/*.key\n");
+        (await Type("cat .gitignore")).ShouldContain("\n*.secret\n");
+        (await Type("cat .dockerignore")).ShouldContain("\n**/*.secret\n");
         user.Save("Orders/Service/SeatMachine.cs", Page["machine"]);
         user.Save("Orders/Service/Program.cs", File.ReadAllText(Path.Combine(Project, "Service", "Program.cs"))
             .Replace("app.Run();", $"{Page["endpoint"]}app.Run();"));
@@ -26,6 +29,7 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
         await OneNode();
         await ThreeNodes();
         await Restore();
+        await ThreeMachines();
     }
 
     async Task OneNode()
@@ -68,6 +72,43 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
         await Repeated($"{Page.Commands("failover")[1]}\n", "ann");
     }
 
+    /// <summary>Each machine is a folder with its own ports on loopback.</summary>
+    async Task ThreeMachines()
+    {
+        await Type(Page["publish"]);
+        var metrics = _port + 6;
+        await using var first = await StartMachine(1, $";http://localhost:{metrics}", $"--MetricsPort={metrics}");
+        await using var second = await StartMachine(2);
+        await using var third = await StartMachine(3);
+        await AllAreReady();
+
+        var checkedCluster = await Repeated(OnLoopback(Page["members"] + Page["check"]), "Leader");
+        checkedCluster.ShouldEndWith("cem");
+        (await Type(OnLoopback($"{Page["members"]}unset Raft__Secret\nakkaraft status 2>&1 || echo REFUSED")))
+            .ShouldEndWith("REFUSED");
+
+        await WebService.Answers(metrics, "metrics", "akkaraft_node_role");
+        using var http = new HttpClient();
+        // The caller chooses this header, so it must not count as the port.
+        http.DefaultRequestHeaders.Host = $"localhost:{metrics}";
+        foreach (var port in (int[])[_port + 3, _port + 4])
+        {
+            (await http.GetAsync($"http://localhost:{port}/metrics")).StatusCode.ShouldBe(HttpStatusCode.NotFound);
+            (await http.GetAsync($"http://localhost:{port}/raft")).StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+        }
+    }
+
+    async Task<WebService> StartMachine(int id, string moreUrls = "", string moreArguments = "")
+    {
+        await Type($"mkdir machine-{id}; cp -rp app raft.secret machine-{id}");
+        var node = Page["node"].TrimEnd().Replace("NodeId=1", $"NodeId={id}")
+            .Replace("http://0.0.0.0:8080", $"'http://localhost:{_port + 2 + id}{moreUrls}'");
+        return Serve($"cd machine-{id}\n{OnLoopback(Page["members"])}exec {node} {moreArguments}");
+    }
+
+    string OnLoopback(string commands) => Machine().Replace(commands, address =>
+        $"127.0.0.1:{_port + (address.Groups[2].Value == "8080" ? 3 : 0) + (address.Groups[1].Value[0] - '1')}");
+
     WebService ServeCluster() => Serve($"{Page["cluster"].TrimEnd()} -- {_port} {_port + 3}");
 
     async Task AllAreReady()
@@ -92,4 +133,7 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
 
     [GeneratedRegex(":(405|500)[1-3]")]
     private static partial Regex Port();
+
+    [GeneratedRegex(@"10\.0\.0\.([1-3]):(4051|8080)")]
+    private static partial Regex Machine();
 }
