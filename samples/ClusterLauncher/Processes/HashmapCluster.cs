@@ -27,6 +27,9 @@ internal sealed class HashmapCluster : IAsyncDisposable
     /// <summary>HOCON for nodes and clients.</summary>
     public FileInfo? ConfigFile { get; init; }
 
+    /// <summary>The secret that clients need, if the nodes have one.</summary>
+    public string? Secret { get; init; }
+
     public IReadOnlyList<HashmapNode> Nodes => _nodes;
 
     /// <summary>The first configuration. Every start of an initial member passes it again.</summary>

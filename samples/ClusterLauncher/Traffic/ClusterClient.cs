@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
 using AkkaRaft.Samples.ClusterLauncher.Processes;
@@ -17,15 +18,17 @@ internal sealed class ClusterClient : IAsyncDisposable
     ClusterClient(ActorSystem system, RaftClient client) => (_system, _client) = (system, client);
 
     public static ClusterClient Connect(HashmapCluster cluster) =>
-        Connect(cluster.Peers, HashmapApp.App.Name, cluster.ConfigFile);
+        Connect(cluster.Peers, HashmapApp.App.Name, cluster.ConfigFile, cluster.Secret);
 
-    public static ClusterClient Connect(string peers, string clusterId, FileInfo? configFile = null)
+    public static ClusterClient Connect(string peers, string clusterId, FileInfo? configFile = null,
+        string? secret = null)
     {
         // Akka.Remote's errors about killed nodes would disturb the screen.
         var silence = ConfigurationFactory.ParseString("akka { loglevel = OFF, loggers = [] }");
-        var setup = BootstrapSetup.Create()
+        var bootstrap = BootstrapSetup.Create()
             .WithConfig(silence.WithFallback(ConfigFile.Over(ProgramHocon.Client(LogLevel.ErrorLevel),
                 configFile)));
+        var setup = secret is null ? ActorSystemSetup.Create(bootstrap) : bootstrap.And(new RaftSecretSetup(secret));
         var system = ActorSystem.Create("launcher", setup);
         return new ClusterClient(system, RaftClient.Create(system, RaftClientSettings.Default
             .WithClusterId(ClusterId.Parse(clusterId))

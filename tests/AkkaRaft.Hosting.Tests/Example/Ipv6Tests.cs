@@ -1,4 +1,5 @@
 using AkkaRaft.Hosting.Tests.Groups;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting.Tests.Example;
 
@@ -13,6 +14,7 @@ public sealed class Ipv6Tests : HostedTest
             echo 'fd00::1 one two' > hosts; mount --bind hosts /etc/hosts
             echo 'hosts: files' > nsswitch; mount --bind nsswitch /etc/nsswitch.conf
             ip address add fd00::1 dev lo nodad
+            export Raft__Secret={{ClusterSecret.New()}}
             node() {
               dotnet '{{typeof(Counter).Assembly.Location}}' --urls="http://[::1]:500$1" --Raft:ClusterId=counter \
                 --Raft:NodeId=$1 --Raft:DataDir=$1 --Raft:Members:0=1=one:4051 --Raft:Members:1=2=two:4052

@@ -111,10 +111,10 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
         var config = Path.Combine(folder, "nodes.conf");
         await File.WriteAllTextAsync(config, settings);
         await using var network = await NodeNetwork.Create(nodes + 1);
+        var secret = (await Bash.Succeeds(folder, "akkaraft secret new 2> /dev/null")).Trim();
         await using var cluster = new HashmapCluster([.. Enumerable.Range(1, nodes).Select(network.AddressOf)], folder,
-            "--log", "info", "--config", config);
-        foreach (var node in cluster.Nodes)
-            node.StartedBy = network.Inside(int.Parse(node.Id, CultureInfo.InvariantCulture));
+            "--log", "info", "--config", config) { Secret = secret };
+        foreach (var node in cluster.Nodes) PutIntoNetwork(cluster, network, node);
         await cluster.Start(Patience);
         await using var client = Statuses.Client(cluster);
         await using var load = JudgedLoad.Start(cluster);
@@ -125,10 +125,16 @@ public sealed class NetworkTests(ITestOutputHelper output) : ClusterTest(output)
 
     static HashmapNode Add(HashmapCluster cluster, NodeNetwork network, string id)
     {
-        var number = int.Parse(id, CultureInfo.InvariantCulture);
-        var node = cluster.Add(id, network.AddressOf(number));
-        node.StartedBy = network.Inside(number);
+        var node = cluster.Add(id, network.AddressOf(int.Parse(id, CultureInfo.InvariantCulture)));
+        PutIntoNetwork(cluster, network, node);
         return node;
+    }
+
+    // There it listens beyond loopback, which needs the secret.
+    static void PutIntoNetwork(HashmapCluster cluster, NodeNetwork network, HashmapNode node)
+    {
+        node.StartedBy = network.Inside(int.Parse(node.Id, CultureInfo.InvariantCulture));
+        node.Environment["AKKARAFT_SECRET"] = cluster.Secret!;
     }
 
     static int StepDowns(HashmapNode node) => node.Process!.Errors.Lines.Count(line =>

@@ -41,6 +41,7 @@ internal sealed class DriveSession : IAsyncDisposable
         var start = HashmapProgram.StartedBy([], program, [
             "drive", "--peers", peers ?? cluster.Peers, "--clients", $"{clients}", "--timeout", timeout,
             .. cluster.ConfigFile is { } file ? (string[])["--config", file.FullName] : []]);
+        start.Environment["AKKARAFT_SECRET"] = cluster.Secret;
         var errors = new OutputLog(Path.Combine(cluster.DataFolder, $"drive-{Guid.NewGuid():N}.log"));
         return new DriveSession(start, errors, clients, mayBeKilled: false);
     }

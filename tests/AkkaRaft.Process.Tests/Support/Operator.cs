@@ -44,9 +44,10 @@ internal sealed class Operator(HashmapCluster cluster, Action<string> say)
     public ChildProcess Begin(params string[] change)
     {
         var waits = s_waits.Contains(change[0]) ? ["--wait", "10s"] : Array.Empty<string>();
-        return ChildProcess.Start(
-            HashmapProgram.WithArguments(
-            ["members", .. change, .. waits, .. s_patience, "--json", "--peers", cluster.Peers]));
+        var start = HashmapProgram.WithArguments(
+            ["members", .. change, .. waits, .. s_patience, "--json", "--peers", cluster.Peers]);
+        start.Environment["AKKARAFT_SECRET"] = cluster.Secret;
+        return ChildProcess.Start(start);
     }
 
     /// <summary><c>1 2 3</c> for voters, <c>1 2 3+4</c> with a learner, ordered by id.</summary>
