@@ -62,14 +62,12 @@ jobs:
           dotnet new akkaraft --output "$RUNNER_TEMP/Orders"
           cp --recursive artifacts/packages samples/deploy/Dockerfile "$RUNNER_TEMP/Orders"
           docker build --tag orders:1 "$RUNNER_TEMP/Orders"
-      - name: Create the certificates
+      - name: Create the secret
         run: |
           dotnet tool install AkkaRaft.Tool --tool-path "$RUNNER_TEMP/tools" --add-source "$PWD/artifacts/packages"
           PATH="$RUNNER_TEMP/tools:$PATH"
           cd samples/deploy
-          akkaraft certs ca --dir ca
-          akkaraft certs issue node --role node --host '*.nodes.orders.svc' --ca ca --dir orders-tls
-          touch orders-tls/denied.txt
+          (umask 077 && akkaraft secret new > raft.secret)
       - uses: helm/kind-action@v1.14.0
         with:
           cluster_name: kind
@@ -79,7 +77,7 @@ jobs:
           kubectl config set-context --current --namespace orders
           cd samples/deploy
           kubectl apply --filename kubernetes.yaml
-          kubectl create secret generic orders-tls --namespace orders --from-file orders-tls --dry-run=client \
+          kubectl create secret generic orders-raft --namespace orders --from-file raft.secret --dry-run=client \
             --output yaml | kubectl apply --filename -
           kubectl rollout status statefulset orders --timeout 5m
           seat=/api/v1/namespaces/orders/services/orders:http/proxy/seats/A1

@@ -20,13 +20,15 @@ RUN version="$(grep --only-matching --max-count 1 --perl-regexp '"AkkaRaft/\K[^"
     && chmod --recursive a+rX /app /opt/akkaraft
 
 FROM runtime
-RUN install --directory --owner 1654 --group 1654 /var/lib/orders /var/backups/orders /etc/orders/tls
+RUN install --directory --owner 1654 --group 1654 /var/lib/orders /var/backups/orders /etc/orders/secret
 COPY --from=build /opt/akkaraft /opt/akkaraft
 COPY --from=build /app /app
 # The tool reads appsettings.json in the working directory, and the container's environment.
 WORKDIR /app
 ENV PATH="/opt/akkaraft:${PATH}"
-ENV ASPNETCORE_HTTP_PORTS=8080
+# Callers use port 8080. Only port 9090 serves /metrics, so do not publish it with the other.
+ENV ASPNETCORE_HTTP_PORTS=8080;9090
+ENV MetricsPort=9090
 ENV Raft__AutoJoin=true
 ENV Raft__DataDir=/var/lib/orders/raft
 ENV Raft__Backup__Folder=/var/backups/orders

@@ -30,8 +30,8 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: http }
 ---
-# Only the nodes, and pods of this namespace with the label orders-client, reach the Raft port. This needs a network
-# plug-in that enforces policies.
+# Only the nodes, and pods of this namespace with the label orders-client, reach the Raft port. Only the namespace
+# monitoring reaches the metrics. This needs a network plug-in that enforces policies.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -49,6 +49,10 @@ spec:
             matchLabels: { app: orders }
         - podSelector:
             matchLabels: { orders-client: "true" }
+    - ports: [{ port: 9090 }]
+      from:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: monitoring }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -102,6 +106,7 @@ spec:
           ports:
             - { name: http, containerPort: 8080 }
             - { name: raft, containerPort: 4051 }
+            - { name: metrics, containerPort: 9090 }
           # The location and the credentials of S3 storage for backups, and the log archive.
           envFrom:
             - secretRef: { name: orders-backups, optional: true }
@@ -117,13 +122,9 @@ spec:
             - name: Raft__BindHost
               valueFrom:
                 fieldRef: { fieldPath: status.podIP }
-            - { name: Raft__Tls__Certificate, value: /etc/orders/tls/node.crt }
-            - { name: Raft__Tls__PrivateKey, value: /etc/orders/tls/node.key }
-            - { name: Raft__Tls__Authority, value: /etc/orders/tls/ca.crt }
-            - { name: Raft__Tls__DenyList, value: /etc/orders/tls/denied.txt }
-            - { name: Raft__Tls__Roles, value: Enforce }
-            # The pods share a wildcard certificate, and their addresses change. The NetworkPolicy limits the sources.
-            - { name: Raft__Tls__CheckClientHost, value: "false" }
+            # A file, because a variable could not change while the pod runs.
+            - name: Raft__Secret
+              value: /etc/orders/secret/raft.secret
             - name: Raft__Backup__Schedule
               value: "@hourly"
             - name: Raft__Backup__Keep
@@ -156,22 +157,12 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/orders }
             - { name: backups, mountPath: /var/backups/orders }
-            # The whole folder, so that a changed secret arrives without a restart.
-            - { name: tls, mountPath: /etc/orders/tls, readOnly: true }
+            # The whole folder: with a subPath, a rotated secret would not arrive until the pod restarts.
+            - { name: secret, mountPath: /etc/orders/secret, readOnly: true }
       volumes:
-        # 288 is 0440: only root and the fsGroup can read the key.
-        - name: tls
-          projected:
-            defaultMode: 288
-            sources:
-              - secret: { name: orders-tls }
-              # A secret of cert-manager has no deny list, and other names for its keys. If the secret has a
-              # denied.txt, do not create the ConfigMap, whose file would replace it.
-              - configMap: { name: orders-denied, optional: true }
-              - secret:
-                  name: orders-tls
-                  optional: true
-                  items: [{ key: tls.crt, path: node.crt }, { key: tls.key, path: node.key }]
+        # 288 is 0440: only root and the fsGroup can read the file.
+        - name: secret
+          secret: { secretName: orders-raft, defaultMode: 288 }
   volumeClaimTemplates:
     - metadata:
         name: data

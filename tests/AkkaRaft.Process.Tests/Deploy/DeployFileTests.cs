@@ -22,7 +22,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
     });
 
     [Theory]
-    [InlineData("pods"), InlineData("apply")]
+    [InlineData("secret"), InlineData("apply")]
     public void The_workflow_deploys_to_Kubernetes_with_the_commands_of_the_manual(string block)
     {
         Words(RepositoryRoot.Read(".github/workflows/ci.yml"))
@@ -36,10 +36,9 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
     public Task The_environment_of_the_compose_file_forms_a_cluster() => WithFolder(async folder =>
     {
         await using var containers = new Machines(folder, DeployFiles.OfCompose(), "");
-        // Twice, as at each start.
-        var script = DeployFiles.CertificatesOfCompose.Replace("/var/lib/orders", "ca", StringComparison.Ordinal)
-            .Replace(Machines.TlsFolder, "orders-tls", StringComparison.Ordinal);
-        await Bash.Succeeds(folder, script + script);
+        var script = DeployFiles.SecretOfCompose.Replace(Machines.SecretFolder, ".", StringComparison.Ordinal);
+        // The script runs at each start, and must keep the first secret.
+        await Bash.Succeeds(containers.Secrets, $"{script}cp raft.secret first\n{script}cmp raft.secret first");
         await FormsACluster(containers);
     });
 
@@ -50,8 +49,7 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         var settings = Path.Combine(folder, "app", "appsettings.Production.json");
         File.Copy(DeployFiles.PathOf("appsettings.Production.json"), settings);
         hosts.Environment["Raft__BindHost"] = DeployFiles.AnyAddress;
-        await Bash.Succeeds(folder, new ManualPage("docs/deployment.md")["hosts"]);
-        hosts.TlsOf = host => $"orders-{host}";
+        await hosts.CreateSecret();
 
         await FormsACluster(hosts);
 
@@ -62,10 +60,40 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         restore.Errors[0].ShouldMatch("node orders-1 of cluster restored .* in /var/lib/orders/raft$");
     });
 
+    [FactWith(Needs.Mounts), Slow]
+    public Task A_cluster_with_certificates_moves_to_a_secret_with_its_data() => WithFolder(async folder =>
+    {
+        await using var pods = await Machines.OfStatefulSet(folder);
+        await Bash.Succeeds(pods.Secrets, """
+            akkaraft certs ca --dir ../ca
+            akkaraft certs issue node --role node --host '*.nodes.orders.svc' --ca ../ca --dir .
+            """);
+        // What the manifest of 0.6 has in place of the secret.
+        Dictionary<string, string> certificates = new()
+        {
+            ["Raft__Tls__Certificate"] = $"{Machines.SecretFolder}/node.crt",
+            ["Raft__Tls__PrivateKey"] = $"{Machines.SecretFolder}/node.key",
+            ["Raft__Tls__Authority"] = $"{Machines.SecretFolder}/ca.crt",
+            ["Raft__Tls__Roles"] = "Enforce",
+            ["Raft__Tls__CheckClientHost"] = "false",
+        };
+        pods.Environment.Remove("Raft__Secret", out var secret).ShouldBeTrue();
+        foreach (var (name, value) in certificates) pods.Environment[name] = value;
+        pods.Start(0, 1, 2);
+        await pods.WhenReady(0, 1, 2);
+        (await pods.Ask(1, HttpMethod.Put, "default/A1")).ShouldBe("true");
+
+        await Task.WhenAll(pods.Running.Select(pods.Stop));
+        foreach (var name in certificates.Keys) pods.Environment.Remove(name);
+        pods.Environment["Raft__Secret"] = secret;
+        pods.Start(0, 1, 2);
+
+        await pods.WhenReady(0, 1, 2);
+        await pods.When(2, "default/A1", "ann");
+    });
+
     static async Task FormsACluster(Machines machines)
     {
-        // All connections come from 127.0.0.1.
-        machines.Environment["Raft__Tls__CheckClientHost"] = "false";
         machines.Start(0, 1, 2);
         await machines.WhenReady(0, 1, 2);
         (await machines.Ask(1, HttpMethod.Put, "default/A1")).ShouldBe("true");
@@ -76,13 +104,11 @@ public sealed class DeployFileTests(ITestOutputHelper output) : ClusterTest(outp
         status.Output.ShouldContain("Leader");
         await Eventually.Holds("the first backup", () => Directory.GetFiles(machines.Backups, "*.backup").Length > 0);
 
-        var issued = await machines.Tool(0, "certs", "issue", "shop", "--role", "client", "--group", "default",
-            "--ca", "../ca", "--dir", "../shop");
-        issued.ExitCode.ShouldBe(0, $"{issued}");
-        machines.Environment["AKKARAFT_TLS_CERTIFICATE"] = "../shop/shop.crt";
-        machines.Environment["AKKARAFT_TLS_PRIVATE_KEY"] = "../shop/shop.key";
+        var token = await machines.Succeeds(0, "akkaraft secret issue shop --role client --group default");
+        machines.Environment["AKKARAFT_SECRET"] = token;
         (await machines.Tool(0, "transfer", "--timeout", "30s")).Errors
             .ShouldContain(line => line.Contains("needs the role operator", StringComparison.Ordinal));
+        machines.Environment.Remove("AKKARAFT_SECRET");
     }
 
     static async Task<string> Complaints(string file)

@@ -35,8 +35,8 @@ internal static class DeployFiles
         return environment;
     }
 
-    /// <summary>The script with which the compose file creates its certificates.</summary>
-    public static string CertificatesOfCompose => $"{Yaml("compose.yaml").Single()["services"]["certs"]["command"][0]}";
+    /// <summary>The script with which the compose file creates its secret.</summary>
+    public static string SecretOfCompose => $"{Yaml("compose.yaml").Single()["services"]["secret"]["command"][0]}";
 
     public static Dictionary<string, string> OfUnit() => Assignments("orders.service", "Environment=");
 

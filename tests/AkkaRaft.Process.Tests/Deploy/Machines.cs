@@ -9,7 +9,7 @@ namespace AkkaRaft.Process.Tests.Deploy;
 /// </summary>
 internal sealed class Machines : IAsyncDisposable
 {
-    public const string TlsFolder = "/etc/orders/tls";
+    public const string SecretFolder = "/etc/orders/secret";
 
     const int Count = 5;
 
@@ -38,8 +38,8 @@ internal sealed class Machines : IAsyncDisposable
     /// <summary>What is /var/backups/orders on each host.</summary>
     public string Backups => Directory.CreateDirectory(Path.Combine(_folder, "backups")).FullName;
 
-    /// <summary>Each host's folder for <see cref="TlsFolder"/>, relative to that of the test.</summary>
-    public Func<int, string> TlsOf { get; set; } = _ => "orders-tls";
+    /// <summary>What is <see cref="SecretFolder"/> on each host.</summary>
+    public string Secrets => Directory.CreateDirectory(Path.Combine(_folder, "secret")).FullName;
 
     public IEnumerable<int> Running => _running.Keys;
 
@@ -48,9 +48,13 @@ internal sealed class Machines : IAsyncDisposable
     /// <summary>Pods with the manifest's environment, and the secret of the manual.</summary>
     public static async Task<Machines> OfStatefulSet(string folder)
     {
-        await Bash.Succeeds(folder, new ManualPage("docs/deployment.md")["pods"]);
-        return new Machines(folder, DeployFiles.OfStatefulSet(), ".nodes.orders.svc");
+        var pods = new Machines(folder, DeployFiles.OfStatefulSet(), ".nodes.orders.svc");
+        await pods.CreateSecret();
+        return pods;
     }
+
+    /// <summary>Runs the manual's command, and gives its file to all hosts.</summary>
+    public Task CreateSecret() => Bash.Succeeds(Secrets, new ManualPage("docs/deployment.md")["secret"]);
 
     /// <summary>Gives a stopped host a new address. Its name resolves to the old one, which is returned.</summary>
     public string Move(int host)
@@ -157,7 +161,7 @@ internal sealed class Machines : IAsyncDisposable
             # A private /etc, in which the mount point can be created.
             mount -t tmpfs none /var/backups && mkdir /var/backups/upper /var/backups/work
             mount -t overlay none -o lowerdir=/etc,upperdir=/var/backups/upper,workdir=/var/backups/work /etc
-            mkdir -p {TlsFolder} && mount --bind '{Path.Combine(_folder, TlsOf(host))}' {TlsFolder}
+            mkdir -p {SecretFolder} && mount --bind '{Secrets}' {SecretFolder}
             touch /etc/hosts && mount --bind '{_folder}/hosts' /etc/hosts
             for top in /var/lib /var/backups; do mount -t tmpfs none $top; mkdir $top/orders; done
             mount --bind '{VolumeOf(host)}' /var/lib/orders
@@ -170,7 +174,8 @@ internal sealed class Machines : IAsyncDisposable
         };
         foreach (var (name, value) in Environment)
             start.Environment[name] = value == DeployFiles.AnyAddress ? AddressOf(host) : value;
-        start.Environment["ASPNETCORE_URLS"] = $"http://{AddressOf(host)}:{Environment["ASPNETCORE_HTTP_PORTS"]}";
+        start.Environment["ASPNETCORE_URLS"] = string.Join(';',
+            Environment["ASPNETCORE_HTTP_PORTS"].Split(';').Select(port => $"http://{AddressOf(host)}:{port}"));
         return start;
     }
 }

@@ -45,15 +45,14 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
     });
 
     [Fact]
-    public void The_pods_enforce_roles_and_only_labeled_pods_reach_their_Raft_port()
+    public void Only_chosen_pods_reach_the_Raft_port_and_the_metrics()
     {
         var policy = DeployFiles.Yaml("kubernetes.yaml").Single(document => $"{document["kind"]}" == "NetworkPolicy");
         var rules = ((YamlSequenceNode)policy["spec"]["ingress"]).Cast<YamlMappingNode>().ToList();
 
-        DeployFiles.OfStatefulSet()["Raft__Tls__Roles"].ShouldBe("Enforce");
         policy["spec"]["podSelector"].ShouldBe(DeployFiles.StatefulSet["spec"]["selector"]);
         rules.Select(rule => ($"{rule["ports"][0]["port"]}", rule.Children.ContainsKey("from")))
-            .ShouldBe([("8080", false), ("4051", true)]);
+            .ShouldBe([("8080", false), ("4051", true), (DeployFiles.OfStatefulSet()["MetricsPort"], true)]);
     }
 
     [Fact]

@@ -13,9 +13,9 @@ public sealed class ComposeTests(ServiceImage image, ITestOutputHelper output) :
     {
         await image.WhenBuilt();
         await using var box = await Sandbox.Open(folder);
-        var certs = image.Container(box, 4, [], await VolumesOf(box, "certs"));
-        await certs.Start([.. ListOf("certs", "entrypoint"), .. ListOf("certs", "command")]);
-        (await certs.Exited.WaitAsync(Sandbox.Patience)).ShouldBe(0);
+        var secret = image.Container(box, 4, [], await VolumesOf(box, "secret"));
+        await secret.Start([.. ListOf("secret", "entrypoint"), .. ListOf("secret", "command")]);
+        (await secret.Exited.WaitAsync(Sandbox.Patience)).ShouldBe(0);
 
         var variables = ((YamlMappingNode)Compose["x-node"]["environment"]).Select(one => $"{one.Key}={one.Value}");
         List<Guest> nodes = [];
@@ -30,6 +30,8 @@ public sealed class ComposeTests(ServiceImage image, ITestOutputHelper output) :
         await seats.Reserve(0, "A1", "ann");
         await nodes[1].Until("akkaraft status | grep Leader");
         await nodes[2].Until("akkaraft archive");
+        await seats.HasMetricsOnlyOnTheirOwnPort(0);
+        (await nodes[0].Succeeds("stat --format %a $Raft__Secret")).ShouldBe("600");
         (await nodes[0].Stop(Patience)).ShouldBe(0);
         (await seats.BuyerOf(2, "A1")).ShouldBe("ann");
     });

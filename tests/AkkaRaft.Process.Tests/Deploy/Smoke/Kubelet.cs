@@ -5,7 +5,8 @@ namespace AkkaRaft.Process.Tests.Deploy.Smoke;
 
 /// <summary>
 /// Stands in for the scheduler and the kubelet. It runs each pod of the namespace <c>orders</c> as a guest, reports the
-/// result of its readiness probe, and stops it when it is deleted. It does not restart a container that has ended.
+/// result of its readiness probe, updates its secrets, and stops it when it is deleted. It does not restart a container
+/// that has ended.
 /// </summary>
 internal sealed class Kubelet(Sandbox box, ServiceImage image)
 {
@@ -20,7 +21,7 @@ internal sealed class Kubelet(Sandbox box, ServiceImage image)
     {
         while (await Task.WhenAny(test, Task.Delay(TimeSpan.FromSeconds(1))) != test)
         {
-            var list = await box.Until($"{Kubectl} get pods,secrets,configmaps --output json");
+            var list = await box.Until($"{Kubectl} get pods,secrets --output json");
             var objects = JsonNode.Parse(list)!["items"]!.AsArray().OfType<JsonNode>().ToList();
             await Task.WhenAll(objects.Where(one => $"{one["kind"]}" == "Pod")
                 .Select(pod => Reconcile(new PodSpec(pod, objects))));
@@ -39,6 +40,7 @@ internal sealed class Kubelet(Sandbox box, ServiceImage image)
         }
         else if (_pods.TryGetValue(pod.Name, out var running))
         {
+            await pod.WriteSecrets(box);
             var isReady = !running.Guest.Exited.IsCompleted && running.Age.Elapsed >= pod.ReadinessDelay
                 && (pod.ReadinessUrl is not { } url || (await box.Run($"curl --fail -m 30 {url}")).ExitCode == 0);
             if (isReady != pod.IsReady) await Report(pod, isReady);

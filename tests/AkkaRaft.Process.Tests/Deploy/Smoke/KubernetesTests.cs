@@ -15,13 +15,8 @@ public sealed class KubernetesTests(ServiceImage image, ITestOutputHelper output
     [FactWith(Prerequisites)]
     public Task An_update_waits_for_DNS_and_does_not_begin_while_a_pod_is_down() => WithPods(async (box, pods) =>
     {
-        // The secret has the keys that cert-manager writes.
-        await box.Succeeds($"""
-            kubectl apply --filename kubernetes.yaml --validate=strict --warnings-as-errors
-            {Deployment["deny list"]}
-            {Kubectl} create secret generic orders-tls --type kubernetes.io/tls --from-file orders-tls/ca.crt \
-              --from-file tls.crt=orders-tls/node.crt --from-file tls.key=orders-tls/node.key
-            """);
+        await box.Succeeds("kubectl apply --filename kubernetes.yaml --validate=strict --warnings-as-errors");
+        await box.Succeeds(Deployment["apply"]);
         var seats = new SeatService(box);
         await seats.Reserve(0, "A1", "ann");
         await box.Succeeds(RolledOut);
@@ -46,6 +41,21 @@ public sealed class KubernetesTests(ServiceImage image, ITestOutputHelper output
     });
 
     [FactWith(Prerequisites)]
+    public Task A_rotated_secret_reaches_the_running_pods() => WithPods(async (box, pods) =>
+    {
+        await box.Succeeds(Deployment["apply"]);
+        var seats = new SeatService(box);
+        await seats.WhenReady(0, 1, 2);
+        await seats.HasMetricsOnlyOnTheirOwnPort(0);
+        var first = pods["orders-0"];
+
+        await new RotationDrill(box, $"{Deployment.Commands("apply")[1]}\n{Deployment["wait for the secret"]}",
+            $"{Kubectl} exec orders-0 -- akkaraft status").Run();
+
+        pods["orders-0"].ShouldBeSameAs(first);
+    });
+
+    [FactWith(Prerequisites)]
     public Task A_build_that_cannot_read_the_rows_halts_at_its_first_pod() => WithPods(async (box, _) =>
     {
         await image.Layers(ServiceImage.WrongBuild);
@@ -55,8 +65,7 @@ public sealed class KubernetesTests(ServiceImage image, ITestOutputHelper output
 
         await box.Succeeds($"sed --in-place s/orders:1/{ServiceImage.WrongBuild}/ kubernetes.yaml");
         await box.Until(Deployment["update"]);
-        (await box.Until($"curl --silent -m 30 {Sandbox.AddressOf(2)}:8080/ready | grep 'serves nothing'"))
-            .ShouldContain("[Formerly(\"Buyer\")]");
+        await box.Until($"grep --fixed-strings '[Formerly(\"Buyer\")]' <({Kubectl} exec orders-0 -- akkaraft holds)");
         // Longer than the probe's initial delay.
         (await box.Run($"{Kubectl} rollout status statefulset orders --timeout 45s")).ExitCode.ShouldNotBe(0);
         (await box.Succeeds($"{Kubectl} get pods -o jsonpath='{{.items[*].spec.containers[0].image}}'"))
@@ -107,7 +116,7 @@ public sealed class KubernetesTests(ServiceImage image, ITestOutputHelper output
     {
         await image.WhenBuilt();
         await using var box = await Sandbox.Open(folder, ".nodes.orders.svc");
-        await box.Succeeds(Deployment["pods"]
+        await box.Succeeds(Deployment["secret"]
             + Sandbox.Quoted(Sandbox.Script("control-plane.sh"), ThisMachine.Prerequisites.KubernetesFolder));
         var kubelet = new Kubelet(box, image);
         await kubelet.Serve(test(box, kubelet));

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 
@@ -5,7 +6,7 @@ namespace AkkaRaft.Process.Tests.Deploy.Smoke;
 
 /// <summary>What a pod of the API server asks of the <see cref="Kubelet"/>, as far as the manifest uses it.</summary>
 /// <param name="pod">The pod.</param>
-/// <param name="objects">The secrets and ConfigMaps of its namespace.</param>
+/// <param name="objects">The objects of its namespace.</param>
 internal sealed class PodSpec(JsonNode pod, List<JsonNode> objects)
 {
     public string Name => $"{pod["metadata"]!["name"]}";
@@ -30,12 +31,11 @@ internal sealed class PodSpec(JsonNode pod, List<JsonNode> objects)
 
     public IEnumerable<string>? Command => Container["command"]?.AsArray().GetValues<string>();
 
-    public bool HasItsSecrets => Each(Spec["volumes"]).SelectMany(SourcesOf)
-        .All(source => (bool?)source.Reference["optional"] == true || DataOf(source.Kind, source.Reference).Count > 0);
+    public bool HasItsSecrets => SecretVolumes.All(volume => DataOf(volume["secret"]!["secretName"]).Count > 0);
 
     public IEnumerable<string> Variables =>
     [
-        .. Each(Container["envFrom"]).SelectMany(source => DataOf("Secret", source["secretRef"]!))
+        .. Each(Container["envFrom"]).SelectMany(source => DataOf(source["secretRef"]!["name"]))
             .Select(entry => $"{entry.Key}={entry.Value}"),
         .. Each(Container["env"]).Select(variable => $"{variable["name"]}={ValueOf(variable)}"),
     ];
@@ -44,54 +44,63 @@ internal sealed class PodSpec(JsonNode pod, List<JsonNode> objects)
 
     JsonNode Container => Each(Spec["containers"]).Single();
 
-    /// <summary>Prepares the volumes, which belong to root and the fsGroup. A claim's folder has its name.</summary>
+    IEnumerable<JsonNode> SecretVolumes => Each(Spec["volumes"]).Where(volume => volume["secret"] is not null);
+
+    /// <summary>Prepares the volumes, which belong to root and the fsGroup.</summary>
     public async Task<List<string>> Mount(Sandbox box)
     {
         List<string> mounts = [];
         foreach (var mount in Each(Container["volumeMounts"]))
         {
-            var volume = Named(Spec["volumes"], mount["name"]);
-            var folder = (string?)volume["persistentVolumeClaim"]?["claimName"] ?? $"projected-{Guid.NewGuid()}";
+            mount["subPath"].ShouldBeNull("Kubernetes would never update this mount.");
+            var folder = FolderOf(Named(Spec["volumes"], mount["name"]));
             await box.Succeeds($"install -d --mode 2775 --group {Spec["securityContext"]!["fsGroup"]} {folder}");
-            foreach (var (file, text) in SourcesOf(volume).SelectMany(FilesOf))
-            {
-                File.WriteAllText(box.PathOf($"{folder}/{file}"), text);
-                var mode = Convert.ToString((int)volume["projected"]!["defaultMode"]!, 8);
-                await box.Succeeds($"chmod {mode} {folder}/{file}");
-            }
-
             mounts.Add($"{folder}:{mount["mountPath"]}:{((bool?)mount["readOnly"] == true ? "ro" : "rw")}");
         }
 
+        await WriteSecrets(box);
         return mounts;
+    }
+
+    /// <summary>
+    /// As the kubelet does, it writes each version of a secret into a new folder, and then switches the link
+    /// <c>..data</c>. The files that the pod opens are links through that one, and never change themselves.
+    /// </summary>
+    public async Task WriteSecrets(Sandbox box)
+    {
+        foreach (var volume in SecretVolumes)
+        {
+            var (folder, files) = (FolderOf(volume), DataOf(volume["secret"]!["secretName"]));
+            var version = $"..{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(files))))}";
+            if (new FileInfo(box.PathOf($"{folder}/..data")).LinkTarget == version) continue;
+
+            Directory.CreateDirectory(box.PathOf($"{folder}/{version}"));
+            foreach (var (file, text) in files) File.WriteAllText(box.PathOf($"{folder}/{version}/{file}"), text);
+            await box.Succeeds($"""
+                cd {folder}
+                chmod 755 {version}
+                chmod {Convert.ToString((int)volume["secret"]!["defaultMode"]!, 8)} {version}/*
+                ln --symbolic {version} ..next
+                mv --no-target-directory ..next ..data
+                for file in ..data/*; do test -L "$(basename "$file")" || ln --symbolic "$file" .; done
+                """);
+        }
     }
 
     static IEnumerable<JsonNode> Each(JsonNode? list) => list?.AsArray().OfType<JsonNode>() ?? [];
 
     static JsonNode Named(JsonNode? list, JsonNode? name) => Each(list).Single(one => $"{one["name"]}" == $"{name}");
 
-    static IEnumerable<(string Kind, JsonNode Reference)> SourcesOf(JsonNode volume) =>
-        Each(volume["projected"]?["sources"]).Select(source => source.AsObject().Single() switch
-        {
-            ("secret", var secret) => ("Secret", secret!),
-            ("configMap", var map) => ("ConfigMap", map!),
-            var other => throw new NotSupportedException($"The pod mounts a {other.Key}, which it should not need."),
-        });
+    // A claim's folder has its name, and outlives the pod.
+    string FolderOf(JsonNode volume) => (string?)volume["persistentVolumeClaim"]?["claimName"]
+        ?? (volume["secret"] is not null
+            ? $"{volume["name"]}-{pod["metadata"]!["uid"]}"
+            : throw new NotSupportedException($"The pod mounts {volume["name"]}, which it should not need."));
 
-    IEnumerable<(string File, string Text)> FilesOf((string Kind, JsonNode Reference) source)
-    {
-        var data = DataOf(source.Kind, source.Reference);
-        if (source.Reference["items"] is not { } items) return data.Select(entry => (entry.Key, entry.Value));
-        return Each(items).Where(item => (bool?)source.Reference["optional"] != true || data.ContainsKey(KeyOf(item)))
-            .Select(item => ($"{item["path"]}", data[KeyOf(item)]));
-
-        static string KeyOf(JsonNode item) => $"{item["key"]}";
-    }
-
-    Dictionary<string, string> DataOf(string kind, JsonNode reference) => objects
-        .Where(one => $"{one["kind"]}/{one["metadata"]!["name"]}" == $"{kind}/{reference["name"]}")
-        .SelectMany(one => one["data"]!.AsObject()).ToDictionary(entry => entry.Key, entry =>
-            kind == "Secret" ? Encoding.UTF8.GetString(Convert.FromBase64String($"{entry.Value}")) : $"{entry.Value}");
+    Dictionary<string, string> DataOf(JsonNode? secret) => objects
+        .Where(one => $"{one["kind"]}/{one["metadata"]!["name"]}" == $"Secret/{secret}")
+        .SelectMany(one => one["data"]!.AsObject())
+        .ToDictionary(entry => entry.Key, entry => Encoding.UTF8.GetString(Convert.FromBase64String($"{entry.Value}")));
 
     string ValueOf(JsonNode variable)
     {

@@ -14,6 +14,12 @@ internal sealed class SeatService(Sandbox box)
 
     public Task<string> BuyerOf(int node, string seat) => box.Until(Curl(node, $"seats/{seat}"));
 
-    static string Curl(int node, string path) =>
-        $"curl --no-progress-meter --fail-with-body --max-time 30 'http://{Sandbox.AddressOf(node)}:8080/{path}'";
+    public async Task HasMetricsOnlyOnTheirOwnPort(int node)
+    {
+        await box.Until($"{Curl(node, "metrics", port: 9090)} | grep akkaraft_node_role");
+        $"{await box.Run(Curl(node, "metrics"))}".ShouldContain("error: 404");
+    }
+
+    static string Curl(int node, string path, int port = 8080) =>
+        $"curl --no-progress-meter --fail-with-body --max-time 30 'http://{Sandbox.AddressOf(node)}:{port}/{path}'";
 }

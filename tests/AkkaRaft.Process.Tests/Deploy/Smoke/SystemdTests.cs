@@ -13,12 +13,14 @@ public sealed class SystemdTests(ServiceImage image, ITestOutputHelper output) :
     {
         await image.WhenBuilt();
         await using var box = await Sandbox.Open(folder, ".example.internal");
-        await box.Succeeds($"{Deployment["hosts"]}mkdir share\ncp '{Sandbox.Script("boot.sh")}' .");
+        await box.Succeeds($"{Deployment["secret"]}mkdir share\ncp '{Sandbox.Script("boot.sh")}' .");
         var hosts = await Task.WhenAll(Enumerable.Range(0, 3).Select(node => Install(box, node)));
         try
         {
             await StartsAfterTheMountWithPrivateFiles(hosts[0]);
             await new SeatService(box).WhenReady(0, 1, 2);
+            await new SeatService(box).HasMetricsOnlyOnTheirOwnPort(0);
+            await RotatesTheSecretWithoutARestart(box, hosts);
             await ReturnsAfterSignalsAndAReboot(hosts[1]);
             await RunsWithoutTheShare(hosts[2]);
             await UndoABadCommand(box, hosts);
@@ -54,6 +56,17 @@ public sealed class SystemdTests(ServiceImage image, ITestOutputHelper output) :
         var mode = await host.Succeeds("stat --format %a /var/lib/orders");
         host.Name.ShouldSatisfyAllConditions(
             () => mounted.ShouldBeInRange(1, started), () => process.ShouldEndWith("0077"), () => mode.ShouldBe("700"));
+    }
+
+    static async Task RotatesTheSecretWithoutARestart(Sandbox box, Guest[] hosts)
+    {
+        var processes = await Task.WhenAll(hosts.Select(host => Show(host, "MainPID")));
+        var install = Deployment.Commands("install").Single(command => command.Contains("raft.secret"));
+
+        await new RotationDrill(box, string.Join('\n', hosts.Select(host => host.Inside(install))),
+            hosts[0].Inside(Deployment["status on a host"])).Run();
+
+        (await Task.WhenAll(hosts.Select(host => Show(host, "MainPID")))).ShouldBe(processes);
     }
 
     static async Task ReturnsAfterSignalsAndAReboot(Guest host)
