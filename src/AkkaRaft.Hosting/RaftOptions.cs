@@ -41,7 +41,8 @@ public sealed class RaftOptions : RaftRemotingOptions
     public RaftBackupScheduleOptions Backup { get; } = new();
 
     /// <summary>
-    /// The name of <c>AddAkka</c>. Only the tool <c>akkaraft</c> needs it, and only if it is not the cluster's id.
+    /// The name of the ActorSystem, if it is not the cluster's id. <c>builder.AddRaft</c> and the tool <c>akkaraft</c>
+    /// use it. With your own <c>AddAkka</c>, it must be the name that you pass there.
     /// </summary>
     public string? SystemName { get; set; }
 
