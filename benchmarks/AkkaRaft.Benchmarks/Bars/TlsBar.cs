@@ -10,6 +10,9 @@ namespace AkkaRaft.Benchmarks.Bars;
 /// <summary>What a secret costs: its TLS, and the checks of a client's role.</summary>
 internal static class TlsBar
 {
+    /// <summary>A cluster's turns in a round. They are short, because a shared machine's speed drifts.</summary>
+    const int Turns = 8;
+
     static readonly (Work Work, double? Goal)[] s_works =
         [(Work.Writes1000, null), (Work.Writes100, 0.9), (Work.Writes1, 0.85)];
 
@@ -23,27 +26,24 @@ internal static class TlsBar
         RunningContender[] turns = [plain, tls];
         foreach (var cluster in turns)
         {
-            await cluster.WarmUp(s_firstWarmUp);
-            cluster.Pause();
+            // Each load has code of its own that the JIT must optimize.
+            foreach (var (work, _) in s_works) await Rate(cluster, work, s_firstWarmUp / 2);
         }
 
         var ratios = s_works.ToDictionary(row => row.Work, _ => new List<double>());
-        for (var round = 1; round <= run.Rounds; round++, Array.Reverse(turns))
+        for (var round = 1; round <= run.Rounds; round++)
         {
-            var rates = new Dictionary<(RunningContender, Work), double>();
-            foreach (var cluster in turns)
-            {
-                await cluster.Resume();
-                foreach (var (work, _) in s_works)
-                    rates[(cluster, work)] = (await cluster.Client.Run(
-                        new LoadRequest(work.Kind, work.InFlight, 0, TimeSpan.Zero, run.Measured))).PerSecond;
-                cluster.Pause();
-            }
-
             foreach (var (work, _) in s_works)
             {
-                ratios[work].Add(rates[(tls, work)] / rates[(plain, work)]);
-                run.Say($"round {round} of {run.Rounds}, {work.Name}: {rates[(tls, work)]:0}/s with TLS, {rates[(plain, work)]:0}/s without");
+                var rates = turns.ToDictionary(cluster => cluster, _ => 0.0);
+                for (var turn = 0; turn < Turns; turn++, Array.Reverse(turns))
+                {
+                    foreach (var cluster in turns)
+                        rates[cluster] += await Rate(cluster, work, run.Measured / Turns) / Turns;
+                }
+
+                ratios[work].Add(rates[tls] / rates[plain]);
+                run.Say($"round {round} of {run.Rounds}, {work.Name}: {rates[tls]:0}/s with TLS, {rates[plain]:0}/s without");
             }
         }
 
@@ -68,6 +68,9 @@ internal static class TlsBar
 
     /// <summary>Creates a secret in the folder, and returns the HOCON that names it.</summary>
     public static string Settings(string folder) => Stored(folder, "nodes.secret", ClusterSecret.New());
+
+    static async Task<double> Rate(RunningContender cluster, Work work, TimeSpan time) =>
+        (await cluster.Client.Run(new LoadRequest(work.Kind, work.InFlight, 0, TimeSpan.Zero, time))).PerSecond;
 
     static RaftContender WithToken(string folder)
     {

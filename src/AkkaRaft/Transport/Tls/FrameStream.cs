@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka.Event;
 using Akka.Remote.Transport;
@@ -18,6 +17,8 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     // The thread that has read a frame also decrypts it and hands it to Akka.Remote, which saves a wakeup.
     readonly Channel<ByteString> _received = Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions
         { SingleReader = true, AllowSynchronousContinuations = true });
+
+    readonly RecordCutter _records = new();
 
     ReadOnlyMemory<byte> _rest;
     long _receivedInHandshake;
@@ -84,25 +85,16 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
         }
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-    {
-        while (_rest.IsEmpty)
-        {
-            var isOpen = await _received.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false);
-            // The thread that reads the sockets must not run a handshake, which reads files and signs. And the one
-            // that reports the end may hold the socket's lock, for which a writer waits while it holds that of TLS.
-            if (!isOpen || !_authenticated)
-                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            if (!isOpen) return _aborted is { } aborted ? throw aborted : 0;
-            if (_received.Reader.TryRead(out var next)) _rest = next.Memory;
-        }
+    /// <summary>Completes when a read would return at once, with bytes or with the end.</summary>
+    /// <remarks>
+    /// It is much cheaper to wait here than inside <see cref="System.Net.Security.SslStream"/>. That is safe because no
+    /// read passes the end of a record: TLS never holds back a second one, for which nobody would ask.
+    /// </remarks>
+    public ValueTask<bool> WhenReadable() =>
+        _rest.IsEmpty ? _received.Reader.WaitToReadAsync() : ValueTask.FromResult(true);
 
-        var count = Math.Min(buffer.Length, _rest.Length);
-        _rest.Span[..count].CopyTo(buffer.Span);
-        _rest = _rest[count..];
-        return count;
-    }
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        HasBytes() ? ValueTask.FromResult(Take(buffer.Span)) : ReadLater(buffer, cancellationToken);
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
@@ -147,4 +139,33 @@ internal sealed class FrameStream(AssociationHandle below, ILoggingAdapter log) 
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
     public override void SetLength(long value) => throw new NotSupportedException();
+
+    async ValueTask<int> ReadLater(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        while (!HasBytes())
+        {
+            var isOpen = await _received.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false);
+            // The thread that reads the sockets must not run a handshake, which reads files and signs. And the one
+            // that reports the end may hold the socket's lock, for which a writer waits while it holds that of TLS.
+            if (!isOpen || !_authenticated)
+                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            if (!isOpen) return _aborted is { } aborted ? throw aborted : 0;
+        }
+
+        return Take(buffer.Span);
+    }
+
+    bool HasBytes()
+    {
+        while (_rest.IsEmpty && _received.Reader.TryRead(out var next)) _rest = next.Memory;
+        return !_rest.IsEmpty;
+    }
+
+    int Take(Span<byte> buffer)
+    {
+        var count = _records.Take(_rest.Span[..Math.Min(buffer.Length, _rest.Length)]);
+        _rest.Span[..count].CopyTo(buffer);
+        _rest = _rest[count..];
+        return count;
+    }
 }

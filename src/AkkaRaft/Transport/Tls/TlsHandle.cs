@@ -15,7 +15,7 @@ internal sealed class TlsHandle(
 {
     const int LengthBytes = FrameReader.HeadBytes;
 
-    /// <summary>The most that one TLS record holds.</summary>
+    /// <summary>The most that one TLS record holds, so that one read leaves nothing behind.</summary>
     const int RecordBytes = 16 * 1024;
 
     readonly Lock _writing = new();
@@ -92,8 +92,13 @@ internal sealed class TlsHandle(
         var record = new byte[RecordBytes];
         try
         {
-            while (await tls.ReadAsync(record).ConfigureAwait(false) is > 0 and var count)
+            while (true)
+            {
+                await frames.WhenReadable().ConfigureAwait(false);
+                var count = await tls.ReadAsync(record).ConfigureAwait(false);
+                if (count == 0) break;
                 payloads.Read(record.AsSpan(0, count), this);
+            }
         }
         catch (Exception ended) when (ended is IOException or ObjectDisposedException or InvalidDataException)
         {
