@@ -1,5 +1,7 @@
+using Akka.Actor;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Starting;
+using AkkaRaft.Transport;
 
 namespace AkkaRaft.Hosting;
 
@@ -17,8 +19,13 @@ public static class RaftSecretExtensions
     public static AkkaConfigurationBuilder WithRaftSecret(this AkkaConfigurationBuilder akka, string? secret = null)
     {
         ArgumentNullException.ThrowIfNull(akka);
-        GroupStarts.Refuse("The process refuses to start:",
-            HostedSecret.Add(akka, secret, $"The secret of {nameof(WithRaftSecret)}"));
-        return akka;
+        const string Refusal = "The process refuses to start:";
+        GroupStarts.Refuse(Refusal, HostedSecret.Add(akka, secret, $"The secret of {nameof(WithRaftSecret)}"));
+        // A changed list closes connections. Within Akka's default of 5 s, members would become unreachable.
+        var gate = Raft.RemotingConfig().GetString(RemotingChecks.GateKey);
+        return akka.AddHocon($"{RemotingChecks.GateKey} = {gate}", HoconAddMode.Append)
+            // Later settings may have removed the adapter, or enabled another transport.
+            .WithActors((system, _) =>
+                GroupStarts.Refuse(Refusal, RemotingChecks.AccessErrors((ExtendedActorSystem)system)));
     }
 }

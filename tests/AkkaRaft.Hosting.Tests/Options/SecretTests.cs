@@ -90,6 +90,32 @@ public sealed class SecretTests : HostedTest
     }
 
     [Fact]
+    public async Task A_process_without_a_group_does_not_run_with_a_secret_that_it_ignores()
+    {
+        var host = App.Build(akka => akka.WithRaftSecret(Secret).AddHocon("""
+            akka.actor.provider = remote
+            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0, applied-adapters = [] }
+            """, HoconAddMode.Prepend));
+
+        $"{await Record.ExceptionAsync(() => host.StartAsync())}".ShouldContain("does not name raft-tls");
+    }
+
+    [Fact]
+    public async Task The_secret_works_beside_an_adapter_of_the_application()
+    {
+        const string Own = "akka.remote.dot-netty.tcp.applied-adapters = [gremlin]";
+        var settings = Settings(("Secret", Secret));
+        await App.Start(akka => akka.AddHocon(Own, HoconAddMode.Prepend).WithRaft<Tally>(settings.GetSection("Raft")));
+
+        var client = await App.Start(akka => akka.AddHocon(Own, HoconAddMode.Prepend).WithRaftClient<Tally>(options =>
+            (options.ClusterId, options.ContactPoints, options.Secret) =
+            ("story", [settings["Raft:Members:0"]!], Secret)));
+
+        (await client.Services.GetRequiredService<IRaft<Tally>>().Propose<long>(new Increase(1), HostedApp.Patience))
+            .ShouldBe(1);
+    }
+
+    [Fact]
     public async Task A_test_in_memory_ignores_the_secret()
     {
         var host = await App.Start(

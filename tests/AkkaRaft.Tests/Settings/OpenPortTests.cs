@@ -6,6 +6,7 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Tests.Settings;
 
 /// <summary>No test here opens a port beyond loopback: the refusal comes first.</summary>
+[Trait("Category", "Integration")]
 public sealed class OpenPortTests : IAsyncLifetime
 {
     const string Tcp = "akka.remote.dot-netty.tcp";

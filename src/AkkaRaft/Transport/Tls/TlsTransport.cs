@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
 using AkkaRaft.Settings;
@@ -38,7 +39,7 @@ internal sealed class TlsTransport : AkkaTransport, IAssociationEventListener
         _log = Logging.GetLogger(system, typeof(TlsTransport));
         _time = RaftSetup.Of(system).TimeProvider;
         _refusals = new RefusalLog(_log, _time);
-        Config = below.Config;
+        Config = below.Config ?? ConfigBelowAdapter(system);
         System = system;
         // A secret leaves the addresses as they are, so that a running cluster can adopt it.
         var hasCertificates = TlsSettings.NamedCertificates(system.Settings.Config).Count > 0;
@@ -111,6 +112,14 @@ internal sealed class TlsTransport : AkkaTransport, IAssociationEventListener
     public void Notify(IAssociationEvent ev)
     {
         if (ev is InboundAssociation { Association: var below }) _ = Admit(below);
+    }
+
+    // Akka's own adapters do not pass on the configuration of the transport that they wrap.
+    static Config ConfigBelowAdapter(ActorSystem system)
+    {
+        var (all, transport) = (system.Settings.Config, system.Settings.Config.GetConfig(SocketSettings.Section));
+        var isOurs = all.GetString(SocketSettings.TransportKey, "").StartsWith("AkkaRaft.", StringComparison.Ordinal);
+        return isOurs ? ClientAddress.UnlessNamed(transport, system) : transport;
     }
 
     async Task AcceptOnceStarted(TaskCompletionSource<IAssociationEventListener> below)
