@@ -125,7 +125,14 @@ internal static class MessageAssertions
         read.Peers.ShouldBe(written.Peers);
         read.Dropped.ShouldBe(written.Dropped);
         read.Indexes.ShouldBe(written.Indexes);
-        (read with { Peers = written.Peers, Dropped = written.Dropped, Indexes = written.Indexes }).ShouldBe(written);
+        read.PlainPeers.ShouldBe(written.PlainPeers);
+        (read with
+        {
+            Peers = written.Peers,
+            Dropped = written.Dropped,
+            Indexes = written.Indexes,
+            PlainPeers = written.PlainPeers,
+        }).ShouldBe(written);
     }
 
     static IEnumerable<uint> ChecksumsOf(IReadOnlyList<LogEntry> entries) =>
