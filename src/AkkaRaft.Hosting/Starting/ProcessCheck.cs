@@ -60,8 +60,10 @@ internal static class ProcessCheck
             var transport = hocon.GetConfig(OptionKeys.Tcp);
             if (RemotingDefaults.IsOurTransport(hocon))
                 transport = ClientAddress.UnlessNamed(transport, RemotingDefaults.IsClustered(akka));
-            Protection.Open(hocon, transport, SecretSetting.Of(HostedSecret.Of(akka)), NoLogger.Instance, time);
-            return [];
+            var credentials = Protection
+                .Open(hocon, transport, SecretSetting.Of(HostedSecret.Of(akka)), NoLogger.Instance, time).Credentials;
+            var hasNode = GroupStarts.DeclaredNodes(akka).Count > 0;
+            return hasNode && credentials?.RequireForNode(hasPeers: false) is { } unfit ? [unfit] : [];
         }
         catch (RaftSettingsException refused)
         {

@@ -67,10 +67,10 @@ public static class StatusCommands
 
     // A node silently drops messages for another cluster, group or address, so all causes look the same.
     internal static string WhyNobodyAnswers(ClientOptions options) =>
-        "No node answers. Either no node runs at these addresses, or one of these does not match the nodes: cluster "
-        + $"{options.Cluster} (--cluster), group {options.Group} (--group), ActorSystem {options.SystemName} "
-        + "(--system), their addresses exactly as in their member lists (--peers), and with TLS its settings "
-        + "(--config). On a busy machine, try a longer --timeout.";
+        "No node answers. If a warning above says that a node refuses this process, follow it. On a busy machine, try "
+        + "a longer --timeout. Otherwise no node runs at these addresses, or one of these does not match the nodes: "
+        + $"cluster {options.Cluster} (--cluster), group {options.Group} (--group), ActorSystem {options.SystemName} "
+        + "(--system), and their addresses exactly as in their member lists (--peers).";
 
     static Command Create(OperatorProgram app, string name, string description,
         Func<OperatorProgram, ClientOptions, bool, Task<int>> run)

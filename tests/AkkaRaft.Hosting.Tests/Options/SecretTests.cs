@@ -22,6 +22,19 @@ public sealed class SecretTests : HostedTest
     }
 
     [Fact]
+    public async Task A_node_with_a_token_is_refused_before_it_listens()
+    {
+        using var secret = new ClusterSecret(Secret);
+        var settings = Settings(("Secret", secret.Issue("ann", Authorization.CertificateRole.Operator)));
+        var host = App.Build(akka => akka.WithRaft<Tally>(settings.GetSection("Raft")));
+
+        var refusal = await host.StartAsync().ShouldThrowAsync<RaftSettingsException>();
+
+        refusal.Message.ShouldStartWith("The process refuses to start:");
+        refusal.Message.ShouldContain("a node needs the secret itself");
+    }
+
+    [Fact]
     public async Task Clients_need_no_address_and_open_no_port_to_other_machines()
     {
         var settings = Settings(("Secret", Secret));

@@ -41,8 +41,8 @@ internal static class ReplyErrors
     }
 
     public static AccessDeniedException Denied(NodeId from, string? why) => new(
-        $"{ClientErrors.Quoted(from, why ?? "Access is denied.")} Nothing was changed. Use a certificate with that "
-        + "role (docs/security.md).");
+        $"{ClientErrors.Quoted(from, why ?? "Access is denied.")} Nothing was changed. Use a token or certificate "
+        + "with that role (docs/security.md).");
 
     // An older release says only that it has no serializer with the id that marks a key or a fingerprint.
     static bool Lacks(int id, CommandOrQuery operation, ClientReply reply) => operation.HasKey

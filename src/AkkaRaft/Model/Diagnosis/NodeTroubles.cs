@@ -25,7 +25,8 @@ internal static class NodeTroubles
             var fact = $"has not heard from a leader for {Phrase.Time(leaderless.For)}";
             yield return leaderless.CutOffFrom is { } leader
                 ? Finding(RaftCause.NodeCutOff, $"is cut off from the leader, node {leader}, so its callers fail.",
-                    $"Check the network link between nodes {node} and {leader}, in both directions.",
+                    $"Check the network link between nodes {node} and {leader}, in both directions, and look for a "
+                        + "refused connection in their logs.",
                     fact)
                 : Finding(RaftCause.NoLeader, "has no leader, and reaches no peer that has one.",
                     "Run akkaraft explain.", fact);

@@ -116,9 +116,11 @@ internal sealed partial class SecretList : ICredentials
             }
             catch (FormatException invalid)
             {
-                return $"{Source}: entry {index + 1} {invalid.Message}" + (_isFile || entries.Length > 1 ? ""
-                    : " If it is a path, there is no such file. The working folder is "
-                        + $"{Environment.CurrentDirectory}.");
+                var mayBePath = !_isFile && entries.Length == 1;
+                return mayBePath
+                    ? $"{Source} names no existing file (the working folder is {Environment.CurrentDirectory}), and "
+                        + $"its value {invalid.Message}"
+                    : $"{Source}: entry {index + 1} {invalid.Message}";
             }
             catch (CryptographicException unusable)
             {

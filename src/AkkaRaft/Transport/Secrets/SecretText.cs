@@ -30,7 +30,7 @@ internal static class SecretText
             if (all.AsSpan().EndsWith(ChecksumOf(bytes))) return bytes;
         }
 
-        throw new FormatException("is damaged or incomplete. Copy it again, without line breaks.");
+        throw new FormatException("is damaged or incomplete. Copy it again, on a line of its own.");
     }
 
     static byte[] ChecksumOf(ReadOnlySpan<byte> bytes) => SHA256.HashData(bytes)[..ChecksumBytes];

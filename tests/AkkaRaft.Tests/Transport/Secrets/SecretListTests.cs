@@ -56,12 +56,12 @@ public sealed class SecretListTests : IDisposable
         (string Value, string Why)[] wrong =
         [
             ("correct-horse-battery", "a password of your own is not accepted"),
-            ("/no/such/raft-file", "If it is a path, there is no such file"),
-            (A[..^1], "entry 1 is damaged or incomplete"),
+            ("/no/such/raft-file", "Secret names no existing file"),
+            (A[..^1], "its value is damaged or incomplete"),
             ($"none,{mistyped}", "entry 2 is damaged or incomplete"),
-            (A + B, "entry 1 is damaged or incomplete"),
+            (A + B, "its value is damaged or incomplete"),
             (A[SecretText.SecretPrefix.Length..], "is not a secret, a token or none"),
-            (SecretText.TokenPrefix, "entry 1 is damaged or incomplete"),
+            (SecretText.TokenPrefix, "its value is damaged or incomplete"),
         ];
 
         foreach (var (value, why) in wrong)
