@@ -24,17 +24,14 @@ public sealed class QuietClientsTests(ITestOutputHelper output) : ClusterTest(ou
     });
 
     [Fact]
-    public Task TLS_variables_without_TLS_are_a_warning_of_nodes_and_clients() => WithCluster(1, async cluster =>
+    public Task A_client_with_a_TLS_variable_does_not_connect_without_TLS() => WithCluster(1, async cluster =>
     {
-        const string Variable = "AKKARAFT_TLS_CERTIFICATE";
-        const string Warning = $"WARNING {Variable} is set, but TLS is off";
-        cluster.Nodes[0].Environment[Variable] = "node.crt";
         await cluster.Start(Patience);
+        var environment = new Dictionary<string, string> { ["AKKARAFT_TLS_CERTIFICATE"] = "client.crt" };
 
-        var client = await Hashmap.Run(new Dictionary<string, string> { [Variable] = "client.crt" },
-            "status", "--peers", cluster.Peers);
+        var client = await Hashmap.Run(environment, "status", "--peers", cluster.Peers);
 
-        client.Errors.ShouldContain(line => line.Contains(Warning));
-        await cluster.Nodes[0].Process!.Errors.WaitFor("the warning", line => line.Contains(Warning), Patience);
+        client.ExitCode.ShouldNotBe(0, client.ToString());
+        client.Errors.ShouldContain(line => line.Contains("\"client.crt\": there is no such file"), client.ToString());
     });
 }
