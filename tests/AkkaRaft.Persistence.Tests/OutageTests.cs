@@ -104,7 +104,7 @@ public sealed class OutageTests
     public async Task At_a_cold_start_recoveries_wait_for_the_group_and_do_not_hold_up_its_own_journals()
     {
         await using var group = new Group(1, "akka.persistence.raft.mode = client");
-        var system = group.Node(1, "akka.raft.journal.store = sqlite");
+        var system = group.Node(1);
         var recoveries = Task.WhenAll(Enumerable.Range(0, 500).Select(_ => new Entity(system).State()));
         (await Health(system)).Status.ShouldBe(PersistenceHealthStatus.Unhealthy);
 

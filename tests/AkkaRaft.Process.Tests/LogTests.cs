@@ -37,20 +37,24 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         cluster.Nodes[0].Process!.Errors.Lines.ShouldNotContain(line => line.Contains("a journal failed"));
     });
 
-    [FactWith(Needs.Mounts)]
-    public Task Without_space_for_the_migration_a_node_keeps_SQLite_and_logs_it() => WithCluster(1, async cluster =>
+    [FactWith(Needs.Mounts | Needs.Shell | Needs.History)]
+    public Task Without_space_for_the_migration_a_node_refuses_to_start_and_can_roll_back() =>
+        WithCluster(1, async cluster =>
     {
         await using var disk = await SmallDisk.Mount(cluster.Nodes[0].DataFolder, 24);
         await using var node = await InSqlite(cluster);
 
-        await cluster.Start(Patience);
+        node.Start();
 
+        (await node.Process!.Exited.WaitAsync(Patience)).ShouldNotBe(0);
+        node.Process.Errors.Lines.ShouldContain(line =>
+            line.Contains("its data stays in") && line.Contains("MB are free"));
+        node.Program = await ReleasedPrograms.Of("Hashmap");
+        await cluster.Start(Patience);
         await Add(cluster, 2);
-        node.Process!.Errors.Lines.ShouldContain(line =>
-            line.Contains("its journals stay in") && line.Contains("MB are free"));
     });
 
-    [FactWith(Needs.Strace)]
+    [FactWith(Needs.Strace | Needs.Shell | Needs.History)]
     public Task A_migration_that_is_killed_at_each_step_loses_nothing() => WithCluster(1, async cluster =>
     {
         var node = await InSqlite(cluster);
@@ -103,16 +107,17 @@ public sealed class LogTests(ITestOutputHelper output) : ClusterTest(output)
         }
     });
 
-    /// <summary>A stopped node with one write in SQLite, whose data migrates at its next start.</summary>
+    /// <summary>A stopped node with one write that release 0.6 has stored in SQLite.</summary>
     static async Task<HashmapNode> InSqlite(HashmapCluster cluster)
     {
         var node = cluster.Nodes[0];
+        node.Program = await ReleasedPrograms.Of("Hashmap");
         node.ConfigFile = new FileInfo($"{node.DataFolder}.conf");
         await File.WriteAllTextAsync(node.ConfigFile.FullName, "akka.raft.journal.store = sqlite");
         await cluster.Start(Patience);
         await Add(cluster, 1);
         (await node.Stop().WaitAsync(Patience)).ShouldBe(0);
-        node.ConfigFile = null;
+        (node.Program, node.ConfigFile) = (null, null);
         return node;
     }
 

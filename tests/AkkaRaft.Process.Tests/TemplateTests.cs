@@ -14,7 +14,6 @@ public sealed class TemplateTests(BuiltPackages packages, ITestOutputHelper outp
         await user.Shell($"""
             dotnet new install '{await packages.Folder()}/AkkaRaft.Templates.{BuiltPackages.Version}.nupkg'
             dotnet new akkaraft -o Orders
-            echo '{ApplicationBuildTests.UsesLinq}' > Orders/Service/Pairs.cs
             dotnet build Orders/Service -o app
             """);
         Directory.Exists(Path.Combine(user.Cache.Folder, "akkaraft", BuiltPackages.Version)).ShouldBeTrue();

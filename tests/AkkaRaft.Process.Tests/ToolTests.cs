@@ -17,7 +17,12 @@ public sealed class ToolTests(ITestOutputHelper output) : ClusterTest(output)
             Path.Combine(user.Folder, "tools"), "AkkaRaft.Tool.runtimeconfig.json", SearchOption.AllDirectories)[0];
         // So it also starts on a machine that has only a newer .NET.
         File.ReadAllText(runtime).ShouldContain("\"rollForward\": \"Major\"");
-        HasWhatItBundlesWithTheLicenses(Path.GetDirectoryName(runtime)!);
+        var tool = Path.GetDirectoryName(runtime)!;
+        HasWhatItBundlesWithTheLicenses(tool);
+        Directory.GetFiles(tool, "AkkaRaft*.xml").ShouldBeEmpty();
+        var platforms = Directory.GetDirectories(Path.Combine(tool, "runtimes")).Select(Path.GetFileName).ToList();
+        platforms.ShouldContain("osx-arm64");
+        platforms.Intersect(["browser-wasm", "maccatalyst-arm64", "maccatalyst-x64"]).ShouldBeEmpty();
 
         var status = await Eventually.Holds(
             "all nodes to answer",
@@ -42,7 +47,7 @@ public sealed class ToolTests(ITestOutputHelper output) : ClusterTest(output)
         string[] files =
         [
             "AWSSDK.SecurityToken.dll", "AWSSDK.SSO.dll", "AWSSDK.SSOOIDC.dll", "licenses/Apache-2.0.txt",
-            "licenses/Cronos/LICENSE.txt", "licenses/OpenTelemetry/THIRD-PARTY-NOTICES.txt",
+            "licenses/Cronos/LICENSE.txt", "licenses/OpenTelemetry/THIRD-PARTY-NOTICES.txt", "AkkaRaft.Sql.dll",
         ];
         files.Where(file => !File.Exists(Path.Combine(tool, file))).ShouldBeEmpty();
     }

@@ -5,15 +5,15 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using AkkaRaft.Benchmarks.Contenders.Raft;
+using AkkaRaft.Benchmarks.Contenders.Today;
 using AkkaRaft.Benchmarks.Load;
-using AkkaRaft.Storage;
 
 namespace AkkaRaft.Benchmarks.Floors;
 
 /// <summary>
 /// What plain Akka.Remote and Akka.Persistence.Sql allocate for a replicated write in the leader's process
 /// (GC.GetTotalAllocatedBytes). A message goes to each of two processes, one of them sends it back in place of the
-/// client's, and PersistAsync stores an event in SQLite with our journal's settings. All are the same bare byte array.
+/// client's, and PersistAsync stores an event in SQLite. All are the same bare byte array.
 /// The next write begins when both are done. <c>OfMany</c> is per value.
 /// </summary>
 internal sealed record AllocationFloor(double One, double OfMany)
@@ -50,21 +50,21 @@ internal sealed record Allocated(long Writes, long Bytes);
 
 internal static class StockLeader
 {
+    const string Journal = "akka.persistence.journal.sql";
+
     public static async Task<int> Run(string folder, string first, string second, int bytes, TimeSpan warmUp,
         TimeSpan measured)
     {
-        using var storage = SqliteStorage.Open(folder, RaftHocon.Cluster, GroupId.Parse("stock"), NodeId.Parse("1"));
-        // Without our change to linq2db's provider.
+        TodayHocon.CreateSqlite(folder);
+        // A cloned connection would compute its mapping for each write.
         using var system = ActorSystem.Create(RaftHocon.SystemName,
-            ConfigurationFactory.ParseString(
-            $"{storage.JournalPluginId}.provider-name = {LinqToDB.ProviderName.SQLiteMS}")
-            .WithFallback(RaftHocon.Client));
-        storage.AddTo(system);
+            ConfigurationFactory.ParseString($"{Journal}.use-clone-connection = off")
+                .WithFallback(TodayHocon.Sqlite(folder)).WithFallback(RaftHocon.Client));
         var (echo, silent) = (await RemotePeer.Find(system, first, RemotePeer.Echo),
             await RemotePeer.Find(system, second, RemotePeer.Silent));
         var done = new TaskCompletionSource<Allocated>(TaskCreationOptions.RunContinuationsAsynchronously);
         system.ActorOf(Props.Create(() =>
-            new LeaderActor(storage.JournalPluginId, echo, silent, bytes, warmUp, measured, done)));
+            new LeaderActor(Journal, echo, silent, bytes, warmUp, measured, done)));
         var allocated = await done.Task;
         await system.Terminate();
         await Console.Out.WriteLineAsync(JsonSerializer.Serialize(allocated));

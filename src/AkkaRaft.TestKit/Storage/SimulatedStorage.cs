@@ -11,7 +11,7 @@ internal static class SimulatedStorage
 
     public const string SnapshotPluginId = "akka.persistence.snapshot-store.simulated";
 
-    /// <summary>The plug-ins' HOCON, with the timeouts and replay filter of a node's SQLite journal.</summary>
+    /// <summary>The plug-ins' HOCON, with the timeouts and replay filter of a journal in a database.</summary>
     public static readonly string Hocon = $$"""
         {{LogPluginId}} {
           class = "AkkaRaft.Journals.SegmentJournal, AkkaRaft"

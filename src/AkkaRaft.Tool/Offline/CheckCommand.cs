@@ -49,7 +49,7 @@ public static class CheckCommand
         foreach (var node in log.Nodes.Where(node => node.Outcome != RaftCheckOutcome.Intact))
             text.AppendLine($"{node}");
         return text.Append(log.IsIntact
-            ? "all journals, snapshots and votes are intact; journals in SQLite or a database were not checked"
+            ? "all journals, snapshots and votes are intact; journals in a database were not checked"
             : "the data is corrupt; nothing was changed. Have the disk checked").ToString();
     }
 }

@@ -35,15 +35,14 @@ internal static class JournalPolicy
 
     /// <summary>Returns the snapshot plug-in's path; null if none is configured and there is no default.</summary>
     /// <exception cref="ConfigurationException">The plug-in is missing, or loses what it confirmed.</exception>
-    public static string? SnapshotPlugin(ActorSystem system, RaftSettings settings, string? own)
+    public static string? SnapshotPlugin(ActorSystem system, RaftSettings settings)
     {
         const string Key = "akka.raft.snapshot.plugin-id";
         const string InMemoryStore = "akka.persistence.snapshot-store.inmem";
         Persistence.Instance.Apply(system);
         var plugin = settings.SnapshotPluginId;
         if (plugin.Length == 0)
-            return own
-                ?? (settings.AllowInMemoryJournal && settings.JournalPluginId == InMemoryPlugin ? InMemoryStore : null);
+            return settings.AllowInMemoryJournal && settings.JournalPluginId == InMemoryPlugin ? InMemoryStore : null;
         if (!system.Settings.Config.HasPath(plugin)) throw NoBlock(Key, plugin, "snapshot-store");
         var store = Type.GetType(system.Settings.Config.GetString($"{plugin}.class", ""), throwOnError: false);
         if (typeof(Akka.Persistence.Snapshot.LocalSnapshotStore).IsAssignableFrom(store))

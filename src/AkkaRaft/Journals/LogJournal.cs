@@ -14,7 +14,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
 {
     const int MaxDeleted = 20;
 
-    /// <summary>Bounds one deletion: SQLite reads what it deletes, and the next write waits for that.</summary>
+    /// <summary>Bounds one deletion: a database reads what it deletes, and the next write waits for that.</summary>
     const long MaxDeletedBytes = 2 * 1024 * 1024;
 
     /// <summary>Under constant writes each deletion removes more than was added since the last.</summary>

@@ -6,9 +6,9 @@ namespace AkkaRaft.Journals;
 /// <summary>Opens a node's data folder or plug-ins, and provides the Props of its storage actors.</summary>
 internal sealed class NodeStores : IDisposable
 {
-    readonly INodeStorage? _folder;
+    readonly WalStorage? _folder;
 
-    NodeStores(RaftSettings settings, INodeStorage? folder, JournalOptions journals, SnapshotOptions? snapshots)
+    NodeStores(RaftSettings settings, WalStorage? folder, JournalOptions journals, SnapshotOptions? snapshots)
     {
         _folder = folder;
         Claim = journals.Claim;
@@ -39,9 +39,9 @@ internal sealed class NodeStores : IDisposable
     public JournalClaim Claim { get; }
 
     /// <summary>Starts a pass that verifies the stored data; null unless the journals are in the WAL.</summary>
-    public Func<WalScrub>? BeginScrub => _folder is WalStorage log ? log.BeginScrub : null;
+    public Func<WalScrub>? BeginScrub => _folder is null ? null : _folder.BeginScrub;
 
-    public NodeFault? FoundAtOpen => (_folder as WalStorage)?.FoundAtOpen;
+    public NodeFault? FoundAtOpen => _folder?.FoundAtOpen;
 
     /// <summary>Null if the node has no data folder.</summary>
     public string? Folder => _folder?.Folder;
@@ -57,7 +57,7 @@ internal sealed class NodeStores : IDisposable
         var setup = StorageSetup.Of(system);
         var folder = settings.JournalPluginId.Length > 0 && setup.DataFolder is null
             ? null
-            : StorageChoice.Open(system, settings, isRestoring, isOffline);
+            : NodeFolder.Open(system, settings, isRestoring, isOffline);
         try
         {
             folder?.AddTo(system);
@@ -74,10 +74,10 @@ internal sealed class NodeStores : IDisposable
                 Storage.SqliteLink.RequireLibrary(settings.NodeId);
             return new NodeStores(settings, folder, new JournalOptions
             {
-                JournalPluginId = SqlPlugins.Replace(system, plugin),
+                JournalPluginId = SqlPackage.Replace(system, plugin),
                 Claim = claim,
-                DeletionIsFree = folder is WalStorage,
-                Vote = (folder as WalStorage)?.Vote,
+                DeletionIsFree = folder is not null,
+                Vote = folder?.Vote,
                 MaxEventBytes = settings.JournalMaxEventBytes,
                 BytesPerSecond = settings.TestingJournalBytesPerSecond,
                 Time = time,
@@ -95,19 +95,17 @@ internal sealed class NodeStores : IDisposable
     /// <summary>Releases the data folder. Call it after the journals have stopped.</summary>
     public void Dispose() => _folder?.Dispose();
 
-    static SnapshotOptions? SnapshotsOf(ActorSystem system, RaftSettings settings, INodeStorage? folder,
+    static SnapshotOptions? SnapshotsOf(ActorSystem system, RaftSettings settings, WalStorage? folder,
         TimeProvider time, JournalClaim claim)
     {
         var files = settings.SnapshotPluginId.Length == 0 ? folder?.SnapshotFolder : null;
-        var plugin = JournalPolicy.SnapshotPlugin(system, settings, folder?.SnapshotPluginId);
+        var plugin = JournalPolicy.SnapshotPlugin(system, settings);
         return plugin is null && files is null ? null : new SnapshotOptions
         {
-            PluginId = plugin is null ? "" : SqlPlugins.Replace(system, plugin),
+            PluginId = plugin is null ? "" : SqlPackage.Replace(system, plugin),
             Folder = files,
             TablesOnDisk = settings.TableStore == RaftTableStore.Disk,
-            Location = folder is not null && plugin == folder.SnapshotPluginId
-                ? folder.SnapshotPath
-                : $"snapshot-store plug-in {plugin}",
+            Location = plugin is null ? files!.Path : $"snapshot-store plug-in {plugin}",
             RowBytes = settings.SnapshotStoreChunkBytes,
             WriteRate = settings.SnapshotWriteRate,
             Time = time,

@@ -22,7 +22,8 @@ internal static class BackupRestore
         using var file = BackupFile.Open(backup);
         Refuse(settings, file.Header);
         // Before the stores are opened, which would mark a used folder as an unfinished restore.
-        if (settings.JournalPluginId.Length == 0 && SqliteStorage.Exists(settings.DataDir, settings.GroupId))
+        if (settings.JournalPluginId.Length == 0
+            && GroupFolder.IsUsed(GroupFolder.PathOf(settings.DataDir, settings.GroupId)))
             throw NotEmpty($"data folder {Path.GetFullPath(settings.DataDir)}");
         var writing = settings.WithSnapshotWriteRate(int.MaxValue);
         // The tool may not know the node's table-store setting. A node with tables in memory reads a table file too,

@@ -13,13 +13,18 @@ internal sealed class OfflineStores : IAsyncDisposable
     readonly NodeStores _stores;
     readonly IActorRef _journals;
     readonly ActorSystem _system;
+    readonly RaftSettings _settings;
+    readonly MigratedCopy? _copy;
 
     // Completes when the stores have recovered; it needs no message.
     readonly OfflineRequest _read = new(default, null, typeof(OfflineContents));
 
-    OfflineStores(ActorSystem system, NodeStores stores)
+    bool _isDisposed;
+
+    OfflineStores(ActorSystem system, RaftSettings settings, NodeStores stores, MigratedCopy? copy)
     {
-        (_system, _stores) = (system, stores);
+        (_system, _settings, _stores, _copy) = (system, settings, stores, copy);
+        Addresses = copy is null ? stores.Addresses : AddressFile.Open(settings);
         _journals = ((ExtendedActorSystem)system).SystemActorOf(Props.Create(typeof(OfflineJournals), stores, _read));
     }
 
@@ -27,29 +32,50 @@ internal sealed class OfflineStores : IAsyncDisposable
     public OfflineContents Contents { get; private set; } = null!;
 
     /// <summary>The file with the addresses of moved members; null without a data folder.</summary>
-    public AddressFile? Addresses => _stores.Addresses;
+    public AddressFile? Addresses { get; }
 
     /// <summary>The data folder or plug-in, for messages.</summary>
-    public string DataPath => _stores.DataPath;
+    public string DataPath =>
+        _copy is null ? _stores.DataPath : $"data folder {GroupFolder.PathOf(_settings.DataDir, _settings.GroupId)}";
 
     public bool HasSnapshots => _stores.SnapshotStore is not null;
 
+    /// <summary>Opens the stores. Data in SQLite is migrated first.</summary>
     /// <exception cref="RaftStorageException">The data is in use, another node's, or unreadable.</exception>
-    public static async Task<OfflineStores> Open(ActorSystem system, RaftSettings settings, bool isRestoring = false)
+    public static Task<OfflineStores> Open(ActorSystem system, RaftSettings settings, bool isRestoring = false) =>
+        Open(system, settings, isRestoring, copy: null);
+
+    /// <summary>Opens the stores, or a copy if they are in SQLite. Write only to <see cref="ForWriting"/>.</summary>
+    /// <exception cref="RaftStorageException">The data is in use, another node's, or unreadable.</exception>
+    public static async Task<OfflineStores> OpenUnchanged(ActorSystem system, RaftSettings settings)
     {
-        Raft.Get(system);   // its serializers read what the journals hold
-        var stores = new OfflineStores(system,
-            NodeStores.Open(system, settings, RaftSetup.Of(system).TimeProvider, isRestoring, isOffline: true));
+        var owner = WalMarker.OwnerOf(settings.ClusterId, settings.GroupId, settings.NodeId);
+        var copy = settings.JournalPluginId.Length == 0
+            ? MigratedCopy.Of(settings.DataDir, settings.GroupId, owner)
+            : null;
         try
         {
-            stores.Contents = (OfflineContents)await stores.AnswerTo(stores._read).NoContext();
-            return stores;
+            return await Open(system, settings, isRestoring: false, copy).NoContext();
         }
         catch
         {
-            await stores.DisposeAsync().NoContext();
+            copy?.Dispose();
             throw;
         }
+    }
+
+    /// <summary>These stores; or, if they are a copy, which this closes, the original after its migration.</summary>
+    /// <exception cref="RaftStorageException">The original cannot be migrated, or has changed.</exception>
+    public async Task<OfflineStores> ForWriting()
+    {
+        if (_copy is null) return this;
+        await DisposeAsync().NoContext();
+        var original = await Open(_system, _settings).NoContext();
+        // The folder was unlocked for a moment, or since an earlier attempt failed.
+        if (original.Contents.Term.Term == Contents.Term.Term && original.Contents.Log.Last == Contents.Log.Last)
+            return original;
+        await original.DisposeAsync().NoContext();
+        throw new RaftStorageException($"The node has run since its {DataPath} was read. Open the data again.");
     }
 
     public void Restored() => _stores.Restored();
@@ -74,10 +100,32 @@ internal sealed class OfflineStores : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (_isDisposed) return;
+        _isDisposed = true;
         // It fails only if the actor system has terminated, and then the journals are closed too.
         Task closed = Ask<FinishJournal>(default, FinishJournal.Instance);
         await closed.NoContext(ConfigureAwaitOptions.SuppressThrowing);
         _stores.Dispose();
+        _copy?.Dispose();
+    }
+
+    static async Task<OfflineStores> Open(ActorSystem system, RaftSettings settings, bool isRestoring,
+        MigratedCopy? copy)
+    {
+        Raft.Get(system);   // its serializers read what the journals hold
+        var opened = NodeStores.Open(system, copy is null ? settings : settings.WithDataDir(copy.DataDir),
+            RaftSetup.Of(system).TimeProvider, isRestoring, isOffline: true);
+        var stores = new OfflineStores(system, settings, opened, copy);
+        try
+        {
+            stores.Contents = (OfflineContents)await stores.AnswerTo(stores._read).NoContext();
+            return stores;
+        }
+        catch
+        {
+            await stores.DisposeAsync().NoContext();
+            throw;
+        }
     }
 
     Task<object> Ask<TAnswer>(JournalKind store, object message)

@@ -29,7 +29,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
 
     /// <summary>
     /// Verifies the write-ahead log and its nodes' snapshots and other files, and changes nothing. Foreign files are
-    /// ignored.
+    /// ignored. Data that is still in SQLite is verified by migrating a temporary copy.
     /// </summary>
     /// <param name="dataDir">The data folder, <see cref="RaftSettings.DataDir"/>.</param>
     /// <exception cref="RaftStorageException">There is no write-ahead log, a process uses it, or it cannot be
@@ -37,11 +37,37 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     public static RaftOfflineLog Read(string dataDir)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(dataDir);
+        var hasWal = WalStorage.ExistsIn(dataDir);
+        using var copy = MigratedCopy.Of(dataDir, group: null);
+        if (copy is null) return ReadWal(dataDir);
+        var migrated = ReadWal(copy.DataDir) with { Place = Path.GetFullPath(dataDir) };
+        if (!hasWal && !GroupsInWal(dataDir).Any()) return migrated;
+
+        // The WAL may have what an interrupted migration left.
+        var log = ReadWal(dataDir);
+        var others = log.Nodes.Where(node => !copy.Groups.Contains(node.Group)).ToList();
+        return others.Count == 0 ? migrated : log with
+        {
+            Journals = [.. log.Journals.Where(journal => !copy.Groups.Contains(journal.Group)), .. migrated.Journals],
+            Nodes = [.. others, .. migrated.Nodes],
+        };
+    }
+
+    /// <summary>A one-line summary, for logging.</summary>
+    public override string ToString() => FormattableString.Invariant(
+        $"{Place}: {Bytes} bytes, {NeededBytes} of them needed; {string.Join("; ", Journals)}");
+
+    /// <summary>The groups whose marker file says that their data is in the WAL.</summary>
+    internal static IEnumerable<GroupId> GroupsInWal(string dataDir) =>
+        GoneFrom(new WalContents(), dataDir).Select(marker => WalMarker.IdsOf(marker.Owner).Group);
+
+    static RaftOfflineLog ReadWal(string dataDir)
+    {
         var walFolder = WalStorage.FolderIn(dataDir);
         var exists = WalStorage.ExistsIn(dataDir);
-        if (!exists && !(Directory.Exists(dataDir) && GoneFrom(new WalContents(), dataDir).Any()))
+        if (!exists && !(Directory.Exists(dataDir) && GroupsInWal(dataDir).Any()))
             throw new RaftStorageException($"There is no log in {Path.GetFullPath(dataDir)}. Name the folder that "
-                + "akka.raft.data-dir names. A node that has its data in SQLite files or in a database has no log.");
+                + "akka.raft.data-dir names. A node that has its data in a database has no log.");
         using var held = exists ? FolderLock.Take(walFolder) : null;
         WalScan? found = null;
         try
@@ -76,10 +102,6 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
         }
     }
 
-    /// <summary>A one-line summary, for logging.</summary>
-    public override string ToString() => FormattableString.Invariant(
-        $"{Place}: {Bytes} bytes, {NeededBytes} of them needed; {string.Join("; ", Journals)}");
-
     static IEnumerable<RaftOfflineJournal> JournalsOf(WalContents contents, string dataDir) =>
         contents.Streams.Where(stream => contents.Groups.ContainsKey(stream.Group))
             .Select(stream => (Owner: contents.Groups[stream.Group], Stream: stream))
@@ -109,8 +131,8 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     {
         try
         {
-            return WalMarker.Read(new DiskFolder(folder)) is { } marker && marker.Owner.Split('/') is [_, var group, _]
-                && GroupFolder.PathOf(dataDir, new GroupId(group)) == folder ? marker : null;
+            return WalMarker.Read(new DiskFolder(folder)) is { } marker && WalMarker.GroupIn(marker.Owner) is { } group
+                && GroupFolder.PathOf(dataDir, group) == folder ? marker : null;
         }
         catch (RaftStorageException)
         {

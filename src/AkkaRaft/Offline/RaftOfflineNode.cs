@@ -11,10 +11,10 @@ namespace AkkaRaft;
 /// </summary>
 public sealed class RaftOfflineNode : IAsyncDisposable
 {
-    readonly OfflineStores _stores;
     readonly RaftSetup _setup;
     readonly NodeIdentity _identity;
 
+    OfflineStores _stores;
     RecoveredState _recovered;
     NodeState _state;
     EntryId? _restart;
@@ -71,10 +71,11 @@ public sealed class RaftOfflineNode : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(settings);
         settings = settings.WithMembers().WithAutoJoin(false).WithJoin(true);
         settings.Validate();
-        if (settings.JournalPluginId.Length == 0 && !SqliteStorage.Exists(settings.DataDir, settings.GroupId))
+        if (settings.JournalPluginId.Length == 0
+            && !GroupFolder.IsUsed(GroupFolder.PathOf(settings.DataDir, settings.GroupId)))
             throw NothingThere(settings,
                 $"{Path.GetFullPath(settings.DataDir)} is not a data folder of group \"{settings.GroupId}\"");
-        var stores = await OfflineStores.Open(system, settings).NoContext();
+        var stores = await OfflineStores.OpenUnchanged(system, settings).NoContext();
         try
         {
             var setup = RaftSetup.Of(system);
@@ -213,6 +214,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     // Discards what is corrupt, and finishes an interrupted snapshot installation, as a start would.
     async Task FinishStartup()
     {
+        _stores = await _stores.ForWriting().NoContext();
         foreach (var (store, request) in _repair?.Steps ?? []) await _stores.Rewrite(store, request).NoContext();
         _repair = null;
         if (_restart is not { } logBase) return;

@@ -128,21 +128,23 @@ public sealed class RaftStoredData : IDisposable
 
     static RaftStoredData OpenFolder(string path, GroupId? wanted)
     {
-        var walFolder = WalStorage.FolderIn(path);
-        if (!WalStorage.ExistsIn(path))
+        var hasWal = WalStorage.ExistsIn(path);
+        var copy = MigratedCopy.Of(path, wanted);
+        if (copy is null && !hasWal)
             throw new RaftStorageException($"{path} is neither a backup nor a folder with a log. Name a backup, or "
-                + "the folder in akka.raft.data-dir. For a node in SQLite files or a database, make a backup.");
-        var held = Lock(walFolder, path);
+                + "the folder in akka.raft.data-dir. For a node in a database, make a backup.");
+        var held = copy ?? (IDisposable)Lock(WalStorage.FolderIn(path), path);
         WalScan? wal = null;
         try
         {
-            var data = new DataFolder(path);
+            if (copy is not null && wanted is null && RaftOfflineLog.GroupsInWal(path).ToList() is [_, ..] others)
+                throw NameOne(path, [.. others, .. copy.Groups]);
+            var data = new DataFolder(copy?.DataDir ?? path);
             wal = StoredNode.Scan(data);
             var groups = wal.Contents.Groups.Select(one => (Number: one.Key, Id: WalMarker.IdsOf(one.Value).Group))
-                .OrderBy(one => one.Id.Value, StringComparer.Ordinal).ToList();
+                .ToList();
             if (groups.FindAll(one => wanted is null || one.Id == wanted) is not [var (number, group)])
-                throw new RaftStorageException($"The groups in {path} are [{string.Join(", ", groups.Select(
-                    one => one.Id))}]. Name one of them.");
+                throw NameOne(path, groups.Select(one => one.Id));
 
             var log = new StoredNode(wal, number, group).ReadLog();
             var folder = new DiskFolder(data.SnapshotsOf(group));
@@ -162,6 +164,10 @@ public sealed class RaftStoredData : IDisposable
             held?.Dispose();
         }
     }
+
+    static RaftStorageException NameOne(string path, IEnumerable<GroupId> groups) => new(
+        $"The groups in {path} are [{string.Join(", ", groups.Select(id => id.Value).Order(StringComparer.Ordinal))}]. "
+        + "Name one of them.");
 
     static bool IsUnreadable(Exception cause) => cause is IOException or UnauthorizedAccessException
         or InvalidDataException or SerializationException or JournalRefusedException or RaftInvariantException;

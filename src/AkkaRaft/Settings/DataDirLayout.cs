@@ -3,7 +3,7 @@ namespace AkkaRaft.Settings;
 /// <summary>The paths below <c>data-dir</c> that both storage and the validation of settings need.</summary>
 internal static class DataDirLayout
 {
-    /// <summary>Exists in a group's folder from the node's first start, whichever journal store it uses.</summary>
+    /// <summary>Exists in a group's folder from the node's first start.</summary>
     public const string JournalFileName = "journal.db";
 
     public static string FolderOf(string dataDir, GroupId group)

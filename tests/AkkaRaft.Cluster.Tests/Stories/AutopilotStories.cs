@@ -3,7 +3,7 @@ using AkkaRaft.Events;
 
 namespace AkkaRaft.Cluster.Tests.Stories;
 
-/// <summary>Real Akka.Cluster, Akka.Remote and SQLite.</summary>
+/// <summary>Real Akka.Cluster, Akka.Remote and files.</summary>
 [Slow]
 public sealed class AutopilotStories
 {

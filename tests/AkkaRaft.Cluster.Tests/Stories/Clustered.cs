@@ -57,7 +57,7 @@ internal sealed class Scribe(ConcurrentQueue<RaftEvent> told) : UntypedActor
 }
 
 /// <summary>
-/// Actor systems in this process, with real Akka.Remote, Akka.Cluster and SQLite. A terminated system does not leave
+/// Actor systems in this process, with real Akka.Remote, Akka.Cluster and files. A terminated system does not leave
 /// the cluster, as if its process were killed; CoordinatedShutdown does.
 /// </summary>
 public sealed class Clustered : IAsyncDisposable

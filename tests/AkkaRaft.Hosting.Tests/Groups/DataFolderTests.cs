@@ -8,15 +8,13 @@ public sealed class DataFolderTests : HostedTest
     readonly string _member = $"1=127.0.0.1:{FreePort.Next()}";
 
     [TheoryWith(Needs.Linux | Needs.Shell)]
-    [InlineData(false, "755", "700", "600")]
-    [InlineData(true, "755", "700", "600")]
-    [InlineData(false, "2775", "2770", "660")]
-    public async Task Other_users_can_read_nothing_that_a_node_writes(
-        bool usesSqlite, string existing, string folders, string files)
+    [InlineData("755", "700", "600")]
+    [InlineData("2775", "2770", "660")]
+    public async Task Other_users_can_read_nothing_that_a_node_writes(string existing, string folders, string files)
     {
         await Bash.Succeeds(App.Folder, $"chmod {existing} .");
 
-        await RunNode(usesSqlite);
+        await RunNode();
 
         (await Unexpected($"! -type d ! -perm {files} -o -type d ! -perm {folders}")).ShouldBe("");
         (await Bash.Succeeds(App.Folder, "stat -c %a .")).Trim().ShouldBe(existing);
@@ -50,7 +48,7 @@ public sealed class DataFolderTests : HostedTest
     Task<string> Unexpected(string test) =>
         Bash.Succeeds(App.Folder, $@"find . -mindepth 1 \( {test} \) -printf '%m %U:%G %p\n'");
 
-    async Task<long> RunNode(bool usesSqlite = false)
+    async Task<long> RunNode()
     {
         var host = await App.Start(akka => akka.WithRaft<Sums>(options =>
         {
@@ -58,8 +56,7 @@ public sealed class DataFolderTests : HostedTest
             options.DataDir = Path.Combine(App.Folder, "data");
             options.TraceFile = Path.Combine(App.Folder, "traces", "1.jsonl");
             options.SnapshotEntries = 4;
-            if (usesSqlite) options.JournalStore = RaftJournalStore.Sqlite;
-            else options.TableStore = RaftTableStore.Disk;
+            options.TableStore = RaftTableStore.Disk;
         }));
         var group = await host.Services.GetRequiredService<IRaft<Sums>>().GetGroup();
         var sum = 0L;

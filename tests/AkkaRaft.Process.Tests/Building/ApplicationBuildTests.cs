@@ -1,16 +1,47 @@
+using System.Reflection.PortableExecutable;
+
 namespace AkkaRaft.Process.Tests.Building;
 
-/// <summary>What the package's targets do to an application's build. These tests restore, but do not compile.</summary>
+/// <summary>What the packages do to an application's build.</summary>
 [Collection(Compiling.Alone), Slow]
 public sealed class ApplicationBuildTests(BuiltPackages packages, ITestOutputHelper output) : ClusterTest(output)
 {
-    /// <summary>It compiles only with LINQ's <c>Zip</c>. <see cref="TemplateTests"/> compiles it.</summary>
-    public const string UsesLinq = "static class Pairs { public static int Of(int[] a) => a.Zip(a).First().Second; }";
-
     const string LanguageExt = """<PackageReference Include="LanguageExt.Core" Version="4.4.9" />""";
 
     [FactWith(Needs.Shell)]
-    public Task LanguageExt_is_visible_only_to_a_project_that_has_it_without_AkkaRaft() => WithFolder(async folder =>
+    public Task A_web_service_has_no_SQL_packages_and_is_compiled_ahead_without_exclusions() =>
+        WithFolder(async folder =>
+    {
+        var user = await ReadmeUser.With(packages, folder);
+        user.Save("Program.cs", "WebApplication.CreateBuilder(args).Build().Run();");
+        user.Save("app.csproj", $"""
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="AkkaRaft.AspNetCore" Version="{BuiltPackages.Version}" />
+              </ItemGroup>
+              <Target Name="Show" AfterTargets="Publish">
+                <Message Importance="high" Text="excluded [@(PublishReadyToRunExclude)]" />
+              </Target>
+            </Project>
+            """);
+
+        var printed = await user.Shell(
+            "dotnet publish --use-current-runtime -p:PublishReadyToRun=true -o out -nodeReuse:false");
+
+        printed.ShouldContain("excluded []");
+        var restored = await File.ReadAllTextAsync(Path.Combine(user.Folder, "obj", "project.assets.json"));
+        foreach (var package in (string[])["Akka.Persistence.Sql", "LanguageExt", "linq2db", "System.Reactive"])
+            restored.ShouldNotContain(package);
+        using var library = new PEReader(File.OpenRead(Path.Combine(user.Folder, "out", "AkkaRaft.dll")));
+        library.PEHeaders.CorHeader!.ManagedNativeHeaderDirectory.Size.ShouldBePositive();
+    });
+
+    [FactWith(Needs.Shell)]
+    public Task LanguageExt_is_hidden_from_a_project_that_has_it_only_for_AkkaRaft_Sql() => WithFolder(async folder =>
     {
         var user = await ReadmeUser.With(packages, folder);
         Save(user, "plain", "");
@@ -48,7 +79,7 @@ public sealed class ApplicationBuildTests(BuiltPackages packages, ITestOutputHel
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="AkkaRaft.Hosting" Version="{BuiltPackages.Version}" />
+                <PackageReference Include="AkkaRaft.Sql" Version="{BuiltPackages.Version}" />
                 {reference}
               </ItemGroup>
               <Target Name="Show" DependsOnTargets="ResolveReferences">

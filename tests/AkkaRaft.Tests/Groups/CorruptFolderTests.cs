@@ -54,7 +54,7 @@ public sealed class CorruptFolderTests
     public async Task A_flipped_bit_in_the_file_for_earlier_releases_stops_no_node()
     {
         await using var cluster = await Written();
-        Flip(SqliteStorage.FileIn(cluster.FolderOf(1)), _ => 10);
+        Flip(GroupFolder.JournalFileIn(cluster.FolderOf(1)), _ => 10);
 
         (await cluster.Start(1).Propose<long>(new Increase(1), Patience)).ShouldBe(Marker + 3);
     }

@@ -194,7 +194,9 @@ public sealed class DiskTableTests
     [Fact]
     public async Task A_node_without_snapshot_files_refuses_the_setting()
     {
-        await using var cluster = new LocalCluster(1, more: $"{OnDisk}akka.raft.journal.store = sqlite");
+        await using var cluster = new LocalCluster(1, more: OnDisk);
+        using var database = new Journals.SqliteDatabase(cluster.FolderOf(1));
+        cluster.Configure(database.Hocon);
 
         (await Should.ThrowAsync<RaftNodeException>(() => cluster.Start<Warehouse>(1).WhenReady.WaitAsync(Patience)))
             .Message.ShouldContain("table-store = disk needs a data folder");

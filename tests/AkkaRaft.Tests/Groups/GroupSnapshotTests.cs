@@ -1,4 +1,4 @@
-using Microsoft.Data.Sqlite;
+using AkkaRaft.Tests.Journals;
 
 namespace AkkaRaft.Tests.Groups;
 
@@ -13,7 +13,9 @@ public sealed class GroupSnapshotTests
     [Fact]
     public async Task A_node_starts_from_its_snapshot_and_the_log_after_it()
     {
-        await using var cluster = new LocalCluster(1, more: "akka.raft.journal.store = sqlite");
+        await using var cluster = new LocalCluster(1);
+        using var database = new SqliteDatabase(cluster.FolderOf(1));
+        cluster.Configure(database.Hocon);
         for (var round = 1; round <= 3; round++)
         {
             var group = cluster.Start(1, Often);
@@ -22,9 +24,9 @@ public sealed class GroupSnapshotTests
 
             // The node deletes in the background.
             await Eventually.Holds("the log is deleted", () =>
-                Rows(cluster.FolderOf(1), "journal.db", "journal", "persistence_id like '%/log'") < 100, Patience);
+                Rows(database.JournalPath, "journal", "persistence_id like '%/log'") < 100, Patience);
             await Eventually.Holds("old snapshots are deleted",
-                () => Rows(cluster.FolderOf(1), "snapshots.db", "snapshot", "persistence_id like '%/snapshots'") < 4,
+                () => Rows(database.SnapshotPath, "snapshot", "persistence_id like '%/snapshots'") < 4,
                 Patience);
             await cluster.Stop(1);
         }
@@ -54,18 +56,21 @@ public sealed class GroupSnapshotTests
     }
 
     [Fact, Slow]
-    public async Task An_unreadable_snapshot_stops_the_node_with_an_error_that_names_the_file_and_the_remedies()
+    public async Task An_unreadable_snapshot_stops_the_node_with_an_error_that_names_the_store_and_the_remedies()
     {
-        await using var cluster = new LocalCluster(1, more: "akka.raft.journal.store = sqlite");
+        await using var cluster = new LocalCluster(1);
+        using var database = new SqliteDatabase(cluster.FolderOf(1));
+        cluster.Configure(database.Hocon);
         var group = cluster.Start(1, Often);
         for (var i = 1; i <= 200; i++) await group.Propose<long>(new Increase(1), Patience);
         await cluster.Stop(1);
-        Execute(cluster.FolderOf(1), "snapshots.db", "update snapshot set snapshot = x'0801100122020304' where persistence_id like '%/snapshots/%' and sequence_number = 2");
+        SqliteDatabase.Run(database.SnapshotPath, "update snapshot set snapshot = x'0801100122020304' "
+            + "where persistence_id like '%/snapshots/%' and sequence_number = 2");
 
         var broken = cluster.Start(1, Often);
 
         var cause = (await broken.WhenStopped.WaitAsync(Patience)).Cause.ShouldNotBeNull();
-        cause.Message.ShouldContain("snapshots.db");
+        cause.Message.ShouldContain(SqliteDatabase.SnapshotPluginId);
         cause.Message.ShouldContain("restore a backup");
     }
 
@@ -77,15 +82,6 @@ public sealed class GroupSnapshotTests
             async () => (await late.GetStatus(Patience)).AppliedIndex >= last, Patience);
     }
 
-    static long Rows(string folder, string file, string table, string where) =>
-        (long)Execute(folder, file, $"select count(*) from {table} where {where}")!;
-
-    static object? Execute(string folder, string file, string sql)
-    {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(folder, file)};Pooling=False");
-        connection.Open();
-        using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        return command.ExecuteScalar();
-    }
+    static long Rows(string file, string table, string where) =>
+        (long)SqliteDatabase.Run(file, $"select count(*) from {table} where {where}")!;
 }

@@ -42,7 +42,6 @@ public sealed class WalStorageTests
         Should.Throw<RaftStorageException>(() =>
             Raft.Get(second).Start(Props.Create(() => new Tally()), group.Settings.WithGroupId(new GroupId("other"))))
             .Message.ShouldContain("in use");
-        WalMarker.Read(new DiskFolder(Path.Combine(group.Settings.DataDir, "other"))).ShouldBeNull();
     }
 
     /// <summary>As when a node is started while its folder is still being copied.</summary>
@@ -92,7 +91,8 @@ public sealed class WalStorageTests
     public void A_folder_that_lacks_only_its_number_is_not_taken_for_an_emptied_one()
     {
         using var data = new TempFolder();
-        MovedFile.Store(SqliteStorage.FileIn(Directory.CreateDirectory(Path.Combine(data.Path, "orders")).FullName));
+        var folder = Directory.CreateDirectory(Path.Combine(data.Path, "orders")).FullName;
+        MovedFile.Store(GroupFolder.JournalFileIn(folder));
 
         WalStorage.IsAbandoned(new DataFolder(data.Path), "test/orders/1", 7).ShouldBeFalse();
     }

@@ -16,31 +16,38 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
 
     readonly string _id = $"raft/{Cluster}/{Group}/{ThisNode}/contract-{Interlocked.Increment(ref s_streams)}";
 
+    /// <summary>Akka.Persistence.Sql shows that the expectations are those of Akka.Persistence.</summary>
+    public enum Engine
+    {
+        Wal,
+        Sql,
+    }
+
     [Theory]
-    [InlineData(RaftJournalStore.Log, 1, All, All, "1 2 3 4 5")]
-    [InlineData(RaftJournalStore.Log, 0, All, All, "1 2 3 4 5")]
-    [InlineData(RaftJournalStore.Log, 3, All, All, "3 4 5")]
-    [InlineData(RaftJournalStore.Log, 1, 3, All, "1 2 3")]
-    [InlineData(RaftJournalStore.Log, 1, All, 3, "1 2 3")]
-    [InlineData(RaftJournalStore.Log, 2, 3, All, "2 3")]
-    [InlineData(RaftJournalStore.Log, 2, 5, 2, "2 3")]
-    [InlineData(RaftJournalStore.Log, 2, 2, All, "2")]
-    [InlineData(RaftJournalStore.Log, 2, 4, 1, "2")]
-    [InlineData(RaftJournalStore.Log, 2, 4, 0, "")]
-    [InlineData(RaftJournalStore.Log, 3, 2, All, "")]
-    [InlineData(RaftJournalStore.Log, 9, All, All, "")]
-    [InlineData(RaftJournalStore.Sqlite, 1, All, All, "1 2 3 4 5")]
-    [InlineData(RaftJournalStore.Sqlite, 0, All, All, "1 2 3 4 5")]
-    [InlineData(RaftJournalStore.Sqlite, 3, All, All, "3 4 5")]
-    [InlineData(RaftJournalStore.Sqlite, 1, 3, All, "1 2 3")]
-    [InlineData(RaftJournalStore.Sqlite, 1, All, 3, "1 2 3")]
-    [InlineData(RaftJournalStore.Sqlite, 2, 3, All, "2 3")]
-    [InlineData(RaftJournalStore.Sqlite, 2, 5, 2, "2 3")]
-    [InlineData(RaftJournalStore.Sqlite, 2, 2, All, "2")]
-    [InlineData(RaftJournalStore.Sqlite, 2, 4, 1, "2")]
-    [InlineData(RaftJournalStore.Sqlite, 2, 4, 0, "")]
-    [InlineData(RaftJournalStore.Sqlite, 3, 2, All, "")]
-    public void A_replay_gives_the_events_that_it_is_asked_for(RaftJournalStore store, long from, long to, long max,
+    [InlineData(Engine.Wal, 1, All, All, "1 2 3 4 5")]
+    [InlineData(Engine.Wal, 0, All, All, "1 2 3 4 5")]
+    [InlineData(Engine.Wal, 3, All, All, "3 4 5")]
+    [InlineData(Engine.Wal, 1, 3, All, "1 2 3")]
+    [InlineData(Engine.Wal, 1, All, 3, "1 2 3")]
+    [InlineData(Engine.Wal, 2, 3, All, "2 3")]
+    [InlineData(Engine.Wal, 2, 5, 2, "2 3")]
+    [InlineData(Engine.Wal, 2, 2, All, "2")]
+    [InlineData(Engine.Wal, 2, 4, 1, "2")]
+    [InlineData(Engine.Wal, 2, 4, 0, "")]
+    [InlineData(Engine.Wal, 3, 2, All, "")]
+    [InlineData(Engine.Wal, 9, All, All, "")]
+    [InlineData(Engine.Sql, 1, All, All, "1 2 3 4 5")]
+    [InlineData(Engine.Sql, 0, All, All, "1 2 3 4 5")]
+    [InlineData(Engine.Sql, 3, All, All, "3 4 5")]
+    [InlineData(Engine.Sql, 1, 3, All, "1 2 3")]
+    [InlineData(Engine.Sql, 1, All, 3, "1 2 3")]
+    [InlineData(Engine.Sql, 2, 3, All, "2 3")]
+    [InlineData(Engine.Sql, 2, 5, 2, "2 3")]
+    [InlineData(Engine.Sql, 2, 2, All, "2")]
+    [InlineData(Engine.Sql, 2, 4, 1, "2")]
+    [InlineData(Engine.Sql, 2, 4, 0, "")]
+    [InlineData(Engine.Sql, 3, 2, All, "")]
+    public void A_replay_gives_the_events_that_it_is_asked_for(Engine store, long from, long to, long max,
         string expected)
     {
         var journal = plugins[store];
@@ -51,12 +58,12 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
         journal.Replay(_id, from, to, max).ShouldBe((expected, 5), "a replay changes nothing");
     }
 
-    [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
-    public void An_actor_without_events_has_sequence_number_zero(RaftJournalStore store) =>
+    [Theory, InlineData(Engine.Wal), InlineData(Engine.Sql)]
+    public void An_actor_without_events_has_sequence_number_zero(Engine store) =>
         plugins[store].Replay(_id).ShouldBe(("", 0));
 
-    [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
-    public void Deleted_events_are_gone_and_the_highest_number_stays(RaftJournalStore store)
+    [Theory, InlineData(Engine.Wal), InlineData(Engine.Sql)]
+    public void Deleted_events_are_gone_and_the_highest_number_stays(Engine store)
     {
         var journal = plugins[store];
         journal.Write(_id, 1, 2, 3, 4, 5);
@@ -70,8 +77,8 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
         journal.Replay(_id).ShouldBe(("6", 6));
     }
 
-    [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
-    public void Events_survive_a_restart(RaftJournalStore store)
+    [Theory, InlineData(Engine.Wal), InlineData(Engine.Sql)]
+    public void Events_survive_a_restart(Engine store)
     {
         var journal = plugins[store];
         journal.Write(_id, 1, 2, 3);
@@ -86,8 +93,8 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
         journal.Replay(emptied).ShouldBe(("", 2));
     }
 
-    [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
-    public void An_event_that_cannot_be_written_is_rejected_alone(RaftJournalStore store)
+    [Theory, InlineData(Engine.Wal), InlineData(Engine.Sql)]
+    public void An_event_that_cannot_be_written_is_rejected_alone(Engine store)
     {
         var journal = plugins[store];
 
@@ -101,8 +108,8 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
         journal.Replay(_id).ShouldBe(("1 3", 3));
     }
 
-    [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
-    public void An_event_comes_back_as_it_was_written(RaftJournalStore store)
+    [Theory, InlineData(Engine.Wal), InlineData(Engine.Sql)]
+    public void An_event_comes_back_as_it_was_written(Engine store)
     {
         var journal = plugins[store];
         var written = new EntriesAppended(EntryId.Zero, [Entry(1, 1, 5000)]);
@@ -115,13 +122,13 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
         var read = journal.Probe.ExpectMsg<ReplayedMessage>().Persistent;
         (read.PersistenceId, read.SequenceNr, read.IsDeleted).ShouldBe((_id, 1, false));
         // Akka.Persistence.Sql stores a name of its own.
-        if (store == RaftJournalStore.Log) read.WriterGuid.ShouldBe(Writer);
+        if (store == Engine.Wal) read.WriterGuid.ShouldBe(Writer);
         read.Payload.ShouldBeOfType<EntriesAppended>().Entries.ShouldBe(written.Entries);
         journal.Probe.ExpectMsg<RecoverySuccess>();
     }
 
-    [Theory, InlineData(RaftJournalStore.Log), InlineData(RaftJournalStore.Sqlite)]
-    public void A_number_that_is_stored_is_not_written_again(RaftJournalStore store)
+    [Theory, InlineData(Engine.Wal), InlineData(Engine.Sql)]
+    public void A_number_that_is_stored_is_not_written_again(Engine store)
     {
         var journal = plugins[store];
         journal.Write(_id, 1, 2);
@@ -136,7 +143,7 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
     [Fact]
     public void A_long_replay_keeps_its_order_and_ends_at_an_unreadable_event()
     {
-        var journal = plugins[RaftJournalStore.Log];
+        var journal = plugins[Engine.Wal];
         object[] events = [.. Enumerable.Range(1, 40).Select(number => number == 30
             ? new SerializedEvent(RaftJournalSerializer.Id, "EA", [255])
             : (object)new string('x', 5000))];
@@ -157,9 +164,9 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
 
     public sealed class Plugins : IDisposable
     {
-        readonly Dictionary<RaftJournalStore, Host> _hosts = [];
+        readonly Dictionary<Engine, Host> _hosts = [];
 
-        internal Host this[RaftJournalStore store] =>
+        internal Host this[Engine store] =>
             _hosts.TryGetValue(store, out var host) ? host : _hosts[store] = new Host(store);
 
         public void Dispose()
@@ -171,12 +178,12 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
     internal sealed class Host : IDisposable
     {
         readonly TempFolder _data = new();
-        readonly RaftJournalStore _store;
+        readonly Engine _store;
 
         JournalHost _host = null!;
-        INodeStorage _storage = null!;
+        IDisposable _storage = null!;
 
-        public Host(RaftJournalStore store)
+        public Host(Engine store)
         {
             _store = store;
             Start();
@@ -238,13 +245,28 @@ public sealed class JournalContractTests(JournalContractTests.Plugins plugins)
 
         void Start()
         {
-            _host = new JournalHost(Akka.Configuration.Config.Empty);
+            var plugin = _store == Engine.Wal ? OpenWal() : OpenSql();
             Raft.Get(_host.System);
-            _storage = StorageChoice.Open(_host.System, RaftSettings.Create(_host.System).WithDataDir(_data.Path)
-                .WithClusterId(JournalTestKit.Cluster).WithGroupId(JournalTestKit.Group)
-                .WithNodeId(ThisNode).WithJournalStore(_store), isRestoring: false);
-            _storage.AddTo(_host.System);
-            Plugin = Akka.Persistence.Persistence.Instance.Apply(_host.System).JournalFor(_storage.JournalPluginId);
+            Plugin = Akka.Persistence.Persistence.Instance.Apply(_host.System).JournalFor(plugin);
+        }
+
+        string OpenWal()
+        {
+            _host = new JournalHost(Akka.Configuration.Config.Empty);
+            var storage = NodeFolder.Open(_host.System, RaftSettings.Create(_host.System).WithDataDir(_data.Path)
+                .WithClusterId(JournalTestKit.Cluster).WithGroupId(JournalTestKit.Group).WithNodeId(ThisNode),
+                isRestoring: false);
+            _storage = storage;
+            storage.AddTo(_host.System);
+            return storage.JournalPluginId;
+        }
+
+        string OpenSql()
+        {
+            var database = new SqliteDatabase(_data.Path);
+            _storage = database;
+            _host = new JournalHost(database.Config);
+            return SqliteDatabase.JournalPluginId;
         }
 
         void End()

@@ -74,22 +74,22 @@ public sealed class JournalPolicyTests
         using var system = ActorSystem.Create("policy");
 
         var refused = Should.Throw<ConfigurationException>(() =>
-            JournalPolicy.SnapshotPlugin(system, Settings($"snapshot.plugin-id = \"{pluginId}\""), own: null));
+            JournalPolicy.SnapshotPlugin(system, Settings($"snapshot.plugin-id = \"{pluginId}\"")));
 
         refused.Message.ShouldContain("akka.raft.snapshot.plugin-id");
         refused.Message.ShouldContain(why);
     }
 
     [Fact]
-    public void The_default_snapshot_store_is_the_nodes_own_or_none_with_an_applications_journal()
+    public void Only_a_journal_in_memory_has_a_default_snapshot_plug_in()
     {
         using var system = ActorSystem.Create("policy");
 
-        JournalPolicy.SnapshotPlugin(system, Settings("data-dir = x"), own: "own").ShouldBe("own");
-        JournalPolicy.SnapshotPlugin(system, Settings("journal.plugin-id = akka.persistence.journal.sql"), own: null)
+        JournalPolicy.SnapshotPlugin(system, Settings("data-dir = x")).ShouldBeNull();
+        JournalPolicy.SnapshotPlugin(system, Settings("journal.plugin-id = akka.persistence.journal.sql"))
             .ShouldBeNull();
         JournalPolicy.SnapshotPlugin(system,
-            Settings("journal { plugin-id = akka.persistence.journal.inmem, allow-in-memory = on }"), own: null)
+            Settings("journal { plugin-id = akka.persistence.journal.inmem, allow-in-memory = on }"))
             .ShouldBe("akka.persistence.snapshot-store.inmem");
     }
 

@@ -123,7 +123,7 @@ public sealed class LogCompactionTests : JournalTestKit
         replay.Add(new EntriesAppended(Id(2, 1), [Entry(3, 1)]), 3).ShouldNotBeNull();
     }
 
-    /// <summary>Large deletions block SQLite's writes for hundreds of milliseconds.</summary>
+    /// <summary>Large deletions block a database's writes for hundreds of milliseconds.</summary>
     [Fact]
     public void Events_are_deleted_a_few_at_a_time_and_never_during_a_write()
     {

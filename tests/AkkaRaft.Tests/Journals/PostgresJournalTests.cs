@@ -123,7 +123,7 @@ public sealed class PostgresJournalTests(PostgresServer server) : IClassFixture<
     // The key in the file names the plug-in, and the node replaces it by its own.
     static JournalOptions Options(JournalHost host) => new()
     {
-        JournalPluginId = SqlPlugins.Replace(host.System,
+        JournalPluginId = SqlPackage.Replace(host.System,
             JournalPolicy.Check(host.System, host.System.Settings.Config.GetString("akka.raft.journal.plugin-id"),
                 allowInMemory: false)),
     };

@@ -3,6 +3,7 @@ using static AkkaRaft.Tests.Journals.JournalTestKit;
 
 namespace AkkaRaft.Tests.Journals;
 
+/// <summary>The journal actors on Akka.Persistence.Sql, without a database server.</summary>
 public sealed class SqliteJournalTests : IDisposable
 {
     static readonly NodeId One = NodeId.Parse("1");
@@ -15,10 +16,9 @@ public sealed class SqliteJournalTests : IDisposable
     public void A_node_that_starts_again_has_what_was_acknowledged()
     {
         using (var storage = Open(_data.Path))
-        using (var host = new JournalHost(Akka.Configuration.Config.Empty))
+        using (var host = new JournalHost(storage.Config))
         {
-            storage.AddTo(host.System);
-            var (term, log) = host.FirstStart(Options(storage));
+            var (term, log) = host.FirstStart(Options);
             term.Tell(new PersistTerm(new Term(1), One));
             host.Node.ExpectWritten<TermPersisted>();
             log.Tell(Append(1, EntryId.Zero, Entry(1, 1, 10), Entry(2, 1, 20), Entry(3, 1)));
@@ -30,34 +30,15 @@ public sealed class SqliteJournalTests : IDisposable
         }
 
         using (var storage = Open(_data.Path))
-        using (var host = new JournalHost(Akka.Configuration.Config.Empty))
+        using (var host = new JournalHost(storage.Config))
         {
-            storage.AddTo(host.System);
-            var (_, log, termState, logState) = host.Recover(Options(storage));
+            var (_, log, termState, logState) = host.Recover(Options);
             termState.ShouldBe(new TermJournalRecovered(Identity, new Term(2), null));
             logState.Storage.ShouldBe(JournalTestKit.Storage);
             logState.Entries.ShouldBe([Entry(1, 1, 10), Entry(2, 2, 30)]);
             log.Tell(Append(1, Id(2, 2), Entry(3, 2)));
             host.Node.ExpectWritten<EntriesPersisted>().ShouldBe(new EntriesPersisted(1, Id(3, 2)));
         }
-    }
-
-    /// <summary>Akka.Persistence.Sql makes the index only for providers that it knows.</summary>
-    [Fact]
-    public void The_file_itself_refuses_a_second_event_of_the_same_number()
-    {
-        using var storage = Open(_data.Path);
-        using var host = new JournalHost(Akka.Configuration.Config.Empty);
-        storage.AddTo(host.System);
-        host.FirstStart(Options(storage));
-
-        using var connection =
-            new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");
-        connection.Open();
-        using var index = connection.CreateCommand();
-        index.CommandText = "SELECT group_concat(name) FROM "
-            + "pragma_index_info((SELECT name FROM pragma_index_list('journal') WHERE \"unique\"))";
-        index.ExecuteScalar().ShouldBe("persistence_id,sequence_number");
     }
 
     /// <summary>A truncation of the log and its new entries are stored atomically.</summary>
@@ -77,10 +58,9 @@ public sealed class SqliteJournalTests : IDisposable
         using var crashed = new TempFolder();
         long emptyLog;
         using (var storage = Open(_data.Path))
-        using (var host = new JournalHost(Akka.Configuration.Config.Empty))
+        using (var host = new JournalHost(storage.Config))
         {
-            storage.AddTo(host.System);
-            var (term, log) = host.FirstStart(Options(storage));
+            var (term, log) = host.FirstStart(Options);
             emptyLog = new FileInfo(Path.Combine(storage.Folder, "journal.db-wal")).Length;
             foreach (var write in script)
             {
@@ -109,9 +89,8 @@ public sealed class SqliteJournalTests : IDisposable
                 torn.SetLength(wal - (wal - emptyLog) * cut / cuts);
 
             using var storage = Open(folder);
-            using var host = new JournalHost(Akka.Configuration.Config.Empty);
-            storage.AddTo(host.System);
-            var (_, _, termState, logState) = host.Recover(Options(storage));
+            using var host = new JournalHost(storage.Config);
+            var (_, _, termState, logState) = host.Recover(Options);
 
             var state = logs.FindIndex(log => log.SequenceEqual(logState.Entries));
             state.ShouldBeGreaterThanOrEqualTo(0,
@@ -130,9 +109,9 @@ public sealed class SqliteJournalTests : IDisposable
     {
         using var storage = Open(_data.Path);
         using var first = new JournalHost(storage.Config);
-        var (_, winner) = first.FirstStart(Options(storage));
+        var (_, winner) = first.FirstStart(Options);
         using var second = new JournalHost(storage.Config);
-        var (_, loser, _, _) = second.Recover(Options(storage));
+        var (_, loser, _, _) = second.Recover(Options);
 
         winner.Tell(Append(1, EntryId.Zero, Entry(1, 1)));
         first.Node.ExpectWritten<EntriesPersisted>();
@@ -149,13 +128,13 @@ public sealed class SqliteJournalTests : IDisposable
     {
         using var storage = Open(_data.Path);
         using var host = new JournalHost(storage.Config);
-        var (_, log) = host.FirstStart(Options(storage));
+        var (_, log) = host.FirstStart(Options);
 
         log.Tell(Append(1, EntryId.Zero, new NoOpEntry(Id(1, 1), DateTimeOffset.UnixEpoch)));
 
         ExpectFailure(host.Node, log, JournalKind.Log).What.ShouldContain("rejected");
         using var again = new JournalHost(storage.Config);
-        again.Recover(Options(storage)).LogState.Entries.ShouldBeEmpty();
+        again.Recover(Options).LogState.Entries.ShouldBeEmpty();
     }
 
     [Fact, Trait("RaftBug", "B94")]
@@ -164,7 +143,7 @@ public sealed class SqliteJournalTests : IDisposable
         using var storage = Open(_data.Path);
         using (var host = new JournalHost(storage.Config))
         {
-            var (_, log) = host.FirstStart(Options(storage));
+            var (_, log) = host.FirstStart(Options);
             log.Tell(Append(1, EntryId.Zero, Entry(1, 1)));
             host.Node.ExpectWritten<EntriesPersisted>();
             log.Tell(Append(2, Id(1, 1), Entry(2, 1)));
@@ -175,7 +154,7 @@ public sealed class SqliteJournalTests : IDisposable
             $"UPDATE journal SET writer_uuid = 'another' WHERE persistence_id = '{LogId}' AND sequence_number = 2")
                 .ShouldBe(1);
         using var again = new JournalHost(storage.Config);
-        var journal = again.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, Options(storage)));
+        var journal = again.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, Options));
 
         ExpectFailure(again.Node, journal, JournalKind.Log).Cause.Message.ShouldContain("writer");
     }
@@ -189,7 +168,7 @@ public sealed class SqliteJournalTests : IDisposable
         using var storage = Open(_data.Path);
         using (var host = new JournalHost(storage.Config))
         {
-            var (_, log) = host.FirstStart(Options(storage));
+            var (_, log) = host.FirstStart(Options);
             log.Tell(Append(1, EntryId.Zero, Entry(1, 1)));
             host.Node.ExpectWritten<EntriesPersisted>();
             log.Tell(Append(2, EntryId.Zero, Entry(1, 2)));
@@ -198,7 +177,7 @@ public sealed class SqliteJournalTests : IDisposable
 
         Sql(storage, corruption).ShouldBe(1);
         using var again = new JournalHost(storage.Config);
-        var journal = again.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, Options(storage)));
+        var journal = again.Node.ChildActorOf(LogJournal.Props(Cluster, Group, ThisNode, Options));
 
         ExpectFailure(again.Node, journal, JournalKind.Log);
     }
@@ -210,7 +189,7 @@ public sealed class SqliteJournalTests : IDisposable
         using var storage = Open(_data.Path);
         using (var host = new JournalHost(storage.Config))
         {
-            var (_, log) = host.FirstStart(Options(storage));
+            var (_, log) = host.FirstStart(Options);
             for (var i = 1; i <= events; i++)
                 log.Tell(Append(i, i == 1 ? EntryId.Zero : Id(i - 1, 1), Entry(i, 1, 100_000)));
             host.Node.FishForMessage(m =>
@@ -218,16 +197,16 @@ public sealed class SqliteJournalTests : IDisposable
         }
 
         using var again = new JournalHost(storage.Config);
-        var (_, _, _, state) = again.Recover(Options(storage));
+        var (_, _, _, state) = again.Recover(Options);
 
         state.Entries.Select(e => e.Id).ShouldBe(Enumerable.Range(1, events).Select(i => Id(i, 1)));
     }
 
-    static SqliteStorage Open(string folder) => SqliteStorage.Open(folder, Cluster, Group, ThisNode);
+    static SqliteDatabase Open(string folder) => new(Path.Combine(folder, Group.Value));
 
-    static JournalOptions Options(SqliteStorage storage) => new() { JournalPluginId = storage.JournalPluginId };
+    static JournalOptions Options => new() { JournalPluginId = SqliteDatabase.JournalPluginId };
 
-    static int Sql(SqliteStorage storage, string text)
+    static int Sql(SqliteDatabase storage, string text)
     {
         using var connection =
             new SqliteConnection($"Data Source={Path.Combine(storage.Folder, "journal.db")};Pooling=false");

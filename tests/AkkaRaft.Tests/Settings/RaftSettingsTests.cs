@@ -282,7 +282,7 @@ public sealed class RaftSettingsTests
         var used = Directory.CreateTempSubdirectory("akkaraft-founded-");
         try
         {
-            SqliteStorage.Open(used.FullName, new ClusterId("orders"), new GroupId("default"), new NodeId("2")).Dispose();
+            MovedFile.Store(GroupFolder.JournalFileIn(used.CreateSubdirectory("default").FullName));
             From($"{Complete}\n{Members(65)}").WithDataDir(used.FullName).Errors().ShouldBeEmpty();
         }
         finally

@@ -28,7 +28,7 @@ public sealed class NativeFailureTests
         File.CreateSymbolicLink(loop, loop);
         using var tables = new SqliteRowFile(Path.Combine(loop, "tables-1"), RowFileMode.Open);
 
-        Should.Throw<RaftStorageException>(() => SqliteStorage.Exists(loop)).Message.ShouldContain("not known");
+        Should.Throw<RaftStorageException>(() => GroupFolder.IsUsed(loop)).Message.ShouldContain("not known");
         Should.Throw<IOException>(() => tables.ReadHead());
     }
 }

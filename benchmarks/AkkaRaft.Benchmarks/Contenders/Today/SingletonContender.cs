@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Pattern;
-using AkkaRaft.Storage;
 
 namespace AkkaRaft.Benchmarks.Contenders.Today;
 
@@ -28,15 +27,13 @@ internal sealed class SingletonContender : IContender
 
     public async Task<IContenderCluster> Start(string folder, int nodes)
     {
-        foreach (var file in new[] { Journal(folder), Snapshots(folder) })
-            file.Prepare(ClusterId.Parse("bench"), GroupId.Parse("all"), NodeId.Parse("all"));
+        TodayHocon.CreateSqlite(folder);
         return await TodayCluster.Start(this, folder, nodes);
     }
 
     public Task<IStoreClient> Connect(string endpoints) => Task.FromResult<IStoreClient>(new TodayClient(endpoints));
 
-    public static Config Storage(string folder) =>
-        TodayHocon.Sqlite(Journal(folder).ConnectionString, Snapshots(folder).ConnectionString);
+    public static Config Storage(string folder) => TodayHocon.Sqlite(folder);
 
     public static void StartNode(ActorSystem system, int place)
     {
@@ -47,8 +44,4 @@ internal sealed class SingletonContender : IContender
         system.ActorOf(ClusterSingletonProxy.Props($"/user/{Manager}", ClusterSingletonProxySettings.Create(system)),
             TodayClient.ActorName);
     }
-
-    static SqliteJournalFile Journal(string folder) => new(Path.Combine(folder, "journal.db"));
-
-    static SqliteJournalFile Snapshots(string folder) => new(Path.Combine(folder, "snapshots.db"));
 }

@@ -3,6 +3,7 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.DistributedData;
 using AkkaRaft.Benchmarks.Contenders.Raft;
+using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Benchmarks.Contenders.Today;
 
@@ -22,8 +23,21 @@ internal static class TodayHocon
         .WithFallback(ClusterSingleton.DefaultConfig())
         .WithFallback(DistributedData.DefaultConfig());
 
-    /// <summary>As our own nodes' SQLite.</summary>
-    public static Config Sqlite(string journal, string snapshots) =>
+    /// <summary>Creates the files of <see cref="Sqlite"/> in WAL mode, in which SQLite syncs each commit.</summary>
+    public static void CreateSqlite(string folder)
+    {
+        Directory.CreateDirectory(folder);
+        foreach (var file in (string[])["journal.db", "snapshots.db"])
+        {
+            using var connection = new SqliteConnection($"Data Source={Path.Combine(folder, file)};Pooling=False");
+            connection.Open();
+            using var command = connection.CreateCommand();
+            command.CommandText = "PRAGMA journal_mode = WAL";
+            command.ExecuteNonQuery();
+        }
+    }
+
+    public static Config Sqlite(string folder) =>
         ConfigurationFactory.ParseString(string.Create(CultureInfo.InvariantCulture,
         $$"""
         akka.persistence {
@@ -31,7 +45,7 @@ internal static class TodayHocon
             plugin = "akka.persistence.journal.sql"
             sql {
               class = "Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql"
-              connection-string = "{{journal}}"
+              connection-string = "Data Source={{folder}}/journal.db"
               provider-name = "SQLite.MS"
               auto-initialize = true
               tag-write-mode = Csv
@@ -42,7 +56,7 @@ internal static class TodayHocon
             plugin = "akka.persistence.snapshot-store.sql"
             sql {
               class = "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore, Akka.Persistence.Sql"
-              connection-string = "{{snapshots}}"
+              connection-string = "Data Source={{folder}}/snapshots.db"
               provider-name = "SQLite.MS"
               auto-initialize = true
             }

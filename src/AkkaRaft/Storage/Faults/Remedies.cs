@@ -11,8 +11,7 @@ internal static class Remedies
     public const string OfReadError = "The data may be intact: check the disk and its mount, and start again.";
 
     /// <summary>Advice for a corrupt journal whose earlier events are intact.</summary>
-    public const string OfCorruption =
-        OfLostEnd + " If the group uses format 5, recover keeps what precedes the corruption.";
+    public const string OfCorruption = OfLostEnd + " Or recover this node, which keeps what precedes the corruption.";
 
     public static string? Of(FailureCause cause) => cause switch
     {

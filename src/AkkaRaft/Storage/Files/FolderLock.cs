@@ -10,13 +10,13 @@ internal sealed class FolderLock : IDisposable
     FolderLock(FileStream held) => _held = held;
 
     /// <exception cref="RaftStorageException">Another node holds the lock, or locking fails.</exception>
-    public static FolderLock Take(string folder)
+    public static FolderLock Take(string folder,
+        string remedy = "Stop the other node, or give this one a data folder of its own (akka.raft.data-dir).")
     {
         var path = Path.Combine(folder, FileName);
         var held = TryHold(path, folder, out var inUse) ?? throw new RaftStorageException(
             $"The data folder {folder} is in use: another node, in this process or another one, holds its lock "
-            + $"file {FileName}. Two writers would destroy the log. Nothing was changed. Stop the other node, or "
-            + "give this one a data folder of its own (akka.raft.data-dir).", inUse);
+            + $"file {FileName}. Two writers would destroy the log. Nothing was changed. {remedy}", inUse);
         try
         {
             RefuseWithoutLocks(path, folder);

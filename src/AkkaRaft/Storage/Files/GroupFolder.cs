@@ -3,7 +3,8 @@ namespace AkkaRaft.Storage;
 /// <summary>The locked folder of one group's node, below the data folder.</summary>
 internal sealed class GroupFolder : IDisposable
 {
-    const string UnfinishedName = "restore.unfinished";
+    /// <summary>The file that marks an unfinished restore.</summary>
+    public const string UnfinishedName = "restore.unfinished";
 
     readonly FolderLock _lock;
 
@@ -48,6 +49,28 @@ internal sealed class GroupFolder : IDisposable
     public void Dispose() => _lock.Dispose();
 
     public static string PathOf(string dataFolder, GroupId group) => Settings.DataDirLayout.FolderOf(dataFolder, group);
+
+    /// <summary>The file that marks a folder as used: a <see cref="MovedFile" />, or data in SQLite.</summary>
+    public static string JournalFileIn(string folder) =>
+        System.IO.Path.Combine(folder, Settings.DataDirLayout.JournalFileName);
+
+    /// <summary>Whether a node has used this folder.</summary>
+    /// <exception cref="RaftStorageException">Access is denied, or the disk failed.</exception>
+    public static bool IsUsed(string folder)
+    {
+        var path = JournalFileIn(folder);
+        try
+        {
+            return FileErrors.Exists(path);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new RaftStorageException($"It is not known whether {path} holds a node's data: "
+                + $"{FileErrors.MessageOf(failure)}. Nothing was changed. " + (failure is IOException
+                    ? Remedies.OfReadError
+                    : "Let the user that this process runs as read and write there."), failure);
+        }
+    }
 
     static RaftStorageException Unfinished(string path, NodeId node) => new(
         $"Node \"{node}\" refuses to start: the restore of a backup into its data folder {path} was interrupted "

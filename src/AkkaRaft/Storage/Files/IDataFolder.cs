@@ -28,6 +28,10 @@ internal interface IDataFolder
 /// <summary>The <see cref="IDataFolder"/> of the real file system.</summary>
 internal sealed class DataFolder(string path) : IDataFolder
 {
+    // A group's folder alone has no entries, and a start frees those of a group whose folder is gone.
+    const string SharingRemedy = "If the other process runs other groups, the two cannot share one akka.raft.data-dir: "
+        + "stop both, give each a copy of the entire folder, and delete the other's groups in each copy.";
+
     public IDiskFolder Log { get; } = new DiskFolder(WalStorage.FolderIn(path));
 
     public SegmentLogOptions LogOptions { get; } = new();
@@ -35,7 +39,7 @@ internal sealed class DataFolder(string path) : IDataFolder
     public IDisposable LockLog()
     {
         DurableFolder.Create(Log.Path);
-        return FolderLock.Take(Log.Path);
+        return FolderLock.Take(Log.Path, SharingRemedy);
     }
 
     public IDiskFolder Group(GroupId group) => new DiskFolder(GroupFolder.PathOf(path, group));
@@ -52,7 +56,7 @@ internal sealed class DataFolder(string path) : IDataFolder
     {
         var folder = GroupFolder.PathOf(path, group);
         // A link to an unmounted disk is no proof that the folder was emptied.
-        return !SqliteStorage.Exists(folder)
+        return !GroupFolder.IsUsed(folder)
             && (Directory.Exists(folder) || new DirectoryInfo(folder).LinkTarget is null);
     }
 }

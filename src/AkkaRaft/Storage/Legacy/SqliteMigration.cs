@@ -1,18 +1,16 @@
-using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
-using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
 using Microsoft.Data.Sqlite;
 
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// Migrates a node's journals and snapshots from SQLite to the WAL, once the group uses a format that the SQLite-only
-/// releases cannot read. The SQLite file stays authoritative until its owner row says that the data has moved.
+/// Migrates a node's journals and snapshot from SQLite to the WAL. The SQLite files stay authoritative, and unchanged,
+/// until one commit replaces their owner. So a migration that is interrupted before that simply starts over.
 /// </summary>
-internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings, GroupFolder folder)
+internal sealed class SqliteMigration(ActorSystem system, DataFolder data, GroupFolder folder, string owner)
 {
     /// <summary>The replies to a batch must fit into an <see cref="Inbox" />.</summary>
     const int MaxBatchEvents = 500;
@@ -25,134 +23,109 @@ internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings,
     static readonly TimeSpan BatchTimeout = TimeSpan.FromMinutes(1);
 
     readonly ILoggingAdapter _log = Notices.Logger(system);
+    readonly (ClusterId Cluster, GroupId Group, NodeId Node) _ids = WalMarker.IdsOf(owner);
+    readonly string _journals = GroupFolder.JournalFileIn(folder.Path);
+    readonly string _snapshots = SnapshotsIn(folder.Path);
 
-    string File => SqliteStorage.FileIn(folder.Path);
+    string SnapshotsId => SnapshotStore.PersistenceIdOf(_ids.Cluster, _ids.Group, _ids.Node);
 
-    /// <summary>Returns the storage with the migrated data; null if the data stays in SQLite for now.</summary>
-    /// <exception cref="RaftStorageException">The file is another node's, or cannot be read.</exception>
-    public WalStorage? Run(string owner)
+    /// <summary>Whether the data of a group's folder with this marker may still be in SQLite.</summary>
+    /// <exception cref="RaftStorageException">The SQLite file cannot be read.</exception>
+    public static bool IsDue(string folder, WalMarker? marker)
     {
-        var file = new SqliteJournalFile(File);
-        file.Prepare(settings.ClusterId, settings.GroupId, settings.NodeId);
-        using var connection = new SqliteConnection($"{file.ConnectionString};Pooling=False");
-        connection.Open();
-        if (!IsDue(connection)) return null;
-        var marker = new WalMarker(owner, Math.Max(1, RaftSetup.Of(system).Entropy()), WalMarkerState.Moving);
-        WalStorage? storage = null;
-        var isCopied = false;
-        DiscardCopy();
+        var file = GroupFolder.JournalFileIn(folder);
+        return marker is null
+            ? GroupFolder.IsUsed(folder) && !MovedFile.HasItsSize(file)
+            : marker.State == WalMarkerState.Moving && !new SqliteJournalFile(file).IsMigrated();
+    }
+
+    /// <summary>The existing files of a group's SQLite data. After a crash, the last commits are in "-wal".</summary>
+    public static IEnumerable<string> FilesIn(string folder) =>
+        ((string[])[GroupFolder.JournalFileIn(folder), SnapshotsIn(folder)])
+        .SelectMany(file => (string[])[file, $"{file}-wal"]).Where(FileErrors.Exists);
+
+    /// <summary>Afterwards the WAL is authoritative, although the marker still says that the data is moving.</summary>
+    /// <exception cref="RaftStorageException">The data is another node's, or stays in SQLite.</exception>
+    public void Run()
+    {
+        var file = new SqliteJournalFile(_journals);
+        var found = file.ReadOwner();
+        if (found == MovedFile.Owner) throw WalMarker.Missing(_ids.Node, _journals);
+        if (found is not null && found != owner) throw WalMarker.OfAnother(_journals, found, owner);
         try
         {
-            RequireFreeSpace();
-            marker.Store(folder.Files);
-            storage = WalStorage.Open(system, new DataFolder(settings.DataDir), marker, folder);
-            storage.AddTo(system);
-            Copy(connection, Persistence.Instance.Apply(system).JournalFor(storage.JournalPluginId));
-            if (FileErrors.Exists(SqliteStorage.SnapshotsIn(folder.Path)))
-                SnapshotMove.Copy(SqliteStorage.SnapshotsIn(folder.Path),
-                    SnapshotStore.PersistenceIdOf(settings.ClusterId, settings.GroupId, settings.NodeId),
-                    storage.SnapshotFolder);
-            isCopied = true;
-            // From here on the WAL is authoritative, and earlier releases refuse the file.
-            file.MarkMigrated();
-            storage.Moved();
-            _log.Info("node {0}: its journals are now in the data folder's write-ahead log; {1} is no longer used",
-                settings.NodeId, File);
-            return storage;
+            if (!file.HasEvents())
+            {
+                RemoveUnusedFile();
+                return;
+            }
+
+            if (found is null) throw new InvalidDataException("The file does not name its owner.");
+            Copy(file);
         }
         catch (Exception failure) when (IsOfStorage(failure))
         {
-            storage?.Leave();
-            // A failed commit of the owner row may still be on disk. Only the next start can tell, so keep the copy.
-            if (!isCopied) DiscardCopy();
-            _log.Warning("node {0}: its journals stay in {1} until the next start, because they cannot be moved to the "
-                + "write-ahead log: {2}", settings.NodeId, File, failure.Message);
-            return null;
+            DiscardCopy();
+            throw Refusal(failure);
         }
+
+        // If this fails, the commit may still be on disk. Only the next start can tell, so the copy stays.
+        file.MarkMigrated();
+        _log.Info("node {0}: its journals are now in the data folder's write-ahead log; {1} is no longer used",
+            _ids.Node, _journals);
     }
+
+    static string SnapshotsIn(string folder) => Path.Combine(folder, "snapshots.db");
 
     static bool IsOfStorage(Exception failure) => failure is IOException or UnauthorizedAccessException
-        or TimeoutException or RaftStorageException or InvalidDataException or SqliteException;
+        or TimeoutException or RaftStorageException or InvalidDataException or SqliteException
+        or RaftInvariantException or JournalRefusedException;
 
-    /// <summary>Frees the space of an unfinished copy, for SQLite and for the next attempt.</summary>
-    void DiscardCopy()
+    /// <summary>The node's first start ended before it stored anything, so it starts as a new node.</summary>
+    void RemoveUnusedFile()
     {
-        try
-        {
-            if (WalMarker.Read(folder.Files) is { State: WalMarkerState.Moving } unfinished)
-                WalStorage.Discard(system, settings, folder, unfinished);
-        }
-        catch (Exception failure)
-            when (IsOfStorage(failure) || failure is RaftInvariantException or JournalRefusedException)
-        {
-            _log.Warning("node {0}: data copied by an unfinished migration to the write-ahead log stays on disk for "
-                + "now: {1}", settings.NodeId, failure.Message);
-        }
+        if (WalMarker.Read(folder.Files) is not null
+            || (FileErrors.Exists(_snapshots) && SnapshotMove.HasAny(_snapshots, SnapshotsId)))
+            throw new InvalidDataException("The file has lost all its events.");
+        File.Delete(_journals);
     }
 
-    /// <summary>Whether the data already has a format that the SQLite-only releases cannot read.</summary>
-    bool IsDue(SqliteConnection connection)
+    void Copy(SqliteJournalFile file)
     {
-        try
-        {
-            return NewestFormat(connection) >= Formats.OwnLog;
-        }
-        catch (Exception corrupt) when (corrupt is SqliteException or SerializationException)
-        {
-            // There is no journal table yet. Or it is corrupt, and the node's own replay will report that.
-            return false;
-        }
-    }
-
-    int NewestFormat(SqliteConnection connection)
-    {
-        var newest = Read(connection, "SELECT message, manifest FROM journal WHERE persistence_id = $id "
-            + "AND deleted = 0 AND manifest = 'EA' ORDER BY sequence_number DESC LIMIT 1",
-            row => RaftJournalSerializer.Read((byte[])row[0], row.GetString(1)), IdOf(JournalKind.Log));
-        return newest.FirstOrDefault() is EntriesAppended { Entries: [.., var last] } ? last.Moment.Format : 0;
-    }
-
-    void RequireFreeSpace()
-    {
-        var snapshots = new FileInfo(SqliteStorage.SnapshotsIn(folder.Path));
-        var needed = new FileInfo(File).Length + (snapshots.Exists ? snapshots.Length : 0) + SpareBytes;
-        var free = new DriveInfo(folder.Path).AvailableFreeSpace;
-        if (free < needed)
-            throw new IOException(string.Create(CultureInfo.InvariantCulture,
-                $"{free >> 20} MB are free there, and up to {needed >> 20} MB are needed."));
-    }
-
-    void Copy(SqliteConnection connection, IActorRef journal)
-    {
+        DiscardCopy();
+        RequireFreeSpace();
+        var marker = new WalMarker(owner, Math.Max(1, RaftSetup.Of(system).Entropy()), WalMarkerState.Moving);
+        // Before the marker, so that a node whose data-dir is in use by another process leaves none.
+        using var storage = WalStorage.Open(system, data, marker, held: null);
+        marker.Store(folder.Files);
+        storage.AddTo(system);
+        var journal = Persistence.Instance.Apply(system).JournalFor(storage.JournalPluginId);
         foreach (var kind in (JournalKind[])[JournalKind.Term, JournalKind.Log])
-        {
-            var (events, bytes) = (new List<Persistent>(), 0);
-            foreach (var one in Events(connection, IdOf(kind)))
-            {
-                events.Add(one);
-                bytes += ((SerializedEvent)one.Payload).Payload.Length;
-                if (events.Count < MaxBatchEvents && bytes < MaxBatchBytes) continue;
-                Write(events, journal);
-                (events, bytes) = ([], 0);
-            }
-
-            if (events.Count > 0) Write(events, journal);
-        }
+            Copy(file, PersistenceIds.Of(kind, _ids.Cluster, _ids.Group, _ids.Node), journal);
+        if (FileErrors.Exists(_snapshots)) SnapshotMove.Copy(_snapshots, SnapshotsId, storage.SnapshotFolder);
     }
 
-    // Deleted rows are copied as rejected events, to keep their sequence numbers: the last row may be deleted.
-    static IEnumerable<Persistent> Events(SqliteConnection connection, string id) => Read(connection,
-        "SELECT sequence_number, deleted, message, identifier, manifest, writer_uuid FROM journal "
-        + "WHERE persistence_id = $id AND sequence_number >= coalesce((SELECT min(sequence_number) FROM journal "
-        + "WHERE persistence_id = $id AND deleted = 0), 0) ORDER BY sequence_number",
-        row => new Persistent(
-            row.GetBoolean(1) ? new SerializedEvent(EventWriter.Rejected, "", [])
-                : new SerializedEvent(row.GetInt32(3), row.IsDBNull(4) ? "" : row.GetString(4), (byte[])row[2]),
-            row.GetInt64(0), id, null, false, ActorRefs.NoSender, row.IsDBNull(5) ? "" : row.GetString(5)), id);
-
-    void Write(IReadOnlyList<Persistent> events, IActorRef journal)
+    void Copy(SqliteJournalFile file, string persistenceId, IActorRef journal)
     {
         using var inbox = Inbox.Create(system);
+        // After a failed attempt in this ActorSystem, the plug-in accepts no write until a replay has reopened the WAL.
+        inbox.Send(journal, new ReplayMessages(1, 0, 0, persistenceId, inbox.Receiver));
+        if (inbox.Receive(BatchTimeout) is ReplayMessagesFailure failed) throw failed.Cause;
+        var (events, bytes) = (new List<Persistent>(), 0);
+        foreach (var one in file.Events(persistenceId))
+        {
+            events.Add(one);
+            bytes += ((SerializedEvent)one.Payload).Payload.Length;
+            if (events.Count < MaxBatchEvents && bytes < MaxBatchBytes) continue;
+            Write(events, journal, inbox);
+            (events, bytes) = ([], 0);
+        }
+
+        if (events.Count > 0) Write(events, journal, inbox);
+    }
+
+    static void Write(List<Persistent> events, IActorRef journal, Inbox inbox)
+    {
         inbox.Send(journal, new WriteMessages([.. events.Select(one => new AtomicWrite(one))], inbox.Receiver, 0));
         for (var left = events.Count + 1; left > 0; left--)
         {
@@ -161,16 +134,42 @@ internal sealed class SqliteMigration(ActorSystem system, RaftSettings settings,
         }
     }
 
-    string IdOf(JournalKind kind) =>
-        PersistenceIds.Of(kind, settings.ClusterId, settings.GroupId, settings.NodeId);
-
-    static IEnumerable<T> Read<T>(SqliteConnection connection, string sql, Func<SqliteDataReader, T> row,
-        string id = "")
+    /// <summary>Frees the space of an unfinished copy, for other groups and for the next attempt.</summary>
+    void DiscardCopy()
     {
-        using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        command.Parameters.AddWithValue("$id", id);
-        using var reader = command.ExecuteReader();
-        while (reader.Read()) yield return row(reader);
+        try
+        {
+            // The copy of a node whose SQLite file has lost its events may be all that is left.
+            if (WalMarker.Read(folder.Files) is { State: WalMarkerState.Moving } unfinished
+                && new SqliteJournalFile(_journals).HasEvents()) WalStorage.Discard(system, data, unfinished);
+        }
+        catch (Exception failure) when (IsOfStorage(failure))
+        {
+            _log.Warning("node {0}: data copied by an unfinished migration to the write-ahead log stays on disk for "
+                + "now: {1}", _ids.Node, failure.Message);
+        }
+    }
+
+    // A full disk would also stop the other groups in this data folder.
+    void RequireFreeSpace()
+    {
+        var needed = FilesIn(folder.Path).Sum(file => new FileInfo(file).Length) + SpareBytes;
+        var free = new DriveInfo(folder.Path).AvailableFreeSpace;
+        if (free < needed)
+            throw new IOException(string.Create(CultureInfo.InvariantCulture,
+                $"{free >> 20} MB are free there, and up to {needed >> 20} MB are needed. Free some space."));
+    }
+
+    RaftStorageException Refusal(Exception failure)
+    {
+        var remedy = failure switch
+        {
+            InvalidDataException => SnapshotErrors.Remedies,
+            SqliteException sqlite => SqliteJournalFile.Remedy(sqlite),
+            _ => StorageFailure.Remedy(failure) ?? FileErrors.KnownRemedy(failure),
+        };
+        return new RaftStorageException($"Node \"{_ids.Node}\" refuses to start: its data stays in {_journals}, "
+            + $"because it cannot be migrated to the write-ahead log. {FileErrors.MessageOf(failure)}. {remedy}"
+                .TrimEnd(), failure);
     }
 }

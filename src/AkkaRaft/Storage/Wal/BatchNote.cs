@@ -5,8 +5,7 @@ namespace AkkaRaft.Storage;
 
 /// <summary>
 /// Metadata of a batch (one synced write) of the write-ahead log that distinguishes a torn write from corruption
-/// (<see cref="WalTail" />). It is stored as a stream record of the unused group 0 with trailing bytes; release 0.2
-/// ignores both.
+/// (<see cref="WalTail" />). It is stored as a stream record of the unused group 0 with trailing bytes.
 /// </summary>
 /// <param name="IsClosing">The batch has no event and no deletion: nothing is lost with it.</param>
 /// <param name="Blankness">A score of its all-zero sectors as written (<see cref="BlanknessOf" />).</param>

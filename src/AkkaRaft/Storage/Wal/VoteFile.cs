@@ -7,8 +7,7 @@ namespace AkkaRaft.Storage;
 /// <summary>
 /// The second copy of a node's identity, term, vote and vote floor (the last entry that it may have acknowledged before
 /// it lost data), outside the WAL. No peer can restore a node's vote, and a WAL that has lost its end may show an old
-/// term; with either copy the node still knows what it promised. It exists only from format 5 on, because release 0.2
-/// would update the journal alone.
+/// term; with either copy the node still knows what it promised. Data of formats before 5 has no such file.
 /// </summary>
 /// <remarks>
 /// The mutable state is in the first sector, which is overwritten in place. So an election needs no free blocks, and

@@ -62,6 +62,21 @@ internal sealed record WalMarker(string Owner, ulong Number, WalMarkerState Stat
         return (new ClusterId(ids[0]), new GroupId(ids[1]), new NodeId(ids[2]));
     }
 
+    /// <summary>The group of an owner; null if the text is no owner.</summary>
+    public static GroupId? GroupIn(string owner) => owner.Split('/') is [_, var group, _] ? new GroupId(group) : null;
+
+    public static RaftStorageException Missing(NodeId node, string neighbor) => new(
+        $"Node \"{node}\" refuses to start: its data is in the write-ahead log of the data folder, and the file "
+        + $"{FileName} beside {neighbor}, which says where, is missing. Nothing was changed. Restore the entire "
+        + "data-dir, or remove the node and add it again with an empty one.");
+
+    public static RaftStorageException OfAnother(string file, string owner, string ours) => new(
+        $"Node \"{IdsOf(ours).Node}\" refuses to start: the journal file {file} was made for {owner} "
+        + $"(cluster/group/node), the configuration says {ours}. Nothing was changed. Correct akka.raft.cluster-id, "
+        + "group or node-id if one of them is mistyped; else point akka.raft.data-dir to this node's own folder, or "
+        + "remove the node and add it again with an empty one. If all of these are right, the file is corrupt: restore "
+        + "a copy of the entire data-dir that was made after the node last ran.");
+
     /// <summary>Stores the marker of a node without data.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>

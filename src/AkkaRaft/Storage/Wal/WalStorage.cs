@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Text.Json;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -7,11 +9,11 @@ using AkkaRaft.Settings;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The WAL storage engine. The journals are in the WAL that all groups of the data folder share; the snapshots and the
-/// vote file are in the group's own folder.
+/// A node's storage in its data folder. The journals are in the WAL that all groups of the data folder share; the
+/// snapshots and the vote file are in the group's own folder. Dispose it after the journals have stopped.
 /// </summary>
 internal sealed class WalStorage(GroupFolder? held, IDiskFolder files, IDiskFolder snapshots, WalMarker marker,
-    WalStore store, WalGroup group) : INodeStorage
+    WalStore store, WalGroup group) : IDisposable
 {
     /// <summary>The WAL's folder in the data folder. No group id can collide with it.</summary>
     const string LogFolder = "+log";
@@ -20,11 +22,7 @@ internal sealed class WalStorage(GroupFolder? held, IDiskFolder files, IDiskFold
 
     public string JournalPluginId { get; } = PluginIdOf(store.Path);
 
-    public string? SnapshotPluginId => null;
-
     public IDiskFolder SnapshotFolder => snapshots;
-
-    public string SnapshotPath => SnapshotFolder.Path;
 
     public VoteFile Vote { get; } = new(files, marker.Number);
 
@@ -32,8 +30,9 @@ internal sealed class WalStorage(GroupFolder? held, IDiskFolder files, IDiskFold
     public NodeFault? FoundAtOpen =>
         marker.Fault is { } fault ? new(JournalKind.Log, FaultType.Rewritten, fault) : null;
 
+    /// <summary>Akka keeps a plug-in by its name for the life of its system, so each folder has its own.</summary>
     public static string PluginIdOf(string logFolder) =>
-        $"akka.persistence.journal.raft-log~{SqliteStorage.FolderHash(logFolder)}";
+        $"akka.persistence.journal.raft-log~{Crc32.HashToUInt32(Encoding.UTF8.GetBytes(logFolder)):x8}";
 
     public static string FolderIn(string dataFolder) => Path.Combine(Path.GetFullPath(dataFolder), LogFolder);
 
@@ -87,24 +86,24 @@ internal sealed class WalStorage(GroupFolder? held, IDiskFolder files, IDiskFold
     /// <summary>Deletes what an unfinished migration has copied.</summary>
     /// <exception cref="IOException">A file cannot be deleted or written.</exception>
     /// <exception cref="RaftStorageException">Another process uses the data folder.</exception>
-    public static void Discard(ActorSystem system, RaftSettings settings, GroupFolder folder, WalMarker moving)
+    public static void Discard(ActorSystem system, DataFolder data, WalMarker moving)
     {
         Invariant.Holds(moving.State == WalMarkerState.Moving);
-        var data = new DataFolder(settings.DataDir);
-        var snapshots = data.SnapshotsOf(settings.GroupId);
+        var snapshots = data.SnapshotsOf(GroupOf(moving.Owner));
         if (Directory.Exists(snapshots)) Directory.Delete(snapshots, recursive: true);
         // No group has this number, so the copy is abandoned.
-        (moving with { Number = 0 }).Store(folder.Files);
+        (moving with { Number = 0 }).Store(data.Group(GroupOf(moving.Owner)));
         if (Directory.Exists(data.Log.Path)) StoreOf(system, data).Discard(moving.Owner, data.LockLog);
     }
 
+    /// <summary>Adds the plug-in, also to a running system.</summary>
     public void AddTo(ActorSystem system)
     {
         if (system.Settings.Config.HasPath(JournalPluginId)) return;
         system.Settings.InjectTopLevelFallback(ConfigurationFactory.ParseString($$"""
             {{JournalPluginId}} {
               class = "{{typeof(Journals.SegmentJournal).FullName}}, AkkaRaft"
-              folder = {{SqliteStorage.Quoted(store.Path)}}
+              folder = "{{JsonEncodedText.Encode(store.Path)}}"
               plugin-dispatcher = {{RaftDispatcher.Id}}
               recovery-event-timeout = 30s
               replay-filter.mode = fail
@@ -112,20 +111,15 @@ internal sealed class WalStorage(GroupFolder? held, IDiskFolder files, IDiskFold
             """));
     }
 
+    /// <summary>Marks the restore of a backup as complete, so that the node may start.</summary>
     public void Restored() => held?.Restored();
-
-    /// <summary>Records that the migration is complete. If that fails, the next start does it.</summary>
-    public void Moved() => FileErrors.Try(() => (marker with { State = WalMarkerState.There }).Store(files));
 
     /// <summary>Begins to verify the node's files in the data folder, except for its snapshots.</summary>
     public WalScrub BeginScrub() => new(store, group, files, Vote);
 
-    /// <summary>Leaves the WAL, but keeps the lock of the group's folder.</summary>
-    public void Leave() => store.Leave(group);
-
     public void Dispose()
     {
-        Leave();
+        store.Leave(group);
         held?.Dispose();
     }
 

@@ -85,6 +85,8 @@ internal sealed class WalStore(IDiskFolder folder, SegmentLogOptions options, Fu
             using var held = takeLock();
             var found = WalScan.Read(folder);
             found.Close();
+            // What cannot be read may be another group's.
+            if (found.HasLoss || found.ReadError is not null) return;
             if (found.Contents.Streams.Any(stream => found.Contents.Groups.GetValueOrDefault(stream.Group) != owner))
                 return;
             foreach (var name in found.Unused.Concat(found.Segments.Select(one => one.Name))) folder.Delete(name);

@@ -316,23 +316,23 @@ public sealed class SnapshotStoreTests : IDisposable
 
     sealed class StoreRun : IDisposable
     {
-        readonly SqliteStorage _storage;
+        readonly SqliteDatabase _storage;
         readonly ActorSystem _system;
         readonly Akka.TestKit.Xunit2.TestKit _kit;
 
         public StoreRun(string folder, long writeRate = 1_000_000_000)
         {
-            _storage = SqliteStorage.Open(folder, Cluster, Group, ThisNode);
+            _storage = new SqliteDatabase(Path.Combine(folder, Group.Value));
             _system = ActorSystem.Create("snapshots",
                 "akka.loglevel = WARNING\nakka.log-dead-letters = off\nakka.test.single-expect-default = 20s");
             SerializerRegistration.Register((ExtendedActorSystem)_system);
-            _storage.AddTo(_system);
+            _system.Settings.InjectTopLevelFallback(_storage.Config);
             _kit = new Akka.TestKit.Xunit2.TestKit(_system);
             Node = _kit.CreateTestProbe();
             Machine = _kit.CreateTestProbe();
             Store = Node.ChildActorOf(SnapshotStore.Props(Cluster, Group, ThisNode, new SnapshotOptions
             {
-                PluginId = _storage.SnapshotPluginId,
+                PluginId = SqliteDatabase.SnapshotPluginId,
                 Location = _storage.SnapshotPath,
                 RowBytes = 100,
                 WriteRate = writeRate,

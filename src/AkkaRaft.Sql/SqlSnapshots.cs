@@ -6,7 +6,7 @@ using Akka.Persistence.Sql.Db;
 using Akka.Persistence.Sql.Snapshot;
 using LinqToDB;
 
-namespace AkkaRaft.Storage;
+namespace AkkaRaft.Sql;
 
 /// <summary>
 /// Akka.Persistence.Sql's snapshot store, but it creates only missing tables; see <see cref="SqlPlugins" />.

@@ -1,10 +1,11 @@
 using System.Data;
 using System.Data.Common;
 using Akka.Persistence.Sql.Db;
+using AkkaRaft.Storage;
 using LinqToDB;
 using LinqToDB.Async;
 
-namespace AkkaRaft.Storage;
+namespace AkkaRaft.Sql;
 
 /// <summary>
 /// Creates the SQL plug-ins' tables, only if they are missing. With <c>auto-initialize</c>, Akka.Persistence.Sql runs

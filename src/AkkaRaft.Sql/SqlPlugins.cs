@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Sql.Config;
@@ -5,7 +6,7 @@ using Akka.Persistence.Sql.Journal;
 using Akka.Persistence.Sql.Snapshot;
 using LinqToDB;
 
-namespace AkkaRaft.Storage;
+namespace AkkaRaft.Sql;
 
 /// <summary>
 /// Replaces the Akka.Persistence.Sql plug-ins for a database server with the node's own subclasses. These create only
@@ -16,6 +17,7 @@ internal static class SqlPlugins
     const string Suffix = "~raft";
 
     /// <summary>Registers the replacement and returns its id; <paramref name="plugin"/> if it needs none.</summary>
+    /// <remarks><see cref="Journals.SqlPackage" /> finds this method by its name.</remarks>
     public static string Replace(ActorSystem system, string plugin)
     {
         var block = system.Settings.Config.GetConfig(plugin);
@@ -41,8 +43,8 @@ internal static class SqlPlugins
         {
             // A timeout does not undo a commit that waits for a synchronous standby: the server then reports success
             // for rows that only it has. Of two equal keys, the last one wins.
-            var unlimited = SqliteStorage.Quoted($"{connection.TrimEnd(';', ' ')};Command Timeout=0");
-            changed = ConfigurationFactory.ParseString($"connection-string = {unlimited}").WithFallback(changed);
+            var unlimited = JsonEncodedText.Encode($"{connection.TrimEnd(';', ' ')};Command Timeout=0");
+            changed = ConfigurationFactory.ParseString($"connection-string = \"{unlimited}\"").WithFallback(changed);
         }
 
         return changed.WithFallback(plugin);

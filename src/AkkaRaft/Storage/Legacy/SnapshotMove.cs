@@ -26,9 +26,7 @@ internal static class SnapshotMove
         var options = new SnapshotOptions { PluginId = "", Location = folder.Path, Folder = folder };
         var existing = SnapshotNames.ReadDirectory(folder);
         DeleteOthers(folder, existing);
-        using var rows = new SqliteConnection(new SqliteConnectionStringBuilder
-            { DataSource = snapshotsDb, Mode = SqliteOpenMode.ReadOnly, Pooling = false }.ToString());
-        rows.Open();
+        using var rows = Open(snapshotsDb);
         var newest = Directory(rows, snapshotsDb, persistenceId)?.Slots.MaxBy(slot => slot.Snapshot.Last.Index);
         if (newest is null && existing is null) return;
         if (newest is null || existing?.Slots is not [var only] || only.Snapshot != newest.Snapshot)
@@ -66,6 +64,21 @@ internal static class SnapshotMove
                     + $"corrupt: its {writer.Length} bytes have the checksum {writer.Checksum:x16}; "
                     + $"{source.Snapshot.Length} bytes with {source.Snapshot.Checksum:x16} were written.");
         }
+    }
+
+    /// <summary>Whether the SQLite file has a snapshot of this node.</summary>
+    public static bool HasAny(string snapshotsDb, string persistenceId)
+    {
+        using var rows = Open(snapshotsDb);
+        return Directory(rows, snapshotsDb, persistenceId)?.Slots.Count > 0;
+    }
+
+    static SqliteConnection Open(string snapshotsDb)
+    {
+        var rows = new SqliteConnection(new SqliteConnectionStringBuilder
+            { DataSource = snapshotsDb, Mode = SqliteOpenMode.ReadOnly, Pooling = false }.ToString());
+        rows.Open();
+        return rows;
     }
 
     // Deletes the files that an interrupted or earlier copy has left.

@@ -5,9 +5,10 @@ using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Db;
 using Akka.Persistence.Sql.Journal;
 using Akka.Persistence.Sql.Journal.Types;
+using AkkaRaft.Storage;
 using LinqToDB;
 
-namespace AkkaRaft.Storage;
+namespace AkkaRaft.Sql;
 
 /// <summary>Akka.Persistence.Sql's journal, with the checks that Raft needs; see <see cref="SqlPlugins" />.</summary>
 internal sealed class SqlJournal : SqlWriteJournal
