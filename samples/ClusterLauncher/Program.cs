@@ -69,25 +69,10 @@ var rolling = new Command("rolling-restart",
 rolling.SetAction((parsed, cancellationToken) => Launcher.Measure(parsed.GetValue(nodes), new MeasuredCluster(),
     new RollingRestart(parsed.GetValue(runs)).Run, cancellationToken));
 
-var seconds = new Option<int>("--seconds")
-    { Description = "The duration of the overload.", HelpName = "N", DefaultValueFactory = _ => 60 };
-var factor = new Option<double>("--factor")
-    { Description = "The offered load, as a multiple of the sustainable "
-        + "rate.", HelpName = "X", DefaultValueFactory = _ => 4 };
-var overload = new Command("overload",
-    "Measures a cluster whose journals are throttled to a fixed rate: first at its maximum throughput, then at a "
-    + "multiple of that load.")
-{
-    seconds, factor,
-};
-overload.SetAction((parsed, cancellationToken) => Launcher.Measure(
-    parsed.GetValue(nodes), MeasuredCluster.Of(Overload.Settings),
-    new Overload(parsed.GetValue(seconds), parsed.GetValue(factor)).Run, cancellationToken));
-
 var root = new RootCommand("Starts a local cluster of hashmap nodes, shows its live status, and accepts commands to "
     + "write, read, and kill, stop or pause nodes.")
 {
-    nodes, data, basePort, config, web, demo, status, explain, rolling, overload,
+    nodes, data, basePort, config, web, demo, status, explain, rolling,
 };
 foreach (var command in MeasuringCommands.OfSnapshots()) root.Add(command);
 var ofThatLauncher = HashmapApp.App with

@@ -107,7 +107,6 @@ internal sealed class ClusterWatcher(RaftClusterGroup attached) : UntypedActor, 
     /// <summary>A hint makes the node send a handshake to a member that has moved or is reachable again.</summary>
     void SendAddressHints(GossipView before)
     {
-        if (!_settings.AddressHints) return;
         foreach (var (id, member) in _view.Nodes)
         {
             if (id == Node || !member.IsReachable) continue;
@@ -129,7 +128,6 @@ internal sealed class ClusterWatcher(RaftClusterGroup attached) : UntypedActor, 
 
     void TransferBeforeStop()
     {
-        if (!_settings.HandOverOnLeave) return;
         _log.Info("node {0}: its cluster member is leaving; a leader transfers leadership first", Node);
         _ = _group.TransferBeforeStop();
     }

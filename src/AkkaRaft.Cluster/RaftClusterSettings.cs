@@ -7,7 +7,7 @@ namespace AkkaRaft.Cluster;
 
 /// <summary>
 /// How the members of Akka.Cluster map to a group's nodes: <c>akka.raft.cluster</c> in HOCON. Immutable.
-/// hocon/cluster.conf explains each key.
+/// hocon/cluster.conf explains each key. In code, write <c>settings with { Autopilot = true }</c>.
 /// </summary>
 public sealed record RaftClusterSettings
 {
@@ -30,8 +30,6 @@ public sealed record RaftClusterSettings
         Role = reader.Text("role");
         NodeRolePrefix = reader.Text("node-role-prefix");
         LearnerRole = reader.Text("learner-role");
-        AddressHints = reader.Switch("address-hints");
-        HandOverOnLeave = reader.Switch("hand-over-on-leave");
         Autopilot = reader.Switch("autopilot.enabled");
         Interval = reader.Time("autopilot.interval");
         StableAfter = reader.Time("autopilot.stable-after");
@@ -47,52 +45,46 @@ public sealed record RaftClusterSettings
     internal static Config ReferenceConfig => Reference.Value;
 
     /// <summary>The role of members that run a node of the group. Default <c>raft</c>.</summary>
-    public string Role { get; private init; }
+    public string Role { get; init; }
 
     /// <summary>
     /// The prefix of the Akka.Cluster role that carries a member's node id: <c>raft-node-3</c> is node 3. Default
     /// <c>raft-node-</c>.
     /// </summary>
-    public string NodeRolePrefix { get; private init; }
+    public string NodeRolePrefix { get; init; }
 
     /// <summary>The role of members that stay learners; empty for none. Default <c>raft-learner</c>.</summary>
-    public string LearnerRole { get; private init; }
-
-    /// <summary>Whether the addresses of Akka.Cluster's members are used to find moved nodes. Default true.</summary>
-    public bool AddressHints { get; private init; }
-
-    /// <summary>Whether a leader transfers leadership when its member is Leaving. Default true.</summary>
-    public bool HandOverOnLeave { get; private init; }
+    public string LearnerRole { get; init; }
 
     /// <summary>Whether the autopilot changes the group's members. Default false.</summary>
-    public bool Autopilot { get; private init; }
+    public bool Autopilot { get; init; }
 
     /// <summary>How often the autopilot evaluates the group; at least 100 ms. Default 1 s.</summary>
-    public TimeSpan Interval { get; private init; }
+    public TimeSpan Interval { get; init; }
 
     /// <summary>How long a learner must be healthy before its promotion. Default 10 s.</summary>
-    public TimeSpan StableAfter { get; private init; }
+    public TimeSpan StableAfter { get; init; }
 
     /// <summary>How many entries a learner may lag behind and still be promoted. Default 1000.</summary>
-    public int MaxLag { get; private init; }
+    public int MaxLag { get; init; }
 
     /// <summary>Whether dead members are removed or replaced. Default true.</summary>
-    public bool RemoveDead { get; private init; }
+    public bool RemoveDead { get; init; }
 
     /// <summary>How long a member must be dead before it is removed. Default 10 minutes.</summary>
-    public TimeSpan RemoveDeadAfter { get; private init; }
+    public TimeSpan RemoveDeadAfter { get; init; }
 
     /// <summary>The fewest voters to leave when a dead voter is removed without a replacement. Default 3.</summary>
-    public int MinVoters { get; private init; }
+    public int MinVoters { get; init; }
 
     /// <summary>The most voters that the autopilot promotes to; odd. Default 5.</summary>
-    public int MaxVoters { get; private init; }
+    public int MaxVoters { get; init; }
 
     /// <summary>How long one change may take. Default 10 s.</summary>
-    public TimeSpan ActionTimeout { get; private init; }
+    public TimeSpan ActionTimeout { get; init; }
 
     /// <summary>How long to wait before a failed change is retried. Default 10 s.</summary>
-    public TimeSpan RetryAfter { get; private init; }
+    public TimeSpan RetryAfter { get; init; }
 
     /// <summary>Reads <c>akka.raft.cluster</c>.</summary>
     /// <param name="system">Missing keys have their defaults.</param>
@@ -120,60 +112,7 @@ public sealed record RaftClusterSettings
     }
 
     /// <summary>A copy with another <see cref="Role"/>.</summary>
-    public RaftClusterSettings WithRole(string value) => With("role", this with { Role = value });
-
-    /// <summary>A copy with another <see cref="NodeRolePrefix"/>.</summary>
-    public RaftClusterSettings WithNodeRolePrefix(string value) =>
-        With("node-role-prefix", this with { NodeRolePrefix = value });
-
-    /// <summary>A copy with another <see cref="LearnerRole"/>.</summary>
-    public RaftClusterSettings WithLearnerRole(string value) => With("learner-role", this with { LearnerRole = value });
-
-    /// <summary>A copy with another <see cref="AddressHints"/>.</summary>
-    public RaftClusterSettings WithAddressHints(bool value) =>
-        With("address-hints", this with { AddressHints = value });
-
-    /// <summary>A copy with another <see cref="HandOverOnLeave"/>.</summary>
-    public RaftClusterSettings WithHandOverOnLeave(bool value) =>
-        With("hand-over-on-leave", this with { HandOverOnLeave = value });
-
-    /// <summary>A copy with another <see cref="Autopilot"/>.</summary>
-    public RaftClusterSettings WithAutopilot(bool value) => With("autopilot.enabled", this with { Autopilot = value });
-
-    /// <summary>A copy with another <see cref="Interval"/>.</summary>
-    public RaftClusterSettings WithInterval(TimeSpan value) =>
-        With("autopilot.interval", this with { Interval = value });
-
-    /// <summary>A copy with another <see cref="StableAfter"/>.</summary>
-    public RaftClusterSettings WithStableAfter(TimeSpan value) =>
-        With("autopilot.stable-after", this with { StableAfter = value });
-
-    /// <summary>A copy with another <see cref="MaxLag"/>.</summary>
-    public RaftClusterSettings WithMaxLag(int value) => With("autopilot.max-lag", this with { MaxLag = value });
-
-    /// <summary>A copy with another <see cref="RemoveDead"/>.</summary>
-    public RaftClusterSettings WithRemoveDead(bool value) =>
-        With("autopilot.remove-dead", this with { RemoveDead = value });
-
-    /// <summary>A copy with another <see cref="RemoveDeadAfter"/>.</summary>
-    public RaftClusterSettings WithRemoveDeadAfter(TimeSpan value) =>
-        With("autopilot.remove-dead-after", this with { RemoveDeadAfter = value });
-
-    /// <summary>A copy with another <see cref="MinVoters"/>.</summary>
-    public RaftClusterSettings WithMinVoters(int value) =>
-        With("autopilot.min-voters", this with { MinVoters = value });
-
-    /// <summary>A copy with another <see cref="MaxVoters"/>.</summary>
-    public RaftClusterSettings WithMaxVoters(int value) =>
-        With("autopilot.max-voters", this with { MaxVoters = value });
-
-    /// <summary>A copy with another <see cref="ActionTimeout"/>.</summary>
-    public RaftClusterSettings WithActionTimeout(TimeSpan value) =>
-        With("autopilot.action-timeout", this with { ActionTimeout = value });
-
-    /// <summary>A copy with another <see cref="RetryAfter"/>.</summary>
-    public RaftClusterSettings WithRetryAfter(TimeSpan value) =>
-        With("autopilot.retry-after", this with { RetryAfter = value });
+    public RaftClusterSettings WithRole(string value) => this with { Role = value };
 
     /// <summary>Refuses settings that cannot work.</summary>
     /// <exception cref="RaftSettingsException">Lists all <see cref="Errors"/>.</exception>
@@ -251,8 +190,4 @@ public sealed record RaftClusterSettings
     }
 
     bool HasNodePrefix(string? role) => role?.StartsWith(NodeRolePrefix, StringComparison.Ordinal) == true;
-
-    // A value from code replaces a wrong one from HOCON.
-    static RaftClusterSettings With(string key, RaftClusterSettings changed) =>
-        changed with { _unread = changed._unread.Remove(key), _warnings = changed._warnings.Remove(key) };
 }

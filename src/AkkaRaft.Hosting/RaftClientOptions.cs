@@ -4,7 +4,7 @@ namespace AkkaRaft.Hosting;
 /// The settings of a client, in code or from an <c>IConfiguration</c>. A null property keeps the value of
 /// <c>akka.raft.client</c> in HOCON, or its default.
 /// </summary>
-/// <remarks>hocon/raft.conf explains each setting.</remarks>
+/// <remarks>hocon/raft.conf explains each setting. Set one that has no property here in HOCON.</remarks>
 public sealed class RaftClientOptions : RaftRemotingOptions
 {
     /// <inheritdoc cref="RaftClientSettings.ClusterId" />
@@ -27,18 +27,6 @@ public sealed class RaftClientOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftClientSettings.RequestTimeout" />
     public TimeSpan? RequestTimeout { get; set; }
 
-    /// <inheritdoc cref="RaftClientSettings.Sessions" />
-    public bool? Sessions { get; set; }
-
-    /// <inheritdoc cref="RaftClientSettings.RetryInterval" />
-    public TimeSpan? RetryInterval { get; set; }
-
-    /// <inheritdoc cref="RaftClientSettings.LeaderPollInterval" />
-    public TimeSpan? LeaderPollInterval { get; set; }
-
-    /// <inheritdoc cref="RaftClientSettings.SilenceBeforeProbe" />
-    public TimeSpan? SilenceBeforeProbe { get; set; }
-
     /// <inheritdoc cref="RaftClientSettings.MaxPendingRequests" />
     public int? MaxPendingRequests { get; set; }
 
@@ -48,12 +36,6 @@ public sealed class RaftClientOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftClientSettings.MaxBatchRequests" />
     public int? MaxBatchRequests { get; set; }
 
-    /// <inheritdoc cref="RaftClientSettings.MaxBatchBytes" />
-    public int? MaxBatchBytes { get; set; }
-
     /// <inheritdoc cref="RaftClientSettings.MaxPayloadSize" />
     public int? MaxPayloadSize { get; set; }
-
-    /// <inheritdoc cref="RaftClientSettings.MaxCommandSize" />
-    public int? MaxCommandSize { get; set; }
 }

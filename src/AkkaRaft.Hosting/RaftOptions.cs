@@ -4,7 +4,7 @@ namespace AkkaRaft.Hosting;
 /// The settings of a node, in code or from an <c>IConfiguration</c>. A null property keeps the value of
 /// <c>akka.raft</c> in HOCON, or its default.
 /// </summary>
-/// <remarks>hocon/raft.conf explains each setting.</remarks>
+/// <remarks>hocon/raft.conf explains each setting. Set one that has no property here in HOCON.</remarks>
 public sealed class RaftOptions : RaftRemotingOptions
 {
     /// <inheritdoc cref="RaftSettings.ClusterId" />
@@ -60,9 +60,6 @@ public sealed class RaftOptions : RaftRemotingOptions
 
     /// <inheritdoc cref="RaftSettings.ElectionTimeoutMax" />
     public TimeSpan? ElectionTimeoutMax { get; set; }
-
-    /// <inheritdoc cref="RaftSettings.TickInterval" />
-    public TimeSpan? TickInterval { get; set; }
 
     /// <inheritdoc cref="RaftSettings.RestAfter" />
     public TimeSpan? RestAfter { get; set; }
@@ -139,9 +136,6 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.AppendMaxEntries" />
     public int? AppendMaxEntries { get; set; }
 
-    /// <inheritdoc cref="RaftSettings.AppendMaxBytes" />
-    public int? AppendMaxBytes { get; set; }
-
     /// <inheritdoc cref="RaftSettings.MaxInflightAppends" />
     public int? MaxInflightAppends { get; set; }
 
@@ -178,29 +172,14 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.MaxBufferedRequests" />
     public int? MaxBufferedRequests { get; set; }
 
-    /// <inheritdoc cref="RaftSettings.PeerUnreachableWarningAfter" />
-    public TimeSpan? PeerUnreachableWarningAfter { get; set; }
-
-    /// <inheritdoc cref="RaftSettings.GreetingInterval" />
-    public TimeSpan? GreetingInterval { get; set; }
-
     /// <inheritdoc cref="RaftSettings.StopTimeout" />
     public TimeSpan? StopTimeout { get; set; }
 
     /// <inheritdoc cref="RaftSettings.ElectionPriority" />
     public int? ElectionPriority { get; set; }
 
-    /// <inheritdoc cref="RaftSettings.TransferOnStop" />
-    public bool? TransferOnStop { get; set; }
-
-    /// <inheritdoc cref="RaftSettings.TestingJournalBytesPerSecond" />
-    public long? TestingJournalBytesPerSecond { get; set; }
-
     /// <inheritdoc cref="RaftSettings.PayloadTypeNames" />
     public IList<string>? PayloadTypeNames { get; set; }
-
-    /// <inheritdoc cref="RaftSettings.RandomSeed" />
-    public ulong? RandomSeed { get; set; }
 
     /// <inheritdoc cref="RaftSettings.TraceFile" />
     public string? TraceFile { get; set; }
@@ -222,12 +201,6 @@ public sealed class RaftOptions : RaftRemotingOptions
 
     /// <inheritdoc cref="RaftSettings.JournalStore" />
     public RaftJournalStore? JournalStore { get; set; }
-
-    /// <inheritdoc cref="RaftSettings.AllowInMemoryJournal" />
-    public bool? AllowInMemoryJournal { get; set; }
-
-    /// <inheritdoc cref="RaftSettings.JournalMaxEventBytes" />
-    public int? JournalMaxEventBytes { get; set; }
 
     /// <inheritdoc cref="RaftSettings.JournalRestartBackoffMin" />
     public TimeSpan? JournalRestartBackoffMin { get; set; }
@@ -262,14 +235,8 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.SnapshotTrailingBytes" />
     public long? SnapshotTrailingBytes { get; set; }
 
-    /// <inheritdoc cref="RaftSettings.SnapshotChunkBytes" />
-    public int? SnapshotChunkBytes { get; set; }
-
     /// <inheritdoc cref="RaftSettings.SnapshotWindowBytes" />
     public int? SnapshotWindowBytes { get; set; }
-
-    /// <inheritdoc cref="RaftSettings.SnapshotStoreChunkBytes" />
-    public int? SnapshotStoreChunkBytes { get; set; }
 
     /// <inheritdoc cref="RaftSettings.SnapshotWriteRate" />
     public long? SnapshotWriteRate { get; set; }

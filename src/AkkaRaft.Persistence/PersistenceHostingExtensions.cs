@@ -96,7 +96,7 @@ public static class PersistenceHostingExtensions
                 hosted.RequireAll(shared.Groups);
                 // Only this call's group: those of later calls have not started yet.
                 var own = shared.All.Count == 1 ? shared.All[0] : shared.Named(group);
-                GroupStart.Check((await own.Link.Client(CancellationToken.None).NoContext()).Settings);
+                await own.Link.Client(CancellationToken.None).NoContext();
             });
     }
 }

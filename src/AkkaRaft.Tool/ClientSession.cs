@@ -23,13 +23,18 @@ public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyn
             ? ApplicationFile.ForClient(ours, options.ConfigFile)
             : ConfigFile.Over(ours, options.ConfigFile);
         var system = ActorSystem.Create($"{app.Name}-client", ApplicationFile.SetupOf(config, options.ConfigFile));
-        return new ClientSession(system, RaftClient.Create(system, RaftClientSettings.Default
+        var group = options.Group ?? RaftClientSettings.Default.GroupId;
+        var settings = RaftClientSettings.Default
             .WithClusterId(options.Cluster)
-            .WithGroupId(options.Group ?? RaftClientSettings.Default.GroupId)
+            .WithGroupId(group)
             .WithSystemName(options.SystemName ?? app.Name)
-            .WithContactPoints(options.Peers)
-            .WithMaxPayloadSize(options.MaxPayloadSize)
-            .WithRequestTimeout(options.Timeout)));
+            .WithContactPoints(options.Peers);
+        return new ClientSession(system, RaftClient.Create(system, settings with
+        {
+            Nodes = RaftSettings.Create(system, group.Value),
+            MaxPayloadSize = options.MaxPayloadSize,
+            RequestTimeout = options.Timeout,
+        }));
     }
 
     /// <summary>Opens a client with a capped request timeout, so that it leaves unreachable nodes early.</summary>

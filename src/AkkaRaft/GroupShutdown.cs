@@ -54,7 +54,7 @@ internal sealed class GroupShutdown : UntypedActor
 
     static async Task<Done> Transfer(RaftGroup group)
     {
-        if (group.Settings.TransferOnStop) await group.TransferBeforeStop().NoContext();
+        await group.TransferBeforeStop().NoContext();
         return Done.Instance;
     }
 }

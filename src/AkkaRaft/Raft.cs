@@ -94,6 +94,7 @@ public sealed class Raft : IExtension
         RequireStateMachine(stateMachine);
         ConfigWarnings.Tell(_system, settings.Warnings);   // first: they may explain a failed start
         settings.Validate();
+        settings = RemotingChecks.FitToFrame(_system.Settings.Config, settings);
         foreach (var warning in RemotingChecks.Check(_system, settings).Where(Notices.Of(_system).IsNew))
             _log.Warning("{0}", warning);
         lock (_starting)

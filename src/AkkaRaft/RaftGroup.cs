@@ -22,19 +22,7 @@ public sealed class RaftGroup
         var stopped = new TaskCompletionSource<RaftNodeStopped>(TaskCreationOptions.RunContinuationsAsynchronously);
         WhenReady = ready.Task;
         WhenStopped = stopped.Task;
-        var client = RaftClientSettings.Create(system);
-        Client = RaftClient.CreateShared(system, client
-            .WithClusterId(settings.ClusterId)
-            .WithGroupId(settings.GroupId)
-            .WithSystemName(system.Name)
-            .WithRequestTimeout(settings.RequestTimeout ?? client.RequestTimeout)
-            .WithDiscovery(settings.Discovery)
-            .WithMaxCommandSize(settings.MaxCommandSize)
-            .WithMaxPayloadSize(settings.MaxPayloadSize)
-            .WithMaxBatchBytes(Math.Max(client.MaxBatchBytes, settings.MaxCommandSize + RaftSettings.EntryOverhead))
-            .WithMaxPendingBytes(Math.Max(client.MaxPendingBytes, settings.MaxCommandSize + RaftSettings.EntryOverhead))
-            .WithContactPoints([new RaftMember(settings.NodeId, replica.Address),
-                .. settings.Members.Where(member => member.Id != settings.NodeId)]), replica);
+        Client = RaftClient.CreateShared(system, RaftClientSettings.OfNode(system, settings, replica.Address), replica);
         _group = system.SystemActorOf(
             RaftDispatcher.Run(GroupActor.Props(settings, node, activity, storage, ready, stopped)),
             NodePath.GroupName(settings.GroupId));
@@ -203,9 +191,8 @@ public sealed class RaftGroup
     }
 
     /// <summary>Stops the node; CoordinatedShutdown does it too, after the application's actors.</summary>
-    /// <remarks>A leader first transfers its leadership, unless <c>akka.raft.transfer-on-stop</c> is off. The journals
-    /// finish their writes, within <c>akka.raft.stop-timeout</c>. Waiting requests end with what is known of
-    /// them.</remarks>
+    /// <remarks>A leader first transfers its leadership. The journals finish their writes, within
+    /// <c>akka.raft.stop-timeout</c>. Waiting requests end with what is known of them.</remarks>
     /// <returns>Completes when the node has stopped.</returns>
     public Task Stop()
     {

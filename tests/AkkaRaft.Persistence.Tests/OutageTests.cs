@@ -12,7 +12,7 @@ public sealed class OutageTests
     public async Task A_failover_stops_no_actor_on_other_nodes_or_clients_and_no_query_skips_an_event()
     {
         const int Each = 40;
-        await using var group = new Group(3);
+        await using var group = new Group(3, Abrupt.Termination);
         List<ActorSystem> nodes = [group.Node(1), group.Node(2), group.Node(3)];
         var client = group.Client();
         var leader = nodes[int.Parse((await Group.NodeOf(nodes[0]).Client.FindLeader(Entity.Patience)).Node.Value,

@@ -39,7 +39,6 @@ public sealed class SetupTests
     [InlineData("akka.persistence.raft.groups.a.slices = 0-1024", "Give it one range")]
     [InlineData("akka.persistence.raft.groups.a.slice = 0-1023", "Give it one range")]
     [InlineData("akka.persistence.raft.groups.a { slices = 0-1023, mode = x }", "groups.a.mode = x")]
-    [InlineData("akka.raft.client.sessions = off", "Turn it on")]
     public async Task Settings_that_cannot_work_are_refused(string hocon, string advice)
     {
         await using var group = new Group();

@@ -16,14 +16,12 @@ public sealed class ChaosTests(ITestOutputHelper output) : ClusterTest(output)
     // A burst that meets a fault may be refused for other reasons than overload.
     const int MostBurstsWithoutRefusal = 30;
 
-    // A short log, so that a node needs a snapshot of several chunks even after a brief absence. The clients in the
-    // nodes retry while the first copy of a command is still in flight.
+    // A short log, so that a node needs a snapshot of several chunks even after a brief absence.
     static readonly string s_settings = $$"""
         akka.raft {
           max-pending-proposals = {{Bursts.Admitted}}
-          client.retry-interval = 50ms
           lease-reads = on
-          snapshot { entries = 300, trailing-entries = 50, chunk-bytes = 1KiB, window-bytes = 4KiB, store-chunk-bytes = 2KiB }
+          snapshot { entries = 300, trailing-entries = 50, window-bytes = 2KiB }
         }
         """;
 

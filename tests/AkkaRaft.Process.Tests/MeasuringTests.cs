@@ -20,16 +20,6 @@ public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(outpu
     public async Task A_state_is_taken_restored_and_sent_within_a_heap_of_the_state_and_400_MB() =>
         (await Run("big-state", "--megabytes", "16"))[^1].ShouldContain("all 3 nodes have all 1024 values");
 
-    [Fact]
-    public async Task Load_beyond_a_slow_disk_gets_backpressure_with_a_retry_hint_and_no_unknown_outcome()
-    {
-        var said = await Run("overload", "--seconds", "3");
-
-        var refused = said.Single(line => line.Contains("refused at once", StringComparison.Ordinal)).Split(' ')[0];
-        refused.ShouldNotBe("0");
-        said.ShouldContain($"{refused} refused at once ({refused} with a retry hint), 0 unknown");
-    }
-
     async Task<IReadOnlyList<string>> Run(params string[] arguments)
     {
         var folder = Directory.CreateTempSubdirectory("akkaraft-test-");

@@ -107,7 +107,7 @@ public static class CorruptionSweep
         {
             StateMachine = () => new CounterMachine(),
             Fingerprint = of => ((CounterMachine)of).Value,
-            Settings = settings => settings.WithSnapshotEntries(40).WithSnapshotTrailingEntries(3),
+            Settings = settings => settings.With("snapshot { entries = 40, trailing-entries = 3 }"),
         });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);

@@ -81,13 +81,13 @@ public static class Hunts
         cluster.UseActors(clients: 2);
         var own = cluster.ChangeSettings;
         if (cluster.FaultProfile == Faults.Calm)
-            cluster.Settings(settings => own(settings).WithMaxPendingProposals(50));
+            cluster.Settings(settings => own(settings).With("max-pending-proposals = 50"));
     }
 
     static void MoveToDisk(Scenario cluster)
     {
         var own = cluster.ChangeSettings;
-        cluster.Settings(settings => own(settings).WithTableStore(RaftTableStore.Disk));
+        cluster.Settings(settings => own(settings).With("table-store = disk"));
     }
 
     static Action<Scenario> InMemory(string machine, Faults faults) =>
@@ -146,8 +146,9 @@ public static class Hunts
     };
 
     static Scenario WithSmallEntries(this Scenario cluster) => cluster
-        .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(1)).WithMaxCommandSize(2048)
-            .WithAppendMaxBytes(8192).WithMaxPayloadSize(64 * 1024).WithIdempotencyRetention(3.Seconds()));
+        .Settings(settings => settings.WithInternal(old => old with { AppendMaxBytes = 8192 })
+            .With("state-check-interval = 1s, idempotency.retention = 3s")
+            .With("max-command-size = 2KiB, max-payload-size = 64KiB"));
 
     static void WithMigration(this Scenario cluster, bool hasIndexes, bool migratesFirst = false)
     {
@@ -155,7 +156,8 @@ public static class Hunts
         cluster.StateMachine(() => new Migrating.OldStock(hasIndexes))
             .NextStateMachine(() => new Migrating.NewStock(hasIndexes, migratesFirst))
             // The next build's unique index is built over the duplicates that the old one has admitted.
-            .Settings(settings => smallEntries(settings).WithMigrationTimeout(Migrating.MigrationFaults.Timeout)
+            .Settings(settings => smallEntries(settings)
+                .With(Settings.SettingKeys.MigrationTimeout, Migrating.MigrationFaults.Timeout)
                 .With(Settings.SettingKeys.AcceptSchema, hasIndexes ? StateMachine.BuildTrial.AnySchema : ""))
             .Clients(5, MapInput).LocalReads().Check(history => Linearizability.Of(history, Map))
             .Application = running => new Migrating.MigrationFaults(running);
@@ -166,10 +168,10 @@ public static class Hunts
         .Check(history => Linearizability.Of(history, new LedgerModel()));
 
     static Scenario WithReminderClients(this Scenario cluster) => cluster
-        .Settings(settings => settings.WithStateCheckInterval(TimeSpan.FromSeconds(2)).WithOutboxMaxMessages(30)
-            .WithOutboxMaxConcurrent(3).WithOutboxMaxAttempts(3).WithOutboxTimeout(TimeSpan.FromSeconds(1))
-            .WithOutboxBackoffMin(TimeSpan.FromMilliseconds(20)).WithFeedMaxChanges(8)
-            .WithFeedMaxAge(TimeSpan.FromMinutes(5)).WithMaxCommandSize(512).WithAppendMaxBytes(5000))
+        .Settings(settings => settings.WithInternal(old => old with { AppendMaxBytes = 5000 })
+            .With("state-check-interval = 2s, max-command-size = 512B, feed { max-changes = 8, max-age = 5m }")
+            .With("outbox { max-messages = 30, max-concurrent = 3, max-attempts = 3 }")
+            .With("outbox { timeout = 1s, backoff-min = 20ms }"))
         .Fingerprint(of => ((Reminders)of).Audit()).Outbox((message, _) => new Charged(((Charge)message).Token))
         .Clients(3, Reminders.Input);
 

@@ -12,6 +12,29 @@ internal static class Release
     /// <summary>All settings of the last release with their defaults, as HOCON.</summary>
     public static string Settings => RepositoryRoot.Read("tests", "released", $"settings-{LastRelease.Number}.conf");
 
+    /// <summary>The keys below <c>akka.raft</c> that the release notes tell users to delete.</summary>
+    public static IReadOnlyList<string> DeletedKeys { get; } =
+    [
+        "tick-interval", "append-max-bytes", "peer-unreachable-warning-after", "greeting-interval", "transfer-on-stop",
+        "random-seed", "journal.allow-in-memory", "journal.max-event-bytes", "snapshot.chunk-bytes",
+        "snapshot.store-chunk-bytes", "testing", "client.sessions", "client.retry-interval",
+        "client.leader-poll-interval", "client.silence-before-probe", "client.max-batch-bytes",
+        "client.max-command-size", "cluster.address-hints", "cluster.hand-over-on-leave",
+    ];
+
+    /// <summary>Parses HOCON that contains <see cref="Settings"/>, and deletes <see cref="DeletedKeys"/>.</summary>
+    public static Config Upgraded(string hocon)
+    {
+        var config = ConfigurationFactory.ParseString(hocon);
+        foreach (var path in DeletedKeys.Select(key => $"akka.raft.{key}"))
+        {
+            var dot = path.LastIndexOf('.');
+            config.GetValue(path[..dot]).GetObject().Items.Remove(path[(dot + 1)..]).ShouldBeTrue(path);
+        }
+
+        return config;
+    }
+
     /// <summary>The keys below a path that the last release had, and that a package's defaults lack.</summary>
     public static IEnumerable<string> SettingsMissingFrom(Config defaults, string path)
     {

@@ -50,7 +50,7 @@ internal sealed class ReleasedGroup(string release, string group, bool isRestore
         RepositoryRoot.PathOf("tests", "released", "groups", release, $"{group}.{extension}");
 
     // The data names the first address, but the node may listen elsewhere. It has no certificate for TLS.
-    Config Configuration() => ConfigurationFactory.ParseString($$"""
+    Config Configuration() => Release.Upgraded($$"""
         {{Release.Settings.Replace("akka.raft.tls", "unused", StringComparison.Ordinal)}}
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{FreePort.Next()}}, applied-adapters = [] }

@@ -43,7 +43,7 @@ internal static class ArchiveBar
         using var system = LongLog.NewSystem();
         var options = new RaftFoldOptions
         {
-            Settings = RaftSettings.Default.WithTableStore(isJournal ? RaftTableStore.Disk : RaftTableStore.Memory),
+            Settings = RaftSettings.Default.With(isJournal ? "table-store = disk" : "table-store = memory"),
             Overwrite = true,
         };
         var folded = await (await RaftArchive.Open(BackupStore.Open(folder))).Fold(system,

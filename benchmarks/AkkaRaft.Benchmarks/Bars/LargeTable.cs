@@ -29,7 +29,7 @@ internal static class LargeTable
         var pauses = new List<TimeSpan>();
         var defaults = RaftSettings.Create(system);
         var group = Raft.Get(system).Start(Props.Create(() => new Timed(pauses)), LongLog.Settings(system, data)
-            .WithSnapshotEntries(defaults.SnapshotEntries).WithSnapshotBytes(defaults.SnapshotBytes));
+            .With($"snapshot {{ entries = {defaults.SnapshotEntries}, bytes = {defaults.SnapshotBytes}B }}"));
         var value = new byte[256];
         await Parallel.ForAsync(0, Rows, new ParallelOptions { MaxDegreeOfParallelism = 500 },
             async (key, cancellation) => await group.Client.Propose(new PutValue(key, value), Patience, cancellation));

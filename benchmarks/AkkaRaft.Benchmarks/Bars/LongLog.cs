@@ -23,8 +23,8 @@ internal static class LongLog
         .WithMembers(RaftMember.Parse($"1={Address}"))
         .WithDataDir(data)
         // This disables snapshots.
-        .WithSnapshotEntries(int.MaxValue)
-        .WithSnapshotBytes(long.MaxValue);
+        .With(AkkaRaft.Settings.SettingKeys.SnapshotEntries, int.MaxValue)
+        .With(AkkaRaft.Settings.SettingKeys.SnapshotBytes, long.MaxValue);
 
     /// <summary>Nobody connects, but it must always be the same.</summary>
     public const string Address = "127.0.0.1:19051";

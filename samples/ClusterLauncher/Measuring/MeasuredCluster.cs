@@ -9,8 +9,6 @@ internal sealed record MeasuredCluster
 
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-    public static MeasuredCluster Of(string config) => new() { ConfigOf = _ => config };
-
     public async Task Start(HashmapCluster cluster, TimeSpan timeout, CancellationToken cancellationToken)
     {
         foreach (var node in cluster.Nodes)

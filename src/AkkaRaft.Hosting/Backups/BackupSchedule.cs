@@ -32,8 +32,6 @@ internal static class BackupSchedule
         var archives = reader.Switch(ArchiveKey);
         if (keep < 1) reader.Add(KeepKey, "it must be at least 1.");
         if (bytes < 1) reader.Add(ArchiveBytesKey, "it must be at least 1.");
-        if (archives && node.MaxFormat < Formats.Archive)
-            reader.Add(ArchiveKey, $"it needs format {Formats.Archive}. Remove {node.PathOf(SettingKeys.MaxFormat)}.");
         if (string.IsNullOrWhiteSpace(folder)) reader.Add(FolderKey, "scheduled backups need a folder.");
         var store = reader.Errors.ContainsKey(FolderKey) ? null : TryOpen();
         if (store is FolderStore && node.DataDir.Length > 0 && IsWithin(folder, node.DataDir))

@@ -73,7 +73,7 @@ internal static class OptionKeys
 
     public static readonly IReadOnlyList<OptionKey> OfClient =
     [
-        .. PropertiesOf<RaftClientOptions>().Select(option =>
+        .. PropertiesOf<RaftClientSettings>().Select(option =>
             option.Name == SettingKeys.GroupId.Name ? option with { Key = SettingKeys.GroupId } : option),
         .. OfRemoting,
     ];
@@ -82,7 +82,7 @@ internal static class OptionKeys
         PropertiesOf<T>().Select(option => option with { Key = $"{block}.{option.Key}", Scope = scope, Parent = name });
 
     static IEnumerable<OptionKey> PropertiesOf<T>() =>
-        typeof(T).GetProperties().Where(property => property.DeclaringType == typeof(T)).Select(property =>
+        typeof(T).GetProperties().Where(property => property.CanWrite).Select(property =>
             new OptionKey(property.Name, Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType,
                 JsonNamingPolicy.KebabCaseLower.ConvertName(property.Name)));
 }

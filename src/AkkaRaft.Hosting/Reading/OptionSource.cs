@@ -113,7 +113,8 @@ internal sealed class OptionSource(IReadOnlyList<OptionKey> keys, Func<string, s
     void RefuseUnknown(IConfigurationSection child, string name) =>
         _errors.Add($"{child.Path}: there is no such setting."
         + NearestKey.Hint(name, Keys.Select(key => key.Name)
-            .Concat(Keys.Select(key => key.Parent).OfType<string>())));
+            .Concat(Keys.Select(key => key.Parent).OfType<string>()))
+        + $" {NearestKey.Remedy}");
 
     // Empty text counts as unset: it means the default in HOCON, and no value in an environment variable.
     void Set(OptionKey option, string text)

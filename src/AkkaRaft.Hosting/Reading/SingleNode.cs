@@ -27,9 +27,11 @@ internal static class SingleNode
 
     /// <summary>Overrides all settings for membership and storage.</summary>
     public static RaftSettings InMemory(RaftSettings settings, string system, string address) =>
-        Alone(settings, system, address).WithJoin(false).WithAutoJoin(false).WithDiscovery("").WithDataDir("")
-            .WithTraceFile("").WithAllowInMemoryJournal(true).WithJournalPluginId("akka.persistence.journal.inmem")
-            .WithSnapshotPluginId("akka.persistence.snapshot-store.inmem").WithTableStore(RaftTableStore.Memory);
+        Alone(settings, system, address).WithInternal(old => old with { AllowInMemoryJournal = true }).With("""
+            join = off, auto-join = off, discovery = "", data-dir = "", trace-file = "", table-store = memory
+            journal.plugin-id = "akka.persistence.journal.inmem"
+            snapshot.plugin-id = "akka.persistence.snapshot-store.inmem"
+            """);
 
     static RaftSettings Alone(RaftSettings settings, string system, string address) => At(settings, address)
         .WithClusterId(settings.ClusterId.Value is null ? new ClusterId(system) : settings.ClusterId);

@@ -122,7 +122,7 @@ internal sealed class NodeDeclaration
         var client = RaftClientSettings.OfSystem(Config.Empty,
             new GivenSettings(values, new Dictionary<string, string> { [OptionKeys.RequestTimeout] = name }));
         errors.AddRange(client.Errors().Where(error => error.StartsWith(name, StringComparison.Ordinal)));
-        return settings.WithRequestTimeout(client.RequestTimeout);
+        return settings.WithInternal(old => old with { RequestTimeout = client.RequestTimeout });
     }
 
     static RaftSettings Checked(RaftSettings settings, List<string> errors)

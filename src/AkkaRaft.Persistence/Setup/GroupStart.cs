@@ -42,13 +42,6 @@ internal static class GroupStart
         }
     }
 
-    public static void Check(RaftClientSettings client)
-    {
-        if (!client.Sessions)
-            throw new ConfigurationException("akka.raft.client.sessions is off, so each change of the leader would "
-                + "stop the persistent actors that are writing. Turn it on.");
-    }
-
     static IRaft<PersistenceMachine> Hosted(ActorSystem system, DeclaredGroup group) =>
         system.Settings.Setup.Get<DependencyResolverSetup>() is { HasValue: true } setup
         && setup.Value.DependencyResolver.GetService<IServiceProvider>() is var services
@@ -64,7 +57,6 @@ internal static class GroupStart
         system.Settings.InjectTopLevelFallback(GroupDefaults.ForNode(group, _ => false));
         var settings = RaftSettings.Create(system, group);
         CheckStorage(system, settings);
-        Check(RaftClientSettings.Create(system));
         return Raft.Get(system).Start(Props.Create(() => new PersistenceMachine()), settings).Client;
     }
 
@@ -74,8 +66,7 @@ internal static class GroupStart
             ? RaftClientSettings.Create(
                 own.Root.AtKey("client").WithFallback(system.Settings.Config.GetConfig("akka.raft") ?? Config.Empty))
             : RaftClientSettings.Create(system)).WithGroupId(GroupId.Parse(group.Name));
-        Check(settings);
         return RaftClient.Create(system,
-            settings.MaxPayloadSize == 0 ? settings.WithMaxPayloadSize(GroupDefaults.MaxPayloadSize) : settings);
+            settings.MaxPayloadSize == 0 ? settings with { MaxPayloadSize = GroupDefaults.MaxPayloadSize } : settings);
     }
 }

@@ -15,8 +15,15 @@ internal sealed class ClientHost(SimulationKernel kernel, SimulatedHost host, Ra
         var settings = RaftClientSettings.Create(host.System!)
             .WithClusterId(cluster.ClusterId).WithGroupId(cluster.GroupId).WithContactPoints(cluster.Members);
         if (cluster.MaxPayloadSize > 0)
-            settings = settings.WithMaxPayloadSize(cluster.MaxPayloadSize)
-                .WithMaxCommandSize(Math.Min(settings.MaxCommandSize, cluster.MaxCommandSize));
+        {
+            var whole = Math.Min(settings.MaxCommandSize, cluster.MaxCommandSize);
+            settings = settings with
+            {
+                MaxPayloadSize = cluster.MaxPayloadSize,
+                Nodes = settings.Nodes.With(Settings.SettingKeys.MaxCommandSize, whole),
+            };
+        }
+
         RaftClient? client = null;
         kernel.RunAs(host, () => client = RaftClient.Create(host.System!, settings));
         return (client!, $"raft-client-{++_made}");

@@ -20,7 +20,7 @@ internal sealed class NodeProcesses(SimulatedWorld world, SimulatedActions actio
         world.Observer?.Starts(started);
         var settings = world.Settings.WithNodeId(started.Id);
         if (settings.TableStore == RaftTableStore.Disk && started.SwitchesToMemory())
-            settings = settings.WithTableStore(RaftTableStore.Memory);
+            settings = settings.With("table-store = memory");
         settings = started.OwnSettings.Aggregate(settings, (all, change) => change(all));
         var machine = started.RunsNext ? world.Options.NextStateMachine! : world.Options.StateMachine;
         if (started.Joins && !world.Options.AutoJoin) settings = settings.WithMembers().WithJoin(true);

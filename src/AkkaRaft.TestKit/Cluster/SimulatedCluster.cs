@@ -265,7 +265,7 @@ public sealed class SimulatedCluster : IDisposable
     /// <summary>Restarts a node with lease reads off, as in a rolling change of that setting.</summary>
     /// <param name="node">Its number. If it is down, the change applies from its next start.</param>
     public void DisableLeaseReads(int node) =>
-        _processes.Reconfigure(node, "lease reads off", settings => settings.WithLeaseReads(false));
+        _processes.Reconfigure(node, "lease reads off", settings => settings.With("lease-reads = off"));
 
     /// <summary>Restarts a node with another <see cref="RaftSettings.ElectionPriority"/>.</summary>
     /// <param name="node">Its number. If it is down, the change applies from its next start.</param>
@@ -274,7 +274,8 @@ public sealed class SimulatedCluster : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(priority, ElectionPriority.Lowest);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(priority, ElectionPriority.Highest);
-        _processes.Reconfigure(node, $"priority {priority}", settings => settings.WithElectionPriority(priority));
+        _processes.Reconfigure(node, $"priority {priority}",
+            settings => settings.With($"election-priority = {priority}"));
     }
 
     /// <summary>Heals all partitions and cut links.</summary>

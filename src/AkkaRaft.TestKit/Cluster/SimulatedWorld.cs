@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using AkkaRaft.Diagnostics;
+using AkkaRaft.Settings;
 using AkkaRaft.Storage;
 using AkkaRaft.TestKit.Archive;
 using AkkaRaft.TestKit.Invariants;
@@ -365,9 +366,10 @@ internal sealed class SimulatedWorld : IDisposable
     RaftSettings BaseSettings() => RaftSettings.Create(RaftSettings.ReferenceConfig.GetConfig("akka.raft"))
         .WithClusterId(new ClusterId("simulation"))
         .WithMembers(Nodes.Take(Options.Nodes).Select(node => node.Member))
-        .WithAutoJoin(Options.AutoJoin)
-        .WithJournalPluginId(HasDataFolders ? SimulatedStorage.LogPluginId : SimulatedStorage.JournalPluginId)
-        .WithSnapshotPluginId(HasDataFolders ? "" : SimulatedStorage.SnapshotPluginId);
+        .With(SettingKeys.AutoJoin, Options.AutoJoin)
+        .With(SettingKeys.JournalPluginId,
+            HasDataFolders ? SimulatedStorage.LogPluginId : SimulatedStorage.JournalPluginId)
+        .With(SettingKeys.SnapshotPluginId, HasDataFolders ? "" : SimulatedStorage.SnapshotPluginId);
 
     IEnumerable<SimulatedClient> MakeClients()
     {

@@ -20,7 +20,7 @@ public sealed class Fault
     public static Fault StateMachineHang { get; } = new(nameof(StateMachineHang), plan => plan.Hangs())
     {
         // With the default timeout, few hangs would be detected while other faults are still active.
-        Setting = new("WithStallTimeout(500.Milliseconds())", s => s.WithStallTimeout(500.Milliseconds())),
+        Setting = PlannedSetting.Of("stall-timeout = 500ms"),
     };
 
     /// <summary>Processes are short of CPU, so they bundle messages and skip ticks.</summary>

@@ -12,10 +12,9 @@ internal sealed class JoinPlanner(SimulationRandom random, int initial, int node
     {
         var random = new SimulationRandom(seed, "join settings");
         var (probe, replace) = (random.Pick(100, 100, 300, 1000), random.Pick(1, 500, 2000, 10_000));
-        yield return new PlannedSetting($"WithGreetingInterval({probe}.Milliseconds())",
-            settings => settings.WithGreetingInterval(probe.Milliseconds()));
-        yield return new PlannedSetting($"WithReplaceAfter({replace}.Milliseconds())",
-            settings => settings.WithReplaceAfter(replace.Milliseconds()));
+        yield return new PlannedSetting($"WithHandshakeInterval({probe}.Milliseconds())",
+            settings => settings.WithHandshakeInterval(probe.Milliseconds()));
+        yield return PlannedSetting.Of($"replace-after = {replace}ms");
     }
 
     public IEnumerable<PlannedAction> Plan(FaultKinds kinds)

@@ -53,5 +53,8 @@ internal sealed record RunPlan
     public required TimeSpan HealWithin { get; init; }
 }
 
-/// <summary>A change of the settings, with its C# text, such as <c>WithApplyMaxEntries(3)</c>.</summary>
-internal sealed record PlannedSetting(string Code, Func<RaftSettings, RaftSettings> Apply);
+/// <summary>A change of the settings, with its C# text, such as <c>With("apply-max-entries = 3")</c>.</summary>
+internal sealed record PlannedSetting(string Code, Func<RaftSettings, RaftSettings> Apply)
+{
+    public static PlannedSetting Of(string hocon) => new($"With(\"{hocon}\")", settings => settings.With(hocon));
+}

@@ -55,7 +55,7 @@ internal static class RunPlanner
         return !scrubsOften ? plan : plan with
         {
             Settings = [.. plan.Settings,
-                new PlannedSetting("WithScrubInterval(2.Seconds())", s => s.WithScrubInterval(2.Seconds()))],
+                PlannedSetting.Of("scrub-interval = 2s")],
         };
     }
 

@@ -29,13 +29,11 @@ internal sealed record SnapshotDraw(int Entries, long Bytes, int TrailingEntries
     /// </summary>
     public SnapshotDraw ForLimitedLog() => this with { StoreChunkBytes = Math.Max(StoreChunkBytes, 1000) };
 
-    public PlannedSetting ToSetting() => new(
-        string.Create(CultureInfo.InvariantCulture,
-            $"WithSnapshotEntries({Entries}).WithSnapshotBytes({Bytes})"
-            + $".WithSnapshotTrailingEntries({TrailingEntries}).WithSnapshotChunkBytes({ChunkBytes})"
-            + $".WithSnapshotWindowBytes({WindowBytes}).WithSnapshotStoreChunkBytes({StoreChunkBytes})"),
-        settings =>
-            settings.WithSnapshotEntries(Entries).WithSnapshotBytes(Bytes).WithSnapshotTrailingEntries(TrailingEntries)
-            .WithSnapshotChunkBytes(ChunkBytes).WithSnapshotWindowBytes(WindowBytes)
-            .WithSnapshotStoreChunkBytes(StoreChunkBytes));
+    public PlannedSetting ToSetting()
+    {
+        var keys = PlannedSetting.Of($"snapshot {{ entries = {Entries}, bytes = {Bytes}B, "
+            + $"trailing-entries = {TrailingEntries}, window-bytes = {WindowBytes}B }}");
+        return new($"{keys.Code}.WithSnapshotChunks({ChunkBytes}, {StoreChunkBytes})",
+            settings => keys.Apply(settings).WithSnapshotChunks(ChunkBytes, StoreChunkBytes));
+    }
 }

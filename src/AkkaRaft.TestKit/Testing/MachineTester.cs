@@ -522,8 +522,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     // As the client of a node with these limits does.
     Payload Encode(bool isCommand, object body)
     {
-        var client = RaftClientSettings.Default.WithMaxCommandSize(Limits.MaxCommandSize)
-            .WithMaxPayloadSize(Limits.MaxPayloadSize);
+        var client = RaftClientSettings.Default with { Nodes = Limits, MaxPayloadSize = Limits.MaxPayloadSize };
         var encoded = new RequestEncoder(_codec, client).Encode(isCommand, body, Formats.Newest);
         return encoded.Large ?? encoded.Newest;
     }

@@ -66,7 +66,7 @@ internal static class ArchiveCommands
                 result.GetValue(fold.Cluster), result.GetValue(fold.Group));
             var machine = result.GetValue(kind) ?? archive.Group.Value;
             return new FoldSubject(archive, ActorSystem.Create(app.Name, ProgramHocon.Offline(LogLevel.ErrorLevel)),
-                PropsOf(machine), RaftSettings.Default.WithTableStore(
+                PropsOf(machine), RaftSettings.Default.With(Settings.SettingKeys.TableStore,
                     machine == OfPersistence ? RaftTableStore.Disk : RaftTableStore.Memory));
         }, CancellationToken.None);
         command.Description += " The tool has the state machines of AkkaRaft.Coordination and AkkaRaft.Persistence. "

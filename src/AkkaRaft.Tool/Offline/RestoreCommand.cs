@@ -35,7 +35,7 @@ public static class RestoreCommand
         {
             var named = result.GetValue(peers) is { Length: > 0 } given ? given : null;
             var initialMembers = named is null ? settings
-                : settings.WithMembers(PeerList.Parse(named, app.BasePort)).WithJoin(false).WithAutoJoin(false);
+                : settings.WithMembers(PeerList.Parse(named, app.BasePort)).WithJoin(false).With("auto-join = off");
             var path = result.GetRequiredValue(file).FullName;
             StderrLogger.Say($"restoring node {settings.NodeId} of cluster {settings.ClusterId} from {path}"
                 + (settings.DataDir.Length > 0 ? $", in {Path.GetFullPath(settings.DataDir)}" : ""));

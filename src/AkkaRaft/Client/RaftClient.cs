@@ -21,10 +21,6 @@ namespace AkkaRaft;
 /// unused session lasts for the nodes' <c>akka.raft.sessions.timeout</c>, or until the client is disposed of.
 /// </para>
 /// <para>
-/// Without sessions (<see cref="RaftClientSettings.Sessions"/>) a command that may be in a log is never retried. It
-/// ends with <see cref="OutcomeUnknownException"/> at its timeout, or when its node is gone or replaced as the leader.
-/// </para>
-/// <para>
 /// Every error is an <see cref="IRaftFailure"/>, whose <see cref="IRaftFailure.Outcome"/> says whether the operation
 /// was applied. The exceptions are argument errors and <see cref="OperationCanceledException"/>: a cancelled command
 /// may still be applied.
@@ -103,7 +99,7 @@ public sealed class RaftClient : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
-        ClientStartChecks.Check(system, settings);
+        settings = ClientStartChecks.Check(system, settings);
         RegisteredSerializers.Ensure(system);
         var client = new RaftClient(PayloadCodec.Get(system),
             new RequestChannel(system, settings, isShared, replica: replica));
@@ -395,8 +391,7 @@ public sealed class RaftClient : IAsyncDisposable
 
     /// <summary>Waits until a node that is to be promoted votes.</summary>
     /// <param name="node">The learner.</param>
-    /// <param name="progress">Receives the node's progress at each
-    /// <see cref="RaftClientSettings.LeaderPollInterval"/>.</param>
+    /// <param name="progress">Receives the node's progress about ten times a second.</param>
     /// <param name="timeout">A large state takes minutes. Default
     /// <see cref="RaftClientSettings.RequestTimeout"/>.</param>
     /// <param name="cancellationToken">Ends the wait, not the change.</param>

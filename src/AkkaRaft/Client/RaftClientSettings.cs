@@ -4,14 +4,14 @@ using AkkaRaft.Settings;
 
 namespace AkkaRaft;
 
-/// <summary>How a <see cref="RaftClient"/> finds its cluster, and its limits. See also <c>reference.conf</c>.</summary>
+/// <summary>How a <see cref="RaftClient"/> finds its cluster, and its limits: <c>akka.raft.client</c>.</summary>
+/// <remarks>
+/// hocon/raft.conf explains each key. In code, write <c>settings with { RequestTimeout = timeout }</c>.
+/// </remarks>
 public sealed record RaftClientSettings
 {
     const string Section = "akka.raft";
     const string ClientSection = Section + ".client";
-
-    /// <summary>The bytes around a command in a message.</summary>
-    const int CommandOverhead = 4 * 1024;
 
     /// <summary>The defaults, without cluster id and contact points.</summary>
     public static readonly RaftClientSettings Default = new();
@@ -36,51 +36,66 @@ public sealed record RaftClientSettings
     public ImmutableArray<RaftMember> ContactPoints { get; private init; } = [];
 
     /// <summary>The service in Akka.Discovery that gives further contact points. Default empty: none.</summary>
-    public string Discovery { get; private init; } = "";
+    public string Discovery { get; init; } = "";
 
     /// <summary>The name of the nodes' ActorSystem. Empty, the default, for that of the client's own.</summary>
     public string SystemName { get; private init; } = "";
 
     /// <summary>The timeout of an operation whose caller gives none. Default 5 s.</summary>
-    public TimeSpan RequestTimeout { get; private init; } = TimeSpan.FromSeconds(5);
-
-    /// <summary>Whether unanswered commands are retried, and still applied once (thesis 6.3). Default true.</summary>
-    public bool Sessions { get; private init; } = true;
-
-    /// <summary>When a command in a session is retried if a live leader does not answer. Default 1 s.</summary>
-    public TimeSpan RetryInterval { get; private init; } = TimeSpan.FromSeconds(1);
-
-    /// <summary>While no leader is known, one contact point is asked in each interval. Default 100 ms.</summary>
-    public TimeSpan LeaderPollInterval { get; private init; } = TimeSpan.FromMilliseconds(100);
-
-    /// <summary>How long a leader may be silent before other nodes are asked who leads. Default 300 ms.</summary>
-    public TimeSpan SilenceBeforeProbe { get; private init; } = TimeSpan.FromMilliseconds(300);
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The most operations in flight, or else <see cref="OverloadedException"/>. Default 20,000.</summary>
-    public int MaxPendingRequests { get; private init; } = 20_000;
+    public int MaxPendingRequests { get; init; } = 20_000;
 
     /// <summary>The limit on the bytes of commands and queries in flight. Default 32 MiB.</summary>
-    public long MaxPendingBytes { get; private init; } = 32L * 1024 * 1024;
+    public long MaxPendingBytes { get; init; } = 32L * 1024 * 1024;
 
     /// <summary>The most commands or queries in one message. Default 1000.</summary>
-    public int MaxBatchRequests { get; private init; } = 1000;
-
-    /// <summary>
-    /// Bytes of commands or queries in one message. With 8 KiB more it must fit the frame. Default 72 KiB.
-    /// </summary>
-    public int MaxBatchBytes { get; private init; } = 72 * 1024;
-
-    /// <summary>Serialized bytes of a command or query. The nodes have a limit too. Default 64 KiB.</summary>
-    public int MaxCommandSize { get; private init; } = 64 * 1024;
+    public int MaxBatchRequests { get; init; } = 1000;
 
     /// <summary>
     /// Serialized bytes of a command or query that travels in fragments, up to 16 MiB. The nodes have a limit too. In
     /// HOCON, 0 for <c>akka.raft.max-payload-size</c>. Default 0: nothing is fragmented.
     /// </summary>
-    public int MaxPayloadSize { get; private init; }
+    public int MaxPayloadSize { get; init; }
+
+    /// <summary>
+    /// Serialized bytes of a command or query: the group's <c>max-command-size</c>, as this process's HOCON has it.
+    /// Default 64 KiB.
+    /// </summary>
+    public int MaxCommandSize => Nodes.MaxCommandSize;
+
+    /// <summary>The settings of the group's nodes, as far as this process knows them.</summary>
+    internal RaftSettings Nodes { get => field ?? RaftSettings.Default; init; }
+
+    /// <summary>Bytes of commands or queries in one message.</summary>
+    internal int MaxBatchBytes => Nodes.AppendMaxBytes;
+
+    /// <summary>When a command in a session is retried if a live leader does not answer.</summary>
+    /// <remarks>
+    /// This time and the next two shrink with a fast group's. They do not grow with a slow one's, because a leader can
+    /// be replaced long before its election timeout, and <see cref="RequestTimeout"/> does not grow either.
+    /// </remarks>
+    internal TimeSpan RetryInterval
+    {
+        get => field != default ? field : Clamp(Nodes.ElectionTimeoutMax, 120, 1000);
+        init;
+    }
+
+    /// <summary>While no leader is known, one contact point is asked in each interval.</summary>
+    internal TimeSpan LeaderPollInterval => Clamp(Nodes.HeartbeatInterval, 20, 100);
+
+    /// <summary>How long a leader may be silent before other nodes are asked who leads.</summary>
+    internal TimeSpan SilenceBeforeProbe => Clamp(Nodes.ElectionTimeoutMin / 2, 40, 300);
+
+    /// <summary>Only tests turn sessions off, to send commands as a client of 0.6 may.</summary>
+    internal bool Sessions { get; init; } = true;
 
     /// <summary>Whether commands run in the order of their calls (<see cref="Client.CommandOrder"/>).</summary>
     internal bool IsOrdered { get; init; }
+
+    // The akka.raft block, which may have settings for another group.
+    Config Block { get; init; } = Config.Empty;
 
     // Values in the HOCON that cannot be read.
     ImmutableArray<string> Unreadable { get; init; } = [];
@@ -116,6 +131,24 @@ public sealed record RaftClientSettings
         Create(RaftSettings.SectionOf(system), given) with
             { Misread = AkkaHocon.MisreadKeys(system).ToImmutableArray() };
 
+    /// <summary>The settings of a node's own client, which asks that node first.</summary>
+    internal static RaftClientSettings OfNode(ActorSystem system, RaftSettings node, string address)
+    {
+        var configured = Create(system);
+        return configured with
+        {
+            Nodes = node,
+            ClusterId = node.ClusterId,
+            GroupId = node.GroupId,
+            ContactPoints = [new(node.NodeId, address), .. node.Members.Where(member => member.Id != node.NodeId)],
+            Discovery = node.Discovery,
+            SystemName = system.Name,
+            RequestTimeout = node.RequestTimeout ?? configured.RequestTimeout,
+            MaxPendingBytes = Math.Max(configured.MaxPendingBytes, node.MaxCommandSize + RaftSettings.EntryOverhead),
+            MaxPayloadSize = node.MaxPayloadSize,
+        };
+    }
+
     static RaftClientSettings Create(Config config, GivenSettings? given)
     {
         var paths = given?.Paths.ToImmutableDictionary() ?? ImmutableDictionary<string, string>.Empty;
@@ -126,6 +159,7 @@ public sealed record RaftClientSettings
             key => PathOf(key, paths));
         var settings = new RaftClientSettings
         {
+            Block = config,
             Paths = paths,
             ClusterId = read.Parsed("cluster-id", ClusterId.Parse,
                 outer.Parsed("cluster-id", ClusterId.Parse, Default.ClusterId)),
@@ -138,15 +172,9 @@ public sealed record RaftClientSettings
                 : outer.Text("discovery"),
             SystemName = read.Text("system-name"),
             RequestTimeout = read.Time("request-timeout"),
-            Sessions = read.Switch("sessions"),
-            RetryInterval = read.Time("retry-interval"),
-            LeaderPollInterval = read.Time("leader-poll-interval"),
-            SilenceBeforeProbe = read.Time("silence-before-probe"),
             MaxPendingRequests = read.Count("max-pending-requests"),
             MaxPendingBytes = read.LongBytes("max-pending-bytes"),
             MaxBatchRequests = read.Count("max-batch-requests"),
-            MaxBatchBytes = read.Bytes("max-batch-bytes"),
-            MaxCommandSize = read.Bytes("max-command-size"),
             MaxPayloadSize = read.Bytes(SettingKeys.MaxPayloadSize) is var most and not 0
                 ? most
                 : outer.Bytes(SettingKeys.MaxPayloadSize),
@@ -154,6 +182,7 @@ public sealed record RaftClientSettings
         read.RefuseUnknownKeys(own, ClientSection);
         return settings with
         {
+            Nodes = RaftSettings.OfGroup(config, settings.GroupId),
             Warnings = read.Warnings.Values.ToImmutableArray(),
             Unreadable = [.. outer.Errors.Concat(read.Errors).OrderBy(error => error.Key, StringComparer.Ordinal)
                 .Select(error => error.Value)],
@@ -164,57 +193,21 @@ public sealed record RaftClientSettings
     public RaftClientSettings WithClusterId(ClusterId value) => this with { ClusterId = value };
 
     /// <inheritdoc cref="GroupId"/>
-    public RaftClientSettings WithGroupId(GroupId value) => this with { GroupId = value };
+    public RaftClientSettings WithGroupId(GroupId value) =>
+        this with { GroupId = value, Nodes = Block.IsEmpty ? Nodes : RaftSettings.OfGroup(Block, value) };
 
     /// <inheritdoc cref="ContactPoints"/>
     public RaftClientSettings WithContactPoints(params IEnumerable<RaftMember> value) =>
         this with { ContactPoints = [.. value] };
 
-    /// <inheritdoc cref="Discovery"/>
-    public RaftClientSettings WithDiscovery(string value) => this with { Discovery = value ?? "" };
-
     /// <inheritdoc cref="SystemName"/>
     public RaftClientSettings WithSystemName(string value) => this with { SystemName = value };
-
-    /// <inheritdoc cref="RequestTimeout"/>
-    public RaftClientSettings WithRequestTimeout(TimeSpan value) => this with { RequestTimeout = value };
-
-    /// <inheritdoc cref="Sessions"/>
-    public RaftClientSettings WithSessions(bool value) => this with { Sessions = value };
-
-    /// <inheritdoc cref="RetryInterval"/>
-    public RaftClientSettings WithRetryInterval(TimeSpan value) => this with { RetryInterval = value };
-
-    /// <inheritdoc cref="LeaderPollInterval"/>
-    public RaftClientSettings WithLeaderPollInterval(TimeSpan value) => this with { LeaderPollInterval = value };
-
-    /// <inheritdoc cref="SilenceBeforeProbe"/>
-    public RaftClientSettings WithSilenceBeforeProbe(TimeSpan value) => this with { SilenceBeforeProbe = value };
-
-    /// <inheritdoc cref="MaxPendingRequests"/>
-    public RaftClientSettings WithMaxPendingRequests(int value) => this with { MaxPendingRequests = value };
-
-    /// <inheritdoc cref="MaxPendingBytes"/>
-    public RaftClientSettings WithMaxPendingBytes(long value) => this with { MaxPendingBytes = value };
-
-    /// <inheritdoc cref="MaxBatchRequests"/>
-    public RaftClientSettings WithMaxBatchRequests(int value) => this with { MaxBatchRequests = value };
-
-    /// <inheritdoc cref="MaxBatchBytes"/>
-    public RaftClientSettings WithMaxBatchBytes(int value) => this with { MaxBatchBytes = value };
-
-    /// <inheritdoc cref="MaxCommandSize"/>
-    public RaftClientSettings WithMaxCommandSize(int value) => this with { MaxCommandSize = value };
-
-    /// <inheritdoc cref="MaxPayloadSize"/>
-    public RaftClientSettings WithMaxPayloadSize(int value) => this with { MaxPayloadSize = value };
 
     /// <summary>A one-line summary for logs.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
         $"client of group {GroupId} in cluster {ClusterId}: contact points {string.Join(", ", ContactPoints)}; "
-        + $"sessions {(Sessions ? "on" : "off")}, request-timeout {RequestTimeout.TotalMilliseconds} ms, "
-        + $"max-pending-requests {MaxPendingRequests}, max-pending-bytes {MaxPendingBytes}, max-batch-bytes "
-        + $"{MaxBatchBytes}, max-command-size {MaxCommandSize}");
+        + $"request-timeout {RequestTimeout.TotalMilliseconds} ms, max-pending-requests {MaxPendingRequests}, "
+        + $"max-pending-bytes {MaxPendingBytes}, max-command-size {MaxCommandSize}");
 
     /// <summary>Refuses settings that cannot work.</summary>
     /// <exception cref="RaftSettingsException">Lists all that <see cref="Errors"/> returns.</exception>
@@ -270,30 +263,18 @@ public sealed record RaftClientSettings
 
     void CheckLimits(List<string> errors)
     {
-        Positive("request-timeout", RequestTimeout);
-        Positive("retry-interval", RetryInterval);
-        Positive("leader-poll-interval", LeaderPollInterval);
-        Positive("silence-before-probe", SilenceBeforeProbe);
+        if (RequestTimeout < TimeSpan.FromMilliseconds(1) || RequestTimeout > RaftClient.MaxTimeout)
+            errors.Add(Error("request-timeout", $"{RequestTimeout.TotalMilliseconds:R}ms",
+                $"must lie between 1ms and {RaftClient.MaxTimeout.TotalDays:0}d"));
         AtLeastOne("max-pending-requests", MaxPendingRequests);
         AtLeastOne("max-pending-bytes", MaxPendingBytes);
         AtLeastOne("max-batch-requests", MaxBatchRequests);
-        AtLeastOne("max-batch-bytes", MaxBatchBytes);
-        AtLeastOne("max-command-size", MaxCommandSize);
+        if (Nodes.ErrorOf(SettingKeys.MaxCommandSize) is { } wrongSize) errors.Add(wrongSize);
         if (MaxPayloadSize is < 0 or > RaftSettings.LargestPayload)
             errors.Add(Error(SettingKeys.MaxPayloadSize, MaxPayloadSize, "must be from 0 to 16MiB"));
-        if (MaxBatchBytes < (long)MaxCommandSize + CommandOverhead)
-            errors.Add(Error("max-batch-bytes", MaxBatchBytes,
-                $"must be at least max-command-size ({MaxCommandSize}) plus 4 KiB, or a large one never fits"));
         if (MaxPendingBytes < MaxCommandSize)
             errors.Add(Error("max-pending-bytes", MaxPendingBytes,
                 $"is below max-command-size ({MaxCommandSize}), so that a large command is never sent"));
-
-        void Positive(string key, TimeSpan value)
-        {
-            if (value < TimeSpan.FromMilliseconds(1) || value > RaftClient.MaxTimeout)
-                errors.Add(Error(key, $"{value.TotalMilliseconds:R}ms",
-                    $"must lie between 1ms and {RaftClient.MaxTimeout.TotalDays:0}d"));
-        }
 
         void AtLeastOne(string key, long value)
         {
@@ -312,6 +293,9 @@ public sealed record RaftClientSettings
             errors.Add(Error(key, value, problem.Message));
         }
     }
+
+    static TimeSpan Clamp(TimeSpan time, int leastMilliseconds, int mostMilliseconds) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(time.TotalMilliseconds, leastMilliseconds, mostMilliseconds));
 
     string Error(string key, object? value, string problem) => $"{PathOf(key, Paths)} = {value}: {problem}";
 

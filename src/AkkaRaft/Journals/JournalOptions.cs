@@ -16,9 +16,6 @@ internal sealed record JournalOptions
     /// <summary>The maximum size of the entries in one event; a single larger entry is still written.</summary>
     public int MaxEventBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>For tests: throttles the acknowledgements; 0 for no limit.</summary>
-    public long BytesPerSecond { get; init; }
-
     /// <summary>Tracks whether this process owns both journals. It outlives their restarts.</summary>
     public JournalClaim Claim { get; init; } = new();
 

@@ -9,7 +9,6 @@ namespace AkkaRaft.Journals;
 internal static class JournalPolicy
 {
     const string PluginKey = "akka.raft.journal.plugin-id";
-    const string AllowInMemoryKey = "akka.raft.journal.allow-in-memory";
     const string DefaultPluginKey = "akka.persistence.journal.plugin";
     const string InMemoryPlugin = "akka.persistence.journal.inmem";
     const string FallbackPath = "akka.persistence.journal-plugin-fallback";
@@ -54,8 +53,8 @@ internal static class JournalPolicy
             && !settings.AllowInMemoryJournal)
             throw new ConfigurationException(
                 $"{Key} = \"{plugin}\" is in memory: a restarted node would have lost the snapshot, and with it the "
-                + $"entries that it replaces. Leave {Key} out for the node's own data folder, name a durable store, "
-                + $"or, for tests only, set {AllowInMemoryKey} = on.");
+                + $"entries that it replaces. Leave {Key} out for the node's own data folder, or name a durable "
+                + "store.");
         return plugin;
     }
 
@@ -73,8 +72,7 @@ internal static class JournalPolicy
     static void RefuseMemory(string pluginId, string className) => throw new ConfigurationException(
         $"{PluginKey} = \"{pluginId}\" is an in-memory journal ({pluginId}.class = \"{className}\"): a restarted node "
         + "would have forgotten its vote and its log, and the cluster could elect two leaders or lose acknowledged "
-        + $"writes. Leave {PluginKey} out for the node's own data folder, name a durable journal, or, for tests only, "
-        + $"set {AllowInMemoryKey} = on.");
+        + $"writes. Leave {PluginKey} out for the node's own data folder, or name a durable journal.");
 
     static void RefuseRepair(string pluginId, Config plugin)
     {

@@ -27,7 +27,6 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
     const double DeletedBytesPerSecond = 16 * 1024 * 1024;
 
     readonly JournalOptions _options = options;
-    readonly JournalThrottle _throttle = new(options.BytesPerSecond, options.Time);
 
     // The requests that wait to be written, in order. Consecutive appends share one AppendQueue.
     readonly Queue<object> _requests = [];
@@ -178,9 +177,6 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
                 break;
         }
     }
-
-    protected override TimeSpan DelayOf(JournalEvent stored) =>
-        stored is EntriesAppended appended ? _throttle.DelayOf(SizeOf(appended)) : TimeSpan.Zero;
 
     protected override void DropQueue()
     {

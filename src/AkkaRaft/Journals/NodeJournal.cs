@@ -87,9 +87,7 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
             if (_ended) return;
             if (_unproven is { } asked) _claim.Saw(_kind, asked);
             _unproven = null;
-            var delay = DelayOf(stored);
-            if (delay <= TimeSpan.Zero) Confirm();
-            else Timers.StartSingleTimer(nameof(Continuation), new Continuation(Confirm), delay);
+            Confirm();
         });
 
         void Confirm()
@@ -117,9 +115,6 @@ internal abstract class NodeJournal : UntypedPersistentActor, IWithTimers
             else WriteNext();
         });
     }
-
-    /// <summary>For tests: delays an ack.</summary>
-    protected virtual TimeSpan DelayOf(JournalEvent stored) => TimeSpan.Zero;
 
     protected sealed override void OnRecover(object message)
     {

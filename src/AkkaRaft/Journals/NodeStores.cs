@@ -79,7 +79,6 @@ internal sealed class NodeStores : IDisposable
                 DeletionIsFree = folder is not null,
                 Vote = folder?.Vote,
                 MaxEventBytes = settings.JournalMaxEventBytes,
-                BytesPerSecond = settings.TestingJournalBytesPerSecond,
                 Time = time,
             }, snapshots);
         }

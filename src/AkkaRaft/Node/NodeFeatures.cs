@@ -167,7 +167,7 @@ internal sealed class NodeFeatures
                 PredecessorLease = options.Claim.PredecessorLease,
                 Seed = new UInt128(options.Entropy(), options.Entropy()),
             },
-            settings.ElectionSeed(options.Entropy), context.Now);
+            options.Entropy(), context.Now);
     }
 
     static PeerLinks CreatePeerLinks(NodeContext context, NodeIdentity identity, PeerAdmission admission,

@@ -25,10 +25,11 @@ internal static class BackupRestore
         if (settings.JournalPluginId.Length == 0
             && GroupFolder.IsUsed(GroupFolder.PathOf(settings.DataDir, settings.GroupId)))
             throw NotEmpty($"data folder {Path.GetFullPath(settings.DataDir)}");
-        var writing = settings.WithSnapshotWriteRate(int.MaxValue);
+        var writing = settings.With(Settings.SettingKeys.SnapshotWriteRate, int.MaxValue);
         // The tool may not know the node's table-store setting. A node with tables in memory reads a table file too,
         // but one with tables on disk would load a plain snapshot into memory.
-        if (file.Header.Snapshot.Length > LargeBackup) writing = writing.WithTableStore(RaftTableStore.Disk);
+        if (file.Header.Snapshot.Length > LargeBackup)
+            writing = writing.With(Settings.SettingKeys.TableStore, RaftTableStore.Disk);
         var stores = await OfflineStores.Open(system, writing, isRestoring: true).NoContext();
         await using var closing = stores.NoContext();
         await Fill(settings, stores, file, RaftSetup.Of(system).Entropy).NoContext();

@@ -69,7 +69,7 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(settings);
-        settings = settings.WithMembers().WithAutoJoin(false).WithJoin(true);
+        settings = settings.WithMembers().With("auto-join = off").WithJoin(true);
         settings.Validate();
         if (settings.JournalPluginId.Length == 0
             && !GroupFolder.IsUsed(GroupFolder.PathOf(settings.DataDir, settings.GroupId)))

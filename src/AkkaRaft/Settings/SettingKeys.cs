@@ -6,12 +6,15 @@ namespace AkkaRaft.Settings;
 /// <summary>Declares every setting of <c>akka.raft</c>: its key, type and bounds.</summary>
 /// <remarks>
 /// To add a setting, add a field here, and its default and description to hocon/raft.conf. It is then read from HOCON,
-/// bound from appsettings.json under the field's name, checked against its bounds, and available through
-/// <see cref="RaftSettings.Get"/> and <see cref="RaftSettings.With"/>. Rules that relate several settings are in
+/// bound from appsettings.json under the field's name, set by <see cref="RaftSettings.With(string)"/>, checked against
+/// its bounds, and available through <see cref="RaftSettings.Get"/>. Rules that relate several settings are in
 /// <see cref="SettingsRules"/>.
 /// </remarks>
 internal static class SettingKeys
 {
+    // No leader writes an older format.
+    const int LowestFormat = 7;
+
     // Safely within the limits of Akka's and .NET's timers.
     static readonly TimeSpan LongestDuration = TimeSpan.FromDays(1);
 
@@ -29,11 +32,10 @@ internal static class SettingKeys
     public static readonly SettingKey<string> Discovery = Text("discovery");
     public static readonly SettingKey<string> DataDir = FilePath("data-dir");
 
-    public static readonly SettingKey<TimeSpan> HeartbeatInterval = Duration("heartbeat-interval");
+    public static readonly SettingKey<TimeSpan> HeartbeatInterval = Duration("heartbeat-interval",
+        min: TimeSpan.FromMilliseconds(20), why: "because Akka's scheduler cannot keep a shorter one");
     public static readonly SettingKey<TimeSpan> ElectionTimeoutMin = Duration("election-timeout-min");
     public static readonly SettingKey<TimeSpan> ElectionTimeoutMax = Duration("election-timeout-max");
-    public static readonly SettingKey<TimeSpan> TickInterval = Duration("tick-interval",
-        min: TimeSpan.FromMilliseconds(10), why: "because Akka's scheduler has no finer resolution");
     public static readonly SettingKey<TimeSpan> RestAfter = Duration("rest-after");
     public static readonly SettingKey<bool> Rebalance = Switch("rebalance");
     public static readonly SettingKey<TimeSpan> RebalanceAfter = Duration("rebalance-after");
@@ -69,7 +71,6 @@ internal static class SettingKeys
         Bytes("max-payload-size", min: 0, max: RaftSettings.LargestPayload);
     public static readonly SettingKey<int> MaxCommandSize = Bytes("max-command-size", min: 1);
     public static readonly SettingKey<int> AppendMaxEntries = Count("append-max-entries", min: 1);
-    public static readonly SettingKey<int> AppendMaxBytes = Bytes("append-max-bytes", min: 1);
     public static readonly SettingKey<int> MaxInflightAppends = Count("max-inflight-appends", min: 1);
     public static readonly SettingKey<int> MaxInflightAppendBytes = Bytes("max-inflight-append-bytes", min: 1);
     public static readonly SettingKey<int> MaxPendingProposals = Count("max-pending-proposals", min: 1);
@@ -80,21 +81,14 @@ internal static class SettingKeys
     public static readonly SettingKey<double> ClockDriftBound = Fraction("clock-drift-bound", min: 0.001, max: 1);
     public static readonly SettingKey<int> ApplyMaxEntries = Count("apply-max-entries", min: 1);
     public static readonly SettingKey<int> MaxDeferredMessages = Count("max-deferred-messages", min: 1);
-    public static readonly SettingKey<int> MaxFormat = Count("max-format",
-        min: Formats.First, max: Formats.Newest, why: "the newest that this release knows");
+    public static readonly SettingKey<int> MaxFormat = Declare(nameof(MaxFormat), "max-format",
+        reader => reader.Count("max-format"), CheckFormat);
     public static readonly SettingKey<int> MaxBufferedRequests = Count("max-buffered-requests", min: 1);
 
-    public static readonly SettingKey<TimeSpan> PeerUnreachableWarningAfter =
-        Duration("peer-unreachable-warning-after");
-    public static readonly SettingKey<TimeSpan> GreetingInterval = Duration("greeting-interval");
     public static readonly SettingKey<TimeSpan> StopTimeout = Duration("stop-timeout");
     public static readonly SettingKey<int> ElectionPriority = Count("election-priority",
         min: Consensus.ElectionPriority.Lowest, max: Consensus.ElectionPriority.Highest);
-    public static readonly SettingKey<bool> TransferOnStop = Switch("transfer-on-stop");
-    public static readonly SettingKey<long> TestingJournalBytesPerSecond =
-        LongBytes("testing.journal-bytes-per-second", min: 0);
     public static readonly SettingKey<IReadOnlyList<string>> PayloadTypeNames = List("payload-types", name => name);
-    public static readonly SettingKey<ulong?> RandomSeed = Parsed("random-seed", ParseSeed);
     public static readonly SettingKey<string> TraceFile = FilePath("trace-file");
 
     public static readonly SettingKey<TimeSpan> SessionTimeout = Duration("sessions.timeout",
@@ -105,8 +99,6 @@ internal static class SettingKeys
 
     public static readonly SettingKey<string> JournalPluginId = Text("journal.plugin-id");
     public static readonly SettingKey<RaftJournalStore> JournalStore = Choice<RaftJournalStore>("journal.store");
-    public static readonly SettingKey<bool> AllowInMemoryJournal = Switch("journal.allow-in-memory");
-    public static readonly SettingKey<int> JournalMaxEventBytes = Bytes("journal.max-event-bytes", min: 1);
     public static readonly SettingKey<TimeSpan> JournalRestartBackoffMin = Duration("journal.restart-backoff-min");
     public static readonly SettingKey<TimeSpan> JournalRestartBackoffMax = Duration("journal.restart-backoff-max");
     public static readonly SettingKey<int> JournalMaxRestarts = Limit("journal.max-restarts", min: 0);
@@ -119,9 +111,7 @@ internal static class SettingKeys
     public static readonly SettingKey<int> SnapshotMaxIntervals = Count("snapshot.max-intervals", min: 1);
     public static readonly SettingKey<int> SnapshotTrailingEntries = Count("snapshot.trailing-entries", min: 0);
     public static readonly SettingKey<long> SnapshotTrailingBytes = LongBytes("snapshot.trailing-bytes", min: 0);
-    public static readonly SettingKey<int> SnapshotChunkBytes = Bytes("snapshot.chunk-bytes", min: 1);
     public static readonly SettingKey<int> SnapshotWindowBytes = Bytes("snapshot.window-bytes", min: 1);
-    public static readonly SettingKey<int> SnapshotStoreChunkBytes = Bytes("snapshot.store-chunk-bytes", min: 1);
     public static readonly SettingKey<long> SnapshotWriteRate = LongBytes("snapshot.write-rate", min: 1);
 
     /// <summary>All settings, in the order of declaration.</summary>
@@ -145,9 +135,8 @@ internal static class SettingKeys
     static SettingKey<T> Choice<T>(string key, [CallerMemberName] string name = "") where T : struct, Enum =>
         Parsed(key, ParseEnum<T>, name: name);
 
-    static SettingKey<int> Count(string key, int min, int? max = null, string? why = null,
-        [CallerMemberName] string name = "") =>
-        Declare(name, key, reader => reader.Count(key), Bounds(min, max, value => SettingText.Number(value), why));
+    static SettingKey<int> Count(string key, int min, int? max = null, [CallerMemberName] string name = "") =>
+        Declare(name, key, reader => reader.Count(key), Bounds(min, max, value => SettingText.Number(value)));
 
     /// <summary>A count that may be <c>unlimited</c>.</summary>
     static SettingKey<int> Limit(string key, int min, [CallerMemberName] string name = "") =>
@@ -191,13 +180,23 @@ internal static class SettingKeys
             ? $"{SettingText.Of(value)}: it must be more than 0 and at most {SettingText.Of(LongestDuration)}."
             : value < min ? $"{SettingText.Of(value)}: it must be at least {SettingText.Of(min)}, {why}." : null;
 
-    static Func<T, string?> Bounds<T>(T min, T? max, Func<T, string> format, string? why = null)
+    static string? CheckFormat(int format) => format switch
+    {
+        < LowestFormat => $"{SettingText.Number(format)}: it must be at least {LowestFormat}. Finish the upgrade to "
+            + "release 0.6 first, or stop all nodes of the older release. Then remove the setting, or set it to "
+            + $"{LowestFormat} to keep a rollback to 0.6 possible (docs/rolling-upgrades.md).",
+        > Formats.Newest => $"{SettingText.Number(format)}: it must be at most {Formats.Newest}, the newest that this "
+            + "release knows.",
+        _ => null,
+    };
+
+    static Func<T, string?> Bounds<T>(T min, T? max, Func<T, string> format)
         where T : struct, IComparable<T> => value =>
     {
         if (value.CompareTo(min) >= 0 && value.CompareTo(max ?? value) <= 0) return null;
         var least = string.Create(CultureInfo.InvariantCulture, $"{min}");
         var range = max is { } most ? $"from {least} to {format(most)}" : $"at least {least}";
-        return $"{format(value)}: it must be {range}{(why is null ? "" : $", {why}")}.";
+        return $"{format(value)}: it must be {range}.";
     };
 
     // Accepts HOCON's spelling, fail-command, and that of .NET's configuration, FailCommand.
@@ -206,9 +205,4 @@ internal static class SettingKeys
             $"{value}".Equals(text.Replace("-", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase))
         ?? throw new FormatException($"it must be {string.Join(" or ",
             Enum.GetNames<T>().Select(JsonNamingPolicy.KebabCaseLower.ConvertName))}.");
-
-    static ulong? ParseSeed(string text) =>
-        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seed)
-            ? seed
-            : throw new FormatException("it must be empty or an integer from 0 to 18446744073709551615.");
 }

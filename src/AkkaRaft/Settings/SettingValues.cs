@@ -48,17 +48,47 @@ internal readonly record struct SettingValues(
             reader.WarnOfUnknownKeys(block, $"{Section}.groups.{other}");
         if (ofGroup?.HasPath(SettingKeys.GroupId) == true && ofGroup.GetString(SettingKeys.GroupId, "") != name)
             reader.Add(SettingKeys.GroupId, $"the block of group \"{name}\" cannot name another group.");
-        return new SettingValues([.. values], reader.Errors, reader.Warnings, paths);
+        var errors = reader.Errors.SetItems(UnknownClientKeys(shared));
+        return new SettingValues([.. values], errors, reader.Warnings, paths);
+    }
+
+    /// <summary>A copy with the values that a block sets.</summary>
+    /// <exception cref="RaftSettingsException">A key is unknown, or a value is unreadable.</exception>
+    public SettingValues With(Config block)
+    {
+        var reader = new SettingsReader(block, ReferenceConfig.GetConfig(Section), key => $"{Section}.{key}");
+        var changed = this;
+        foreach (var setting in SettingKeys.All.Where(setting => !block.IsEmpty && block.HasPath(setting)))
+            changed = changed.With(setting, setting.Read(reader));
+        reader.Know(SettingKeys.All.Select(setting => setting.Key));
+        reader.RefuseUnknownKeys(block, Section);
+        if (!reader.Errors.IsEmpty)
+            throw new RaftSettingsException("The settings cannot be changed.",
+                [.. reader.Errors.Values.Order(StringComparer.Ordinal)]);
+        return changed with { Warnings = changed.Warnings.SetItems(reader.Warnings) };
     }
 
     /// <summary>A copy with one value replaced, and without the error or warning about the old value.</summary>
-    public SettingValues With<T>(SettingKey<T> setting, T value) =>
+    public SettingValues With(SettingKey setting, object? value) =>
         new(All.SetItem(setting.Index, value), Unreadable.Remove(setting), Warnings.Remove(setting), Paths);
 
     public string PathOf(string key) => PathOf(key, Paths);
 
     static string PathOf(string key, ImmutableDictionary<string, string> paths) =>
         paths.GetValueOrDefault(key) ?? $"{Section}.{key}";
+
+    // Each node has a client, which would refuse these keys only after the user has corrected the node's.
+    static IEnumerable<KeyValuePair<string, string>> UnknownClientKeys(Config shared)
+    {
+        const string Path = $"{Section}.client";
+        if (shared.IsEmpty || AkkaHocon.Loops(shared).Count > 0 || !shared.HasPath("client")
+            || !shared.GetValue("client").IsObject()) return [];
+        var (block, defaults) = (shared.GetConfig("client"), ReferenceConfig.GetConfig(Path));
+        var reader = new SettingsReader(block, defaults, key => $"{Path}.{key}");
+        reader.Know(defaults.AsEnumerable().Select(pair => pair.Key));
+        reader.RefuseUnknownKeys(block, Path);
+        return reader.Errors;
+    }
 
     static IEnumerable<(string Group, HoconValue Block)> GroupBlocks(Config shared) =>
         shared.HasPath("groups") && shared.GetValue("groups") is { } groups && groups.IsObject()

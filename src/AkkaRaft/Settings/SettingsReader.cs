@@ -127,6 +127,9 @@ internal sealed class SettingsReader(
         if (!_errors.ContainsKey(key)) _errors[key] = $"{pathOf(key)} = {Shown(key)}: {message}";
     }
 
+    /// <summary>Counts keys as known without reading them.</summary>
+    public void Know(IEnumerable<string> keys) => _keys.AddRange(keys);
+
     /// <summary>Refuses unknown keys, except those of other readers.</summary>
     /// <remarks>A typo would otherwise silently leave the default in effect.</remarks>
     public void RefuseUnknownKeys(Config? block, string path, params string[] ofOthers)
@@ -158,7 +161,7 @@ internal sealed class SettingsReader(
             return value.GetObject().Items.OrderBy(pair => pair.Key, StringComparer.Ordinal)
                 .SelectMany(inner => Unknown($"{key}.{inner.Key}", inner.Value, path));
         return [($"{path}.{key}", $"{path}.{key} = {OneLine(AkkaHocon.TextOf(value))}: there is no such setting. "
-            + $"{listedIn} lists all of them.{NearestKey.Hint(key, _keys)}")];
+            + $"{listedIn} lists all of them.{NearestKey.Hint(key, _keys)} {NearestKey.Remedy}")];
     }
 
     T Read<T>(string key, string expected, Func<Config, string, T> read)

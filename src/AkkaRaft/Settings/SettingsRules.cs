@@ -89,8 +89,6 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
             Error(SettingKeys.Members, $"[{settings.Members.Count} members]",
                 $"with {key} = on it names at least three "
                 + "initial members, as \"id=host:port\". With fewer, a lost disk could start a second cluster.");
-        if (settings.MaxFormat is >= Formats.First and < Formats.AutoJoin)
-            Error(SettingKeys.MaxFormat, Number(settings.MaxFormat), $"{key} = on needs format {Formats.AutoJoin}.");
     }
 
     /// <summary>The error for too many members in the first configuration, or null.</summary>
@@ -117,8 +115,6 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
     void CheckDurations()
     {
         AtLeast(SettingKeys.OutboxBackoffMax, SettingKeys.OutboxBackoffMin);
-        Compare(SettingKeys.TickInterval, "at most half of", SettingKeys.HeartbeatInterval,
-            (tick, heartbeat) => tick <= heartbeat / 2);
         AtLeast(SettingKeys.ElectionTimeoutMin, SettingKeys.HeartbeatInterval, 4, "at least four times");
         AtLeast(SettingKeys.ElectionTimeoutMax, SettingKeys.ElectionTimeoutMin, 1.5, "at least one and a half times");
         AtLeast(SettingKeys.JournalRestartBackoffMax, SettingKeys.JournalRestartBackoffMin);
@@ -126,17 +122,8 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
 
     void CheckSizes()
     {
-        const int Overhead = RaftSettings.EntryOverhead;
-        Contains(SettingKeys.AppendMaxBytes, settings.AppendMaxBytes, SettingKeys.MaxCommandSize, Overhead,
-            $"the largest command plus {OfBytes(Overhead)} of overhead must fit into one AppendEntries");
-        Contains(SettingKeys.MaxInflightAppendBytes, settings.MaxInflightAppendBytes, SettingKeys.AppendMaxBytes, 0,
-            "one AppendEntries of the largest size must be allowed in flight");
-        Contains(SettingKeys.MaxPendingProposalBytes, settings.MaxPendingProposalBytes, SettingKeys.MaxCommandSize,
-            Overhead, $"the largest command plus {OfBytes(Overhead)} of overhead must be allowed to wait");
-        Contains(SettingKeys.JournalMaxEventBytes, settings.JournalMaxEventBytes, SettingKeys.AppendMaxBytes, 0,
-            "the entries of one AppendEntries must fit into one journal event");
-        Contains(SettingKeys.SnapshotWindowBytes, settings.SnapshotWindowBytes, SettingKeys.SnapshotChunkBytes, 0,
-            "one snapshot chunk must be allowed in flight");
+        HoldsCommand(SettingKeys.MaxInflightAppendBytes, settings.MaxInflightAppendBytes, "in flight");
+        HoldsCommand(SettingKeys.MaxPendingProposalBytes, settings.MaxPendingProposalBytes, "to wait");
     }
 
     void CheckJournal()
@@ -152,13 +139,12 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
                 + "journals are kept there.");
         }
 
-        if (settings.JournalPluginId == InMemory && !settings.AllowInMemoryJournal
-            && WasRead(SettingKeys.AllowInMemoryJournal))
+        if (settings.JournalPluginId == InMemory && !settings.AllowInMemoryJournal)
         {
             Error(
                 SettingKeys.JournalPluginId, Of(InMemory),
-                "it forgets everything when the process ends, and "
-                + $"{settings.PathOf(SettingKeys.AllowInMemoryJournal)} = off. Name a durable journal.");
+                "it forgets everything when the process ends. Name a durable journal. In a test, use a temporary "
+                + "data-dir, or UseInMemoryRaft of AkkaRaft.Hosting.");
         }
     }
 
@@ -182,23 +168,22 @@ internal sealed class SettingsRules(RaftSettings settings, ImmutableDictionary<s
             Error(SettingKeys.TraceFile, Of(path), "it must be the path of a file, or empty for no trace.");
     }
 
-    void AtLeast(SettingKey<TimeSpan> key, SettingKey<TimeSpan> other, double factor = 1, string words = "at least") =>
-        Compare(key, words, other, (value, unit) => value.Ticks >= unit.Ticks * factor);
-
-    // Like Contains, it skips values that already have an error of their own.
-    void Compare(SettingKey<TimeSpan> key, string relation, SettingKey<TimeSpan> otherKey,
-        Func<TimeSpan, TimeSpan, bool> holds)
+    // Like HoldsCommand, it skips values that already have an error of their own.
+    void AtLeast(SettingKey<TimeSpan> key, SettingKey<TimeSpan> otherKey, double factor = 1, string words = "at least")
     {
         var (value, other) = (settings.Get(key), settings.Get(otherKey));
-        if (value > TimeSpan.Zero && other > TimeSpan.Zero && WasRead(key) && WasRead(otherKey) && !holds(value, other))
-            Error(key, Of(value), $"it must be {relation} {settings.PathOf(otherKey)} = {Of(other)}.");
+        if (value > TimeSpan.Zero && other > TimeSpan.Zero && WasRead(key) && WasRead(otherKey)
+            && value.Ticks < other.Ticks * factor)
+            Error(key, Of(value), $"it must be {words} {settings.PathOf(otherKey)} = {Of(other)}.");
     }
 
-    void Contains(string key, long capacity, SettingKey<int> contentKey, int overhead, string why)
+    void HoldsCommand(string key, long capacity, string allowed)
     {
-        long content = settings.Get(contentKey);
-        if (capacity > 0 && content > 0 && WasRead(key) && WasRead(contentKey) && capacity < content + overhead)
-            Error(key, OfBytes(capacity), $"{why}, and {settings.PathOf(contentKey)} = {OfBytes(content)}.");
+        const int Overhead = RaftSettings.EntryOverhead;
+        var (commandKey, command) = (SettingKeys.MaxCommandSize, (long)settings.MaxCommandSize);
+        if (capacity > 0 && command > 0 && WasRead(key) && WasRead(commandKey) && capacity < command + Overhead)
+            Error(key, OfBytes(capacity), $"the largest command plus {OfBytes(Overhead)} of overhead must be allowed "
+                + $"{allowed}, and {settings.PathOf(commandKey)} = {OfBytes(command)}.");
     }
 
     void Error(string key, string value, string message) => _errors.Add($"{settings.PathOf(key)} = {value}: {message}");

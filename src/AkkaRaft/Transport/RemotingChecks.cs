@@ -18,9 +18,6 @@ internal static class RemotingChecks
     const string ProviderKey = "akka.actor.provider";
     const string SslKey = $"{SocketSettings.Section}.{SocketSettings.SslKey}";
 
-    /// <summary>The allowance for paths, manifests and headers in each frame.</summary>
-    public const int FrameOverhead = 8 * 1024;
-
     static readonly TimeSpan LongestGate = TimeSpan.FromSeconds(1);
     static readonly TimeSpan LongestQuarantine = TimeSpan.FromMinutes(1);
 
@@ -55,35 +52,26 @@ internal static class RemotingChecks
                 ]);
         }
 
-        List<string> errors =
-        [
-            .. FrameErrors(
-                config,
-                (settings.PathOf(SettingKeys.MaxCommandSize), settings.MaxCommandSize),
-                (settings.PathOf(SettingKeys.AppendMaxBytes), settings.AppendMaxBytes),
-                (settings.PathOf(SettingKeys.SnapshotChunkBytes), settings.SnapshotChunkBytes)),
-        ];
-        if (errors.Count > 0)
+        if (FrameError(config, settings) is { } error)
             throw new RaftSettingsException($"{settings.Refusal} the remoting of its ActorSystem does not fit its "
-                + "settings. Nothing was started.", errors);
+                + "settings. Nothing was started.", [error]);
 
         return Warnings(config, name?.Warning);
     }
 
-    public static IEnumerable<string> FrameErrors(Config config, params IReadOnlyList<(string Key, int Bytes)> limits)
+    /// <summary>A copy of the settings whose messages fit into the frames of this configuration.</summary>
+    public static RaftSettings FitToFrame(Config config, RaftSettings settings) =>
+        FrameOf(config) is { } frame ? settings.WithInternal(old => old with { FrameBytes = frame }) : settings;
+
+    /// <summary>The error if the largest command does not fit into a frame, or null.</summary>
+    public static string? FrameError(Config config, RaftSettings settings)
     {
-        // Transports other than DotNetty have different keys.
-        if (!config.HasPath(FrameSizeKey)) yield break;
-        var frame = SettingSpelling.Size(config, FrameSizeKey);
-        foreach (var (key, bytes) in limits)
-        {
-            if ((long)bytes + FrameOverhead > frame)
-            {
-                yield return $"{key} = {SettingText.OfBytes(bytes)}: with {SettingText.OfBytes(FrameOverhead)} around "
-                    + $"it, it does not fit into {FrameSizeKey} = {SettingText.OfBytes(frame)}, and Akka.Remote "
-                    + "silently drops what does not fit. Lower the one or raise the other, on all nodes alike.";
-            }
-        }
+        const long Overhead = RaftSettings.EntryOverhead + RaftSettings.FrameOverhead;
+        if (FrameOf(config) is not { } frame || settings.MaxCommandSize + Overhead <= frame) return null;
+        return $"{settings.PathOf(SettingKeys.MaxCommandSize)} = {SettingText.OfBytes(settings.MaxCommandSize)}: with "
+            + $"{SettingText.OfBytes(Overhead)} around it, it does not fit into {FrameSizeKey} = "
+            + $"{SettingText.OfBytes(frame)}, and Akka.Remote silently drops what does not fit. Lower the one or raise "
+            + "the other, on all nodes and clients alike.";
     }
 
     /// <summary>The errors of a system with remoting of its own, whose ports the adapter does not protect.</summary>
@@ -92,6 +80,10 @@ internal static class RemotingChecks
         || RaftSecretSetup.Of(system) == RaftSecretSetup.Ignored
             ? []
             : OpenPorts.Errors(system.Settings.Config, SecretSetting.Of(system), system.Provider.DefaultAddress.Host);
+
+    // Transports other than DotNetty have different keys.
+    static long? FrameOf(Config config) =>
+        config.HasPath(FrameSizeKey) ? SettingSpelling.Size(config, FrameSizeKey) : null;
 
     static List<string> Warnings(Config config, string? ofLoopbackName)
     {

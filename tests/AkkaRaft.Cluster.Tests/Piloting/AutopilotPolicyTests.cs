@@ -210,7 +210,7 @@ public sealed class AutopilotPolicyTests
     [Fact]
     public void No_member_is_removed_when_remove_dead_is_off()
     {
-        var scene = new Scene { Settings = Quick.WithRemoveDead(false) }.Voters(1, 2, 3, 4, 5).Learners(6)
+        var scene = new Scene { Settings = Quick with { RemoveDead = false } }.Voters(1, 2, 3, 4, 5).Learners(6)
             .Dies(4, 5, 6);
 
         scene.Run(300).ShouldBeEmpty();
@@ -339,12 +339,12 @@ public sealed class AutopilotPolicyTests
     [Fact]
     public void More_voters_than_it_would_make_itself_stay_and_a_dead_one_of_them_is_not_replaced()
     {
-        var scene = new Scene { Settings = Quick.WithMaxVoters(3) }.Voters(1, 2, 3, 4, 5).Learners(6);
+        var scene = new Scene { Settings = Quick with { MaxVoters = 3 } }.Voters(1, 2, 3, 4, 5).Learners(6);
         scene.Run(30).ShouldBeEmpty();
         scene.Dies(5);
 
         scene.Run(65).ShouldHaveSingleItem().What.ShouldBe("removes the dead voter 5");
     }
 
-    static RaftClusterSettings Quick => new Scene().Settings.WithRemoveDeadAfter(TimeSpan.FromSeconds(61));
+    static RaftClusterSettings Quick => new Scene().Settings with { RemoveDeadAfter = TimeSpan.FromSeconds(61) };
 }

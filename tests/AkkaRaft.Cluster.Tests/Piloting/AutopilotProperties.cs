@@ -112,8 +112,10 @@ public sealed class AutopilotProperties
     static Scene Begin((int Voters, int Learners, int Joined, int Min, int Max) beginning)
     {
         var scene = new Scene();
-        scene.Settings = scene.Settings.WithMinVoters(beginning.Min).WithMaxVoters(beginning.Max)
-            .WithRemoveDeadAfter(TimeSpan.FromSeconds(30));
+        scene.Settings = scene.Settings with
+        {
+            MinVoters = beginning.Min, MaxVoters = beginning.Max, RemoveDeadAfter = TimeSpan.FromSeconds(30),
+        };
         scene.Voters([.. Enumerable.Range(1, beginning.Voters)]);
         scene.Learners([.. Enumerable.Range(beginning.Voters + 1, beginning.Learners)]);
         return scene.Up([.. Enumerable.Range(beginning.Voters + beginning.Learners + 1,

@@ -39,7 +39,8 @@ internal sealed class Scene
 {
     readonly SortedDictionary<int, SceneNode> _nodes = [];
 
-    public RaftClusterSettings Settings { get; set; } = RaftClusterSettings.Create(Config.Empty).WithAutopilot(true);
+    public RaftClusterSettings Settings { get; set; } =
+        RaftClusterSettings.Create(Config.Empty) with { Autopilot = true };
 
     public TimeSpan Now { get; private set; } = TimeSpan.FromHours(1);
 

@@ -3,11 +3,16 @@ namespace AkkaRaft.Cluster.Tests.Repository;
 /// <summary>Applications may have copied the released configuration as a whole.</summary>
 public sealed class ReleasedClusterConfTests
 {
-    /// <summary>Unknown keys are refused.</summary>
     [Fact]
-    public void Every_key_is_still_known()
+    public void One_error_lists_all_keys_to_delete() =>
+        RaftClusterSettings.Create(ConfigurationFactory.ParseString(Release.Settings)).Errors()
+            .Select(error => error["akka.raft.".Length..error.IndexOf(' ')])
+            .ShouldBe(Release.DeletedKeys.Where(key => key.StartsWith("cluster.")));
+
+    [Fact]
+    public void Every_other_key_is_still_known()
     {
-        var released = ConfigurationFactory.ParseString(Release.Settings);
+        var released = Release.Upgraded(Release.Settings);
 
         released.HasPath("akka.raft.cluster.autopilot").ShouldBeTrue();
         RaftClusterSettings.Create(released).Errors().ShouldBeEmpty();

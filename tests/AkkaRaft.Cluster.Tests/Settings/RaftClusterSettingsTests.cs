@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace AkkaRaft.Cluster.Tests.Settings;
 
 public sealed class RaftClusterSettingsTests
@@ -12,7 +10,7 @@ public sealed class RaftClusterSettingsTests
         settings.Errors().ShouldBeEmpty();
         settings.Autopilot.ShouldBeFalse("it is off unless somebody wants it");
         (settings.Role, settings.NodeRolePrefix, settings.LearnerRole).ShouldBe(("raft", "raft-node-", "raft-learner"));
-        (settings.AddressHints, settings.HandOverOnLeave, settings.RemoveDead).ShouldBe((true, true, true));
+        settings.RemoveDead.ShouldBeTrue();
         (settings.MinVoters, settings.MaxVoters, settings.MaxLag).ShouldBe((3, 5, 1000));
         (settings.Interval, settings.StableAfter, settings.RemoveDeadAfter)
             .ShouldBe((TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(10)));
@@ -59,8 +57,9 @@ public sealed class RaftClusterSettingsTests
             .ShouldContain("it must be a block");
 
     [Fact]
-    public void A_value_set_in_code_replaces_an_invalid_configured_one() =>
-        Read("akka.raft.cluster.autopilot.max-lag = many").WithMaxLag(5).Errors().ShouldBeEmpty();
+    public void A_value_set_in_code_is_validated() =>
+        (Read("") with { MaxLag = 0 }).Errors().ShouldHaveSingleItem()
+            .ShouldStartWith("akka.raft.cluster.autopilot.max-lag = 0");
 
     [Fact]
     public void Silence_that_is_usual_in_Raft_does_not_make_a_node_dead()
@@ -71,34 +70,9 @@ public sealed class RaftClusterSettingsTests
 
         settings.ErrorsWith(group).ShouldHaveSingleItem()
             .ShouldContain("it must be longer than akka.raft.election-timeout-max = 4s");
-        settings.WithAutopilot(false).ErrorsWith(group).ShouldBeEmpty();
-        settings.WithRemoveDead(false).ErrorsWith(group).ShouldBeEmpty();
-        settings.WithRemoveDeadAfter(TimeSpan.FromSeconds(5)).ErrorsWith(group).ShouldBeEmpty();
-    }
-
-    [Fact]
-    public void Each_With_changes_one_property()
-    {
-        var before = Read("");
-        var properties = typeof(RaftClusterSettings).GetProperties(BindingFlags.Public | BindingFlags.Instance);
-        properties.Length.ShouldBe(RaftClusterSettings.Keys().Count);
-        foreach (var property in properties)
-        {
-            object other = property.GetValue(before) switch
-            {
-                string text => text + "-other",
-                bool on => !on,
-                int count => count + 2,
-                TimeSpan time => time + TimeSpan.FromSeconds(1),
-                var value => throw new InvalidOperationException($"{property.Name} is a {value}"),
-            };
-            var after = typeof(RaftClusterSettings).GetMethod($"With{property.Name}").ShouldNotBeNull(property.Name)
-                .Invoke(before, [other]);
-
-            property.GetValue(after).ShouldBe(other);
-            properties.Where(same => same != property)
-                .ShouldAllBe(same => Equals(same.GetValue(after), same.GetValue(before)), property.Name);
-        }
+        (settings with { Autopilot = false }).ErrorsWith(group).ShouldBeEmpty();
+        (settings with { RemoveDead = false }).ErrorsWith(group).ShouldBeEmpty();
+        (settings with { RemoveDeadAfter = TimeSpan.FromSeconds(5) }).ErrorsWith(group).ShouldBeEmpty();
     }
 
     [Fact]

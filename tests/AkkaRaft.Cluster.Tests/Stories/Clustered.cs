@@ -162,10 +162,15 @@ public sealed class Clustered : IAsyncDisposable
             && isSo(now), Patience);
 
     /// <summary>As quick as the settings allow.</summary>
-    public static RaftClusterSettings Quick(RaftClusterSettings settings) => settings.WithAutopilot(true)
-        .WithInterval(TimeSpan.FromMilliseconds(200)).WithStableAfter(TimeSpan.FromMilliseconds(600))
-            .WithRemoveDeadAfter(TimeSpan.FromSeconds(4)).WithRetryAfter(TimeSpan.FromSeconds(1))
-        .WithActionTimeout(TimeSpan.FromSeconds(30));
+    public static RaftClusterSettings Quick(RaftClusterSettings settings) => settings with
+    {
+        Autopilot = true,
+        Interval = TimeSpan.FromMilliseconds(200),
+        StableAfter = TimeSpan.FromMilliseconds(600),
+        RemoveDeadAfter = TimeSpan.FromSeconds(4),
+        RetryAfter = TimeSpan.FromSeconds(1),
+        ActionTimeout = TimeSpan.FromSeconds(30),
+    };
 
     public async ValueTask DisposeAsync()
     {

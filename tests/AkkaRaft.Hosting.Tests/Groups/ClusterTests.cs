@@ -35,7 +35,7 @@ public sealed class ClusterTests : HostedTest
             .AddHocon($$"""
                 akka.cluster { roles = [{{roles}}], seed-nodes = ["akka.tcp://story@{{address}}"] }
                 """, HoconAddMode.Append)
-            .WithRaftCluster(settings => settings.WithMaxVoters(7))
+            .WithRaftCluster(settings => settings with { MaxVoters = 7 })
             .WithRaft<Tally>(alone), builder => builder.Logging.AddProvider(_log));
     }
 }

@@ -33,7 +33,6 @@ public sealed class HealthCheckTests : HostedTest
             {
                 (options.ClusterId, options.NodeId, options.Members) = ("story", node, members);
                 options.DataDir = Path.Combine(App.Folder, node);
-                options.GreetingInterval = TimeSpan.FromMilliseconds(200);   // the first one waits for two
             }));
             await BecomesReady(hosts[^1]);   // the first one has no majority
         }

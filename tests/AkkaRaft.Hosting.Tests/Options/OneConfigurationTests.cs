@@ -28,7 +28,7 @@ public sealed class OneConfigurationTests : HostedTest
     [InlineData("AutoJoin=true", """["1=a:1", "2=b:1"]""", "Raft:Members = [2 members]: with Raft:AutoJoin = on it")]
     [InlineData("AutoJoin=true NodeId=4", """["1=a:1", "2=b:1", "3=c:1"]""", "Raft:Host is required")]
     [InlineData("AutoJoin=true Join=true", Pods, "Raft:Join = on: with Raft:AutoJoin = on")]
-    [InlineData("AutoJoin=true MaxFormat=4", Pods, "Raft:MaxFormat = 4: Raft:AutoJoin = on needs format 5")]
+    [InlineData("AutoJoin=true MaxFormat=6", Pods, "Raft:MaxFormat = 6: it must be at least 7. Finish the upgrade")]
     [InlineData("AutoJoin=true Port=70000", Pods, "Raft:Port = 70000: it must be a port")]
     [InlineData("AutoJoin=true Host=a:4051", Pods, "Raft:Host = a:4051: it must be a host name")]
     [InlineData("AutoJoin=true Tls=true", Pods, "Raft:Tls = true: it must be a section")]

@@ -17,13 +17,13 @@ public sealed class OptionsTests : HostedTest
         var settings = await Started(
             ("NodeId", "1"), ("ClusterId", "story"), ("Members:0", $"1={_address}"), ("DataDir", App.Folder),
             ("ElectionTimeoutMin", "00:00:00.7"), ("ElectionTimeoutMax", "2s"), ("MaxCommandSize", "32KiB"),
-            ("TransferOnStop", "False"), ("snapshotentries", "500"), ("GroupId", ""));
+            ("Rebalance", "False"), ("snapshotentries", "500"), ("GroupId", ""));
 
         settings.Self.ShouldBe(RaftMember.Parse($"1={_address}"));
         settings.ElectionTimeoutMin.ShouldBe(TimeSpan.FromSeconds(0.7));
         settings.ElectionTimeoutMax.ShouldBe(TimeSpan.FromSeconds(2));
         settings.MaxCommandSize.ShouldBe(32 * 1024);
-        settings.TransferOnStop.ShouldBeFalse();
+        settings.Rebalance.ShouldBeFalse();
         settings.SnapshotEntries.ShouldBe(500);
         settings.GroupId.Value.ShouldBe("default");
     }
@@ -58,7 +58,7 @@ public sealed class OptionsTests : HostedTest
         errors.ShouldBe(
         [
             "Raft:Join: it must be a single value.",
-            "Raft:MaxComandSize: there is no such setting. Is MaxCommandSize meant?",
+            "Raft:MaxComandSize: there is no such setting. Is MaxCommandSize meant? Correct the key, or delete it.",
             "Raft:NodeId = \"\": it is required and has no default.",
             "Raft:ElectionTimeoutMin = 5ms: it must be at least four times akka.raft.heartbeat-interval = 100ms.",
         ]);
@@ -171,7 +171,8 @@ public sealed class OptionsTests : HostedTest
         var client = RaftSettings.ReferenceConfig.GetConfig("akka.raft.client").AsEnumerable().Select(pair => pair.Key);
         var ofClient = OptionKeys.OfClient.Where(option => option.Scope == OptionScope.Group).ToList();
         ofClient.Select(option => option.Key).ShouldBe(client, ignoreOrder: true);
-        ofClient.ShouldAllBe(option => typeof(RaftClientSettings).GetProperty(option.Name) != null);
+        typeof(RaftClientOptions).GetProperties().Select(property => property.Name)
+            .Except(OptionKeys.OfClient.Select(option => option.Parent ?? option.Name)).ShouldBeEmpty();
         OptionKeys.OfNode.Select(option => option.Key).Where(key => key.StartsWith("akka.raft.tls."))
             .ShouldBe(Transport.TlsSettings.Keys, ignoreOrder: true);
     }
@@ -186,7 +187,7 @@ public sealed class OptionsTests : HostedTest
             options.HeartbeatInterval = TimeSpan.FromMilliseconds(120.5);
             options.LeaseReads = true;
             options.ClockDriftBound = 0.25;
-            options.RandomSeed = ulong.MaxValue;
+            options.SnapshotBytes = 1L << 40;
             options.DataDir = Path.Combine(App.Folder, "a \"b\" ${c} # d");
         }));
 
@@ -195,7 +196,7 @@ public sealed class OptionsTests : HostedTest
         settings.HeartbeatInterval.ShouldBe(TimeSpan.FromMilliseconds(120.5));
         settings.LeaseReads.ShouldBeTrue();
         settings.ClockDriftBound.ShouldBe(0.25);
-        settings.RandomSeed.ShouldBe(ulong.MaxValue);
+        settings.SnapshotBytes.ShouldBe(1L << 40);
         settings.DataDir.ShouldEndWith("a \"b\" ${c} # d");
     }
 

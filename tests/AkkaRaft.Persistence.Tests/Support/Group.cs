@@ -62,7 +62,6 @@ internal sealed class Group(int size = 1, string hocon = "") : IAsyncDisposable
           node-id = {{id}}
           members = [{{Members}}]
           data-dir = "{{Path.Combine(Folder.FullName, $"{id}").Replace('\\', '/')}}"
-          transfer-on-stop = off
         }
         {{hocon}}
         {{more}}

@@ -55,7 +55,6 @@ public sealed class LostPodTests(ITestOutputHelper output) : ClusterTest(output)
     {
         await using var pods = await Machines.OfStatefulSet(folder);
         pods.Environment["DrainTime"] = "00:00:00";
-        pods.Environment["Raft__PeerUnreachableWarningAfter"] = "4s";
         pods.Start(0, 1, 2);
         await pods.WhenReady(0, 1, 2);
         var leader = await Eventually.Holds("a leader", () => pods.Ask(0, HttpMethod.Get, "leader"),

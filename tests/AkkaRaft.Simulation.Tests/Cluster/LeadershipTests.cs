@@ -118,20 +118,6 @@ public sealed class LeadershipTests
         cluster.RunUntil(Conditions.Converged);
     }
 
-    [Fact]
-    public void A_slowed_journal_sets_the_pace()
-    {
-        using var cluster = Elected(1, settings: settings => settings.WithTestingJournalBytesPerSecond(40_000));
-        var began = cluster.Now;
-        var writes = Enumerable.Range(0, 20)
-            .Select(i => cluster.Propose(new AddLine(new string('x', 4000)), timeout: 60.Seconds())).ToList();
-
-        cluster.RunUntil(Conditions.OperationsEnded);
-
-        writes.ShouldAllBe(write => write.Result!.Outcome == OperationOutcome.Done);
-        (cluster.Now - began).ShouldBeInRange(1900.Milliseconds(), 4.Seconds());
-    }
-
     [Fact, Trait("Category", "Properties"), Slow]
     public void Repeated_leadership_transfers_break_nothing()
     {

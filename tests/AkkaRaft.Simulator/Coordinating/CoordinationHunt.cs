@@ -11,9 +11,13 @@ internal static class CoordinationHunt
 {
     public static void Define(Scenario scenario) => scenario
         .StateMachine(() => new CoordinationMachine()).NextStateMachine(() => new CoordinationMachine())
-        .Settings(settings => settings.WithFeedMaxChanges(16).WithMaxCommandSize(2048).WithAppendMaxBytes(8192)
-            // In the smallest chunks that seeds draw, this state's snapshots would take most of a run's time.
-            .WithSnapshotStoreChunkBytes(Math.Max(settings.SnapshotStoreChunkBytes, 2048)))
+        .Settings(settings => settings.With("feed.max-changes = 16, max-command-size = 2048B").WithInternal(old =>
+            old with
+            {
+                AppendMaxBytes = 8192,
+                // In the smallest chunks that seeds draw, this state's snapshots would take most of a run's time.
+                SnapshotStoreChunkBytes = Math.Max(old.SnapshotStoreChunkBytes, 2048),
+            }))
         .Clients(3, Input, operationsPerSecond: 20).Check(history => Linearizability.Of(history, new Model()))
         .Application = cluster => new Coordinators(cluster);
 

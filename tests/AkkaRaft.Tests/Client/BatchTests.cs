@@ -186,7 +186,7 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
         var query = FailureOf<QueryFailedException>(client.Query<long>(new string('x', 200)));
 
         error.IsSurelyNotApplied.ShouldBeTrue();
-        error.Message.ShouldContain("akka.raft.client.max-command-size = 100");
+        error.Message.ShouldContain("akka.raft.max-command-size = 100");
         query.Message.ShouldContain("max-command-size");
         ExpectNothingSent(1, 2, 3);
     }

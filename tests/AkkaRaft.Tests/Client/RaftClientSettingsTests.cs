@@ -38,15 +38,9 @@ public sealed class RaftClientSettingsTests
               contact-points = ["2=10.0.0.2:4051", "1=10.0.0.1:4051"]
               system-name = nodes
               request-timeout = 7s
-              sessions = off
-              retry-interval = 2s
-              leader-poll-interval = 50ms
-              silence-before-probe = 1s
               max-pending-requests = 11
               max-pending-bytes = 2MiB
               max-batch-requests = 12
-              max-batch-bytes = 40KiB
-              max-command-size = 16KiB
             }
             """);
 
@@ -56,15 +50,9 @@ public sealed class RaftClientSettingsTests
         settings.ContactPoints.Select(p => p.ToString()).ShouldBe(["2=10.0.0.2:4051", "1=10.0.0.1:4051"]);
         settings.SystemName.ShouldBe("nodes");
         settings.RequestTimeout.ShouldBe(TimeSpan.FromSeconds(7));
-        settings.Sessions.ShouldBeFalse();
-        settings.RetryInterval.ShouldBe(TimeSpan.FromSeconds(2));
-        settings.LeaderPollInterval.ShouldBe(TimeSpan.FromMilliseconds(50));
-        settings.SilenceBeforeProbe.ShouldBe(TimeSpan.FromSeconds(1));
         settings.MaxPendingRequests.ShouldBe(11);
         settings.MaxPendingBytes.ShouldBe(2 * 1024 * 1024);
         settings.MaxBatchRequests.ShouldBe(12);
-        settings.MaxBatchBytes.ShouldBe(40 * 1024);
-        settings.MaxCommandSize.ShouldBe(16 * 1024);
     }
 
     [Fact]
@@ -81,6 +69,17 @@ public sealed class RaftClientSettingsTests
         settings.ClusterId.ShouldBe(new ClusterId("shop"));
         settings.GroupId.ShouldBe(new GroupId("orders"));
         settings.ContactPoints.ShouldBe([RaftMember.Parse("1=10.0.0.1:4051")]);
+    }
+
+    [Fact]
+    public void The_limit_of_a_command_is_that_of_the_clients_group()
+    {
+        var settings = Read("max-command-size = 16KiB, groups.orders.max-command-size = 100KiB");
+
+        settings.MaxCommandSize.ShouldBe(16 * 1024);
+        settings.WithGroupId(new GroupId("orders")).MaxCommandSize.ShouldBe(100 * 1024);
+        Read("max-command-size = large").Errors()
+            .ShouldContain(error => error.StartsWith("akka.raft.max-command-size = large: it must be a size"));
     }
 
     [Fact]
@@ -118,8 +117,6 @@ public sealed class RaftClientSettingsTests
             .ShouldContain("host:port");
         Valid.WithSystemName("a b").Errors().Single().ShouldContain("system-name = a b");
         Valid.WithRequestTimeout(TimeSpan.Zero).Errors().Single().ShouldContain("request-timeout = 0ms");
-        Valid.WithLeaderPollInterval(TimeSpan.FromDays(2)).Errors().Single().ShouldContain("leader-poll-interval");
-        Valid.WithMaxBatchBytes(65 * 1024).Errors().Single().ShouldContain("max-batch-bytes = 66560");
         Valid.WithMaxPendingBytes(10).Errors().Single().ShouldContain("max-pending-bytes = 10");
         RaftClientSettings.Default.Errors().Count.ShouldBe(2);    // cluster id and contact points have no default
     }
@@ -134,7 +131,7 @@ public sealed class RaftClientSettingsTests
         Should.Throw<RaftSettingsException>(() => RaftClient.Create(local, Valid))
             .Message.ShouldContain("akka.actor.provider");
         var error = Should.Throw<RaftSettingsException>(() => RaftClient.Create(narrow, Valid));
-        error.Message.ShouldContain("akka.raft.client.max-batch-bytes = 72KiB");
+        error.Message.ShouldContain("akka.raft.max-command-size = 64KiB");
         error.Message.ShouldContain("maximum-frame-size = 64000");
     }
 

@@ -10,7 +10,7 @@ public sealed class EarlyElectionTests : IAsyncLifetime
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     static readonly int[] Followers = [2, 3];
 
-    readonly LocalCluster _cluster = new(3, more: "akka.raft.transfer-on-stop = off");
+    readonly LocalCluster _cluster = new(3, more: Abrupt.Termination);
     readonly ConcurrentQueue<(int Node, bool IsRefused)> _probes = [];
     readonly RankedNodes _ranked = new();
 

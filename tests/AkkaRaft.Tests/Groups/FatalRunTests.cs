@@ -13,22 +13,23 @@ public sealed class FatalRunTests
     readonly TaskCompletionSource _release = new();
     int _runs;
 
-    [Theory, InlineData("on"), InlineData("off")]
-    public async Task A_command_that_blocks_two_leaders_fails_and_the_third_serves(string sessions)
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_command_that_blocks_two_leaders_fails_and_the_third_serves(bool sessions)
     {
         // Without a session the outcome is rightly unknown if the client learns of the next leader before it has the
         // old one's refusal. That run shows nothing, and its leaders stay blocked.
         for (var run = 1; !await new FatalRunTests().BlocksTwoLeaders(sessions); run++) run.ShouldBeLessThan(5);
     }
 
-    async Task<bool> BlocksTwoLeaders(string sessions)
+    async Task<bool> BlocksTwoLeaders(bool sessions)
     {
-        await using var cluster = new LocalCluster(3, more: $"{ShortStalls}\nakka.raft.client.sessions = {sessions}");
-        var client = await StartBlocking(cluster);
+        await using var cluster = new LocalCluster(3, more: ShortStalls);
+        var own = await StartBlocking(cluster);
+        await using var client = RaftClient.Create(cluster.SystemOf(1), own.Settings.WithSessions(sessions));
         try
         {
             var failed = await Record.ExceptionAsync(() => client.Propose(new Work("a"), Patience));
-            if (failed is OutcomeUnknownException && sessions == "off") return false;
+            if (failed is OutcomeUnknownException && !sessions) return false;
 
             failed.ShouldBeOfType<CommandFailedException>().Message.ShouldContain("Two leaders have died or hung");
             _runs.ShouldBe(2);

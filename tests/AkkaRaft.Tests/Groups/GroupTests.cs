@@ -166,7 +166,7 @@ public sealed class GroupTests
         await using var cluster = new LocalCluster(1);
         var system = ActorSystem.Create("large", ConfigurationFactory.ParseString("""
             akka.remote.dot-netty.tcp.maximum-frame-size = 1MiB
-            akka.raft { max-command-size = 256KiB, append-max-bytes = 512KiB }
+            akka.raft.max-command-size = 256KiB
             """).WithFallback(cluster.ConfigOf(1)));
         var group = Raft.Get(system).Start(Props.Create(() => new Tally()), RaftSettings.Create(system));
         (await group.Propose<long>(new Increase(1), Patience)).ShouldBe(1);

@@ -19,7 +19,7 @@ public sealed class JournalPolicyTests
             Should.Throw<ConfigurationException>(() => JournalPolicy.Check(system, pluginId, allowInMemory: false));
 
         refused.Message.ShouldContain("akka.raft.journal.plugin-id");
-        refused.Message.ShouldContain("akka.raft.journal.allow-in-memory = on");
+        refused.Message.ShouldContain("name a durable journal");
         JournalPolicy.Check(system, pluginId, allowInMemory: true)
             .ShouldBe(pluginId.Length == 0 ? "akka.persistence.journal.inmem" : pluginId);
     }
@@ -89,7 +89,7 @@ public sealed class JournalPolicyTests
         JournalPolicy.SnapshotPlugin(system, Settings("journal.plugin-id = akka.persistence.journal.sql"))
             .ShouldBeNull();
         JournalPolicy.SnapshotPlugin(system,
-            Settings("journal { plugin-id = akka.persistence.journal.inmem, allow-in-memory = on }"))
+            Settings("journal.plugin-id = akka.persistence.journal.inmem").WithAllowInMemoryJournal(true))
             .ShouldBe("akka.persistence.snapshot-store.inmem");
     }
 

@@ -332,7 +332,7 @@ public sealed class NodeMembershipTests : NodeTestKit
     /// <summary>Its first entries (no-op and storages) are committed and applied; node 2 has them.</summary>
     IActorRef StartCommittedLeader()
     {
-        var node = StartLeader(Settings(3).WithTransferOnStop(false), NodeAt);
+        var node = StartLeader(Settings(3), NodeAt);
         Commit(node, ExpectAppend());
         foreach (var peer in Peers.Values) Drain(peer);
         Drain(_events);

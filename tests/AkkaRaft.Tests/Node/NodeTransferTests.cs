@@ -88,12 +88,11 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
             .Outcome.ShouldBe(ClientOutcome.NotLeader, "it was never appended");
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public void A_node_stops_at_once_if_a_transfer_is_needless_or_disabled(bool alone)
+    [Fact]
+    public void A_node_stops_at_once_if_a_transfer_is_needless()
     {
-        var node = alone ? StartLeader(Settings(1))
-            : StartCommittedLeader(settings => settings.WithTransferOnStop(false));
-        if (alone) CommitNoOp();
+        var node = StartLeader(Settings(1));
+        CommitNoOp();
 
         node.Tell(StopNode.Instance);
 

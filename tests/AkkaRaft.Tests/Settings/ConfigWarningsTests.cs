@@ -19,13 +19,13 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
         + "character in this path. Within quotes a backslash is written twice, or as /.")]
     [InlineData("groups.ordres { hartbeat-interval = 1s }",
         "akka.raft.groups.ordres.hartbeat-interval = 1s: there is no such setting. hocon/raft.conf lists all of them. "
-        + "Is heartbeat-interval meant?")]
+        + "Is heartbeat-interval meant? Correct the key, or delete it.")]
     public void A_value_that_is_probably_not_meant_is_warned_of(string hocon, string warning) =>
         From($"{Complete}\n{hocon}").Warnings.ShouldHaveSingleItem().ShouldBe(warning);
 
     [Theory]
     [InlineData("journal.restart-backoff-min = 0")]
-    [InlineData("append-max-entries = 10, election-priority = 7, random-seed = 5, max-command-size = 1000")]
+    [InlineData("append-max-entries = 10, election-priority = 7, max-command-size = 1000")]
     [InlineData("stop-timeout = 5s")]
     public void Counts_and_zero_need_no_unit(string hocon) => From($"{Complete}\n{hocon}").Warnings.ShouldBeEmpty();
 
@@ -40,11 +40,12 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
 
     [Theory]
     [InlineData("election-timout-min = 1s", "akka.raft.election-timout-min = 1s: there is no such setting. "
-        + "hocon/raft.conf lists all of them. Is election-timeout-min meant?")]
+        + "hocon/raft.conf lists all of them. Is election-timeout-min meant? Correct the key, or delete it.")]
     [InlineData("groups.default { max-comand-size = 1 }",
         "akka.raft.groups.default.max-comand-size = 1: there is no such setting. hocon/raft.conf lists all of them. Is "
-        + "max-command-size meant?")]
-    [InlineData("colour = red", "akka.raft.colour = red: there is no such setting. hocon/raft.conf lists all of them.")]
+        + "max-command-size meant? Correct the key, or delete it.")]
+    [InlineData("colour = red", "akka.raft.colour = red: there is no such setting. hocon/raft.conf lists all of them. "
+        + "Correct the key, or delete it.")]
     public void A_mistyped_key_is_refused_with_the_one_that_is_meant(string hocon, string error) =>
         From($"{Complete}\n{hocon}").Errors().ShouldHaveSingleItem().ShouldBe(error);
 

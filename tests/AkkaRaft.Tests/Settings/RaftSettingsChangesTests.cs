@@ -30,7 +30,7 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
         orders.Errors().ShouldBeEmpty();
         (orders.GroupId.Value, orders.MaxCommandSize, orders.JournalMaxRestarts, orders.MaxPendingReads)
             .ShouldBe(("orders", 16 * 1024, 9, 5));
-        orders.JournalMaxEventBytes.ShouldBe(1024 * 1024);
+        orders.JournalHealthyAfter.ShouldBe(TimeSpan.FromMinutes(1));
         (other.GroupId.Value, other.MaxCommandSize, other.JournalMaxRestarts, other.MaxPendingReads)
             .ShouldBe(("other", 64 * 1024, int.MaxValue, 5));
         other.Errors().ShouldBeEmpty();
@@ -51,7 +51,7 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
         var system = SystemWith("""
             akka.raft {
               cluster-id = shop, node-id = 1, members = ["1=h:1"], data-dir = "/data", election-timeout-min = 900ms
-              groups.orders { election-timeout-max = 1s, tick-interval = never, group = stock }
+              groups.orders { election-timeout-max = 1s, rest-after = never, group = stock }
             }
             """);
 
@@ -60,7 +60,7 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
         errors.ShouldContain(error =>
             error.StartsWith("akka.raft.groups.orders.election-timeout-max = 1s")
                 && error.Contains("akka.raft.election-timeout-min = 900ms"));
-        errors.ShouldContain(error => error.StartsWith("akka.raft.groups.orders.tick-interval = never"));
+        errors.ShouldContain(error => error.StartsWith("akka.raft.groups.orders.rest-after = never"));
         errors.ShouldContain(error => error.StartsWith("akka.raft.groups.orders.group = stock"));
         errors.Count.ShouldBe(3);
     }
@@ -91,18 +91,17 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
             .Where(property => property.Name != nameof(RaftSettings.Self));
 
     [Theory, MemberData(nameof(Settings))]
-    public void Each_value_has_a_With_that_changes_it_alone_in_a_copy(string name)
+    public void With_changes_one_value_in_a_copy(string name)
     {
         var original = RaftSettings.Create(ConfigurationFactory.ParseString("max-pending-reads = 5, node-id = n"));
         var property = typeof(RaftSettings).GetProperty(name)!;
-        var with = typeof(RaftSettings).GetMethod("With" + name).ShouldNotBeNull();
+        var setting = SettingKeys.All.Single(setting => setting.Name == name);
         var before = property.GetValue(original);
-        var value = AnotherValue(property.PropertyType, before);
+        var (value, text) = AnotherValue(property.PropertyType, before);
 
-        var copy = (RaftSettings)with.Invoke(original, [value])!;
+        var copy = original.With($"{setting.Key} = {text}");
 
         property.GetValue(copy).ShouldBe(value);
-        copy.ValueOf(SettingKeys.All.Single(setting => setting.Name == name)).ShouldBe(value);
         property.GetValue(original).ShouldBe(before);
         // The default space for idempotency keys depends on the store.
         var dependent = name == nameof(RaftSettings.TableStore) ? nameof(RaftSettings.IdempotencyMaxBytes) : null;
@@ -118,8 +117,8 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
             """));
 
         settings.Errors().ShouldHaveSingleItem().ShouldContain("many");
-        settings.WithMaxPendingReads(7).Errors().ShouldBeEmpty();
-        settings.WithMaxPendingReads(0).Errors().ShouldHaveSingleItem()
+        settings.With("max-pending-reads = 7").Errors().ShouldBeEmpty();
+        settings.With("max-pending-reads = 0").Errors().ShouldHaveSingleItem()
             .ShouldStartWith("akka.raft.max-pending-reads = 0:");
     }
 
@@ -153,16 +152,23 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
             .ShouldBe(["akka.raft.cluster-id", "akka.raft.group", "akka.raft.members"]);
     }
 
-    [Fact]
-    public void Nodes_with_the_same_seed_draw_different_timeouts_and_each_the_same_again()
-    {
-        var one = RaftSettings.Create(ConfigurationFactory.ParseString("node-id = 1, random-seed = 42"));
-        Func<ulong> noEntropy = () => throw new InvalidOperationException("A seed was given.");
+    /// <summary>A tester's limits are never validated, so a mistake must not wait for that.</summary>
+    [Theory]
+    [InlineData("max-payload-sise = 1MiB", "Is max-payload-size meant?")]
+    [InlineData("max-payload-size = large", "it must be a size")]
+    [InlineData("akka.raft.max-payload-size = 1MiB", "there is no such setting")]
+    public void With_refuses_an_unknown_key_or_an_unreadable_value_at_once(string hocon, string error) =>
+        Should.Throw<RaftSettingsException>(() => RaftSettings.Default.With(hocon)).Errors.ShouldHaveSingleItem()
+            .ShouldContain(error);
 
-        one.ElectionSeed(noEntropy).ShouldBe(one.ElectionSeed(noEntropy));
-        one.WithNodeId(NodeId.Parse("2")).ElectionSeed(noEntropy).ShouldNotBe(one.ElectionSeed(noEntropy));
-        one.WithRandomSeed(43).ElectionSeed(noEntropy).ShouldNotBe(one.ElectionSeed(noEntropy));
-        one.WithRandomSeed(null).ElectionSeed(() => 7).ShouldBe(7UL);
+    [Fact]
+    public void With_sets_several_keys_and_those_that_have_no_property()
+    {
+        var settings = RaftSettings.Default.WithMembers(RaftMember.Parse("1=h:1")).WithDataDir("/data").With("")
+            .With("drop-unknown-members = on, snapshot { entries = 5 }, members = [], data-dir = \"\"");
+
+        settings.Get(SettingKeys.DropUnknownMembers).ShouldBeTrue();
+        (settings.SnapshotEntries, settings.Members.Count, settings.DataDir).ShouldBe((5, 0, ""));
     }
 
     [Fact]
@@ -186,21 +192,21 @@ public sealed class RaftSettingsChangesTests : IAsyncLifetime
         Enumerable.Range(0, 16).Select(_ => setup.Entropy()).Distinct().Count().ShouldBe(16);
     }
 
-    static object AnotherValue(Type type, object? before) => before switch
+    static (object Value, string Text) AnotherValue(Type type, object? before) => before switch
     {
-        _ when type == typeof(ulong?) => 99UL,
-        string text => text + "x",
-        int number => number + 1,
-        long number => number + 1,
-        bool flag => !flag,
-        double number => number + 0.5,
-        Enum one => Enum.GetValues(type).Cast<object>().First(other => !other.Equals(one)),
-        TimeSpan time => time + TimeSpan.FromMilliseconds(1),
-        ClusterId => ClusterId.Parse("other"),
-        GroupId => GroupId.Parse("other"),
-        NodeId => NodeId.Parse("other"),
-        IReadOnlyList<RaftMember> => new[] { RaftMember.Parse("9=h:9") },
-        IReadOnlyList<string> => new[] { "System.String" },
+        string => ("x", "x"),
+        int => (12_345, "12345"),
+        long => (12_345L, "12345"),
+        bool flag => (!flag, $"{!flag}"),
+        double => (0.5, "0.5"),
+        Enum one => Enum.GetValues(type).Cast<object>().Where(other => !other.Equals(one))
+            .Select(other => (other, $"{other}")).First(),
+        TimeSpan => (TimeSpan.FromMilliseconds(12_345), "12345ms"),
+        ClusterId => (ClusterId.Parse("other"), "other"),
+        GroupId => (GroupId.Parse("other"), "other"),
+        NodeId => (NodeId.Parse("other"), "other"),
+        IReadOnlyList<RaftMember> => (new[] { RaftMember.Parse("9=h:9") }, "[\"9=h:9\"]"),
+        IReadOnlyList<string> => (new[] { "System.String" }, "[\"System.String\"]"),
         _ => throw new NotSupportedException($"The test knows no other value of {type}."),
     };
 

@@ -52,7 +52,6 @@ public sealed class RaftSettingsTests
         settings.GreetingInterval.ShouldBe(TimeSpan.FromSeconds(1));
         settings.StopTimeout.ShouldBe(TimeSpan.FromSeconds(3));
         settings.PayloadTypeNames.ShouldBeEmpty();
-        settings.RandomSeed.ShouldBeNull();
         settings.TraceFile.ShouldBe("");
         settings.SessionTimeout.ShouldBe(TimeSpan.FromMinutes(10));
         settings.MaxSessions.ShouldBe(10_000);
@@ -80,13 +79,12 @@ public sealed class RaftSettingsTests
             cluster-id = orders, group = eu, node-id = b
             members = ["a=hostA:4051", "b=hostB:4052"]
             data-dir = "/data"
-            heartbeat-interval = 1s, election-timeout-min = 5s, election-timeout-max = 1m, tick-interval = 30
-            max-command-size = 10kB, append-max-entries = 7, append-max-bytes = 1MiB, max-inflight-append-bytes = 4MiB
+            heartbeat-interval = 1s, election-timeout-min = 5s, election-timeout-max = 1m, rest-after = 30
+            max-command-size = 10kB, append-max-entries = 7, max-inflight-append-bytes = 4MiB
             payload-types = ["System.String", "AkkaRaft.NodeId, AkkaRaft"]
-            random-seed = 18446744073709551615
             trace-file = "/var/log/b.trace"
             journal.plugin-id = "akka.persistence.journal.sql"
-            journal.max-restarts = 0, journal.max-event-bytes = 2097152
+            journal.max-restarts = 0, snapshot.bytes = 2097152
             """);
 
         settings.Errors().ShouldBeEmpty();
@@ -98,15 +96,14 @@ public sealed class RaftSettingsTests
         settings.Self.ShouldBe(settings.Members[1]);
         settings.HeartbeatInterval.ShouldBe(TimeSpan.FromSeconds(1));
         settings.ElectionTimeoutMax.ShouldBe(TimeSpan.FromMinutes(1));
-        settings.TickInterval.ShouldBe(TimeSpan.FromMilliseconds(30));
+        settings.RestAfter.ShouldBe(TimeSpan.FromMilliseconds(30));
         settings.MaxCommandSize.ShouldBe(10_000);
         settings.AppendMaxEntries.ShouldBe(7);
         settings.PayloadTypeNames.ShouldBe(["System.String", "AkkaRaft.NodeId, AkkaRaft"]);
-        settings.RandomSeed.ShouldBe(ulong.MaxValue);
         settings.TraceFile.ShouldBe("/var/log/b.trace");
         settings.JournalPluginId.ShouldBe("akka.persistence.journal.sql");
         settings.JournalMaxRestarts.ShouldBe(0);
-        settings.JournalMaxEventBytes.ShouldBe(2 * 1024 * 1024);
+        settings.SnapshotBytes.ShouldBe(2 * 1024 * 1024);
         settings.ToFirstConfiguration().Voters.Select(voter => voter.Address).ShouldBe(["hostA:4051", "hostB:4052"]);
     }
 
@@ -136,34 +133,33 @@ public sealed class RaftSettingsTests
         var settings = From(Complete + """
 
             heartbeat-interval = soon
-            tick-interval = 5ms
+            sessions.timeout = 5ms
             election-timeout-min = 700ms
             election-timeout-max = 800ms
             max-command-size = 64kilos
-            append-max-bytes = -3
+            outbox.max-bytes = -3
             append-max-entries = 1.5
             max-pending-reads = 0
             payload-types = ["No.Such, Type"]
-            random-seed = -1
-            journal { allow-in-memory = perhaps, max-restarts = -1, restart-backoff-min = 9s }
+            rebalance = perhaps
+            journal { max-restarts = -1, restart-backoff-min = 9s }
             """);
 
         var errors = settings.Errors();
 
         ShouldReport(errors, "akka.raft.heartbeat-interval", "soon");
-        ShouldReport(errors, "akka.raft.tick-interval", "5ms", "10ms");
+        ShouldReport(errors, "akka.raft.sessions.timeout", "5ms", "1s");
         ShouldReport(errors, "akka.raft.election-timeout-max", "800ms", "akka.raft.election-timeout-min", "700ms");
         ShouldReport(errors, "akka.raft.max-command-size", "64kilos");
-        ShouldReport(errors, "akka.raft.append-max-bytes", "-3B");
+        ShouldReport(errors, "akka.raft.outbox.max-bytes", "-3B");
         ShouldReport(errors, "akka.raft.append-max-entries", "1.5");
         ShouldReport(errors, "akka.raft.max-pending-reads", "0");
         ShouldReport(errors, "akka.raft.payload-types", "No.Such, Type");
-        ShouldReport(errors, "akka.raft.random-seed", "-1");
-        ShouldReport(errors, "akka.raft.journal.allow-in-memory", "perhaps");
+        ShouldReport(errors, "akka.raft.rebalance", "perhaps");
         ShouldReport(errors, "akka.raft.journal.max-restarts", "-1");
         ShouldReport(errors, "akka.raft.journal.restart-backoff-max", "5s", "akka.raft.journal.restart-backoff-min",
             "9s");
-        errors.Count.ShouldBe(12);
+        errors.Count.ShouldBe(11);
     }
 
     [Theory]
@@ -171,11 +167,8 @@ public sealed class RaftSettingsTests
         "akka.raft.heartbeat-interval = 100ms")]
     [InlineData("election-timeout-max = 899ms", "akka.raft.election-timeout-max = 899ms",
         "akka.raft.election-timeout-min = 600ms")]
-    [InlineData("tick-interval = 51ms", "akka.raft.tick-interval = 51ms", "akka.raft.heartbeat-interval = 100ms")]
-    [InlineData("append-max-bytes = 69631", "akka.raft.append-max-bytes = 69631B",
-        "akka.raft.max-command-size = 64KiB")]
     [InlineData("max-inflight-append-bytes = 64KiB", "akka.raft.max-inflight-append-bytes = 64KiB",
-        "akka.raft.append-max-bytes = 72KiB")]
+        "akka.raft.max-command-size = 64KiB")]
     [InlineData("max-pending-proposal-bytes = 32KiB", "akka.raft.max-pending-proposal-bytes = 32KiB",
         "akka.raft.max-command-size = 64KiB")]
     [InlineData("max-pending-proposal-bytes = 64KiB", "akka.raft.max-pending-proposal-bytes = 64KiB",
@@ -184,12 +177,10 @@ public sealed class RaftSettingsTests
     [InlineData("sessions.max-sessions = 0", "akka.raft.sessions.max-sessions = 0", "at least 1")]
     [InlineData("sessions.max-results = 0", "akka.raft.sessions.max-results = 0", "at least 1")]
     [InlineData("sessions.max-result-bytes = 0", "akka.raft.sessions.max-result-bytes", "at least 1")]
-    [InlineData("journal.max-event-bytes = 71KiB", "akka.raft.journal.max-event-bytes = 71KiB",
-        "akka.raft.append-max-bytes = 72KiB")]
     [InlineData("data-dir = \"\"", "akka.raft.data-dir = \"\"", "akka.raft.journal.plugin-id = \"\"")]
     [InlineData("node-id = 4", "akka.raft.members = [", "akka.raft.node-id = \"4\"")]
     [InlineData("journal.plugin-id = akka.persistence.journal.inmem", "akka.raft.journal.plugin-id",
-        "akka.raft.journal.allow-in-memory = off")]
+        "UseInMemoryRaft")]
     public void A_rule_between_two_settings_names_both_keys_and_both_values(string hocon, string one, string other)
     {
         var error = From($"{Complete}\n{hocon}").Errors().ShouldHaveSingleItem();
@@ -200,7 +191,12 @@ public sealed class RaftSettingsTests
 
     [Theory]
     [InlineData("election-priority = 101", "it must be from 0 to 100.")]
-    [InlineData("max-format = 0", "it must be from 1 to 8, the newest that this release knows.")]
+    [InlineData("max-format = 9", "it must be at most 8, the newest that this release knows.")]
+    [InlineData("max-format = 6", "it must be at least 7. Finish the upgrade to release 0.6 first, or stop all nodes "
+        + "of the older release. Then remove the setting, or set it to 7 to keep a rollback to 0.6 possible "
+        + "(docs/rolling-upgrades.md).")]
+    [InlineData("heartbeat-interval = 19ms",
+        "it must be at least 20ms, because Akka's scheduler cannot keep a shorter one.")]
     [InlineData("max-payload-size = 17MiB", "it must be from 0 to 16MiB.")]
     [InlineData("snapshot.trailing-bytes = -1B", "it must be at least 0.")]
     [InlineData("stop-timeout = 86401s", "it must be more than 0 and at most 86400s.")]
@@ -211,12 +207,10 @@ public sealed class RaftSettingsTests
     [Theory]
     [InlineData("election-timeout-min = 400ms")]
     [InlineData("election-timeout-max = 900ms")]
-    [InlineData("tick-interval = 50ms")]
-    [InlineData("tick-interval = 10ms")]
-    [InlineData("append-max-bytes = 69632")]
-    [InlineData("journal.max-event-bytes = 72KiB")]
+    [InlineData("heartbeat-interval = 20ms")]
+    [InlineData("max-format = 7")]
+    [InlineData("max-inflight-append-bytes = 68KiB")]
     [InlineData("data-dir = \"\", journal.plugin-id = my.journal")]
-    [InlineData("data-dir = \"\", journal.plugin-id = akka.persistence.journal.inmem, journal.allow-in-memory = on")]
     public void A_value_at_the_bound_is_admitted(string hocon) => From($"{Complete}\n{hocon}").Errors().ShouldBeEmpty();
 
     [Theory]
@@ -329,7 +323,8 @@ public sealed class RaftSettingsTests
 
     [Theory]
     [InlineData("heartbeat-intervall = 1s", "akka.raft.heartbeat-intervall")]
-    [InlineData("journal.max-event-byte = 1MiB", "akka.raft.journal.max-event-byte")]
+    [InlineData("journal.max-restart = 1", "akka.raft.journal.max-restart")]
+    [InlineData("client.request-timout = 1s", "akka.raft.client.request-timout")]
     [InlineData("groups.default.tick = 1s", "akka.raft.groups.default.tick")]
     public void A_mistyped_key_is_refused_instead_of_leaving_the_default(string hocon, string key) =>
         From($"{Complete}\n{hocon}").Errors().ShouldHaveSingleItem().ShouldStartWith(key + " = ");

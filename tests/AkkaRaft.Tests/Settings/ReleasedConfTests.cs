@@ -6,13 +6,29 @@ namespace AkkaRaft.Tests.Settings;
 
 public sealed partial class ReleasedConfTests
 {
-    static Config Released => ConfigurationFactory.ParseString("""
+    static Config Required => ConfigurationFactory.ParseString("""
         akka.raft { cluster-id = "orders", node-id = "1", data-dir = "data", members = ["1=10.0.0.1:4051"] }
         akka.raft.client { cluster-id = "orders", contact-points = ["1=10.0.0.1:4051"] }
-        """).WithFallback(ConfigurationFactory.ParseString(Release.Settings));
+        """);
+
+    static Config Released => Required.WithFallback(Release.Upgraded(Release.Settings));
+
+    /// <summary>The block <c>cluster</c> is from another file, which only AkkaRaft.Cluster reads.</summary>
+    [Fact]
+    public void One_error_lists_all_keys_to_delete_from_a_copy_of_the_defaults()
+    {
+        var copied = Required.WithFallback(ConfigurationFactory.ParseString(Release.Settings));
+
+        var errors = Should.Throw<RaftSettingsException>(RaftSettings.Create(copied.GetConfig("akka.raft")).Validate)
+            .Errors;
+
+        errors.Select(error => error["akka.raft.".Length..error.IndexOf(' ')])
+            .ShouldBe(Release.DeletedKeys.Where(key => !key.StartsWith("cluster.")), ignoreOrder: true);
+        errors.ShouldAllBe(error => error.EndsWith("lists all of them. Correct the key, or delete it."));
+    }
 
     [Fact]
-    public void Every_key_is_still_known()
+    public void Every_other_key_is_still_known()
     {
         var released = Released;
 

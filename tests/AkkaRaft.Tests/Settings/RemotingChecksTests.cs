@@ -47,40 +47,26 @@ public sealed class RemotingChecksTests : IAsyncLifetime
         RemotingChecks.Check(system, SettingsAt("h:1")).ShouldBeEmpty();
     }
 
-    [Theory]
-    [InlineData("120KiB", "100KiB", "akka.raft.max-command-size = 120KiB")]
-    [InlineData("64KiB", "118KiB", "akka.raft.append-max-bytes = 118KiB")]
-    public void What_does_not_fit_into_a_frame_is_refused_with_both_keys_and_values(string command, string append,
-        string expected)
+    [Fact]
+    public void A_command_that_does_not_fit_into_a_frame_is_refused_with_both_keys_and_values()
     {
-        var settings = SettingsAt("h:1", $"max-command-size = {command}, append-max-bytes = {append}");
+        var settings = SettingsAt("h:1", "max-command-size = 120KiB");
 
         var refusal =
             Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(RemoteConfig("128000b"), true, settings));
 
         var error = refusal.Errors.ShouldHaveSingleItem();
-        error.ShouldStartWith(expected);
+        error.ShouldStartWith("akka.raft.max-command-size = 120KiB");
         error.ShouldContain("akka.remote.dot-netty.tcp.maximum-frame-size = 125KiB");
     }
 
     [Fact]
     public void What_just_fits_into_a_frame_is_admitted()
     {
-        var settings = SettingsAt("h:1", "append-max-bytes = 117KiB");
+        var settings = SettingsAt("h:1", "max-command-size = 113KiB");
 
         RemotingChecks.Check(RemoteConfig("125KiB"), true, settings).ShouldBeEmpty();
         Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(RemoteConfig("127999b"), true, settings));
-    }
-
-    [Fact]
-    public void All_sizes_that_exceed_the_frame_are_reported_together()
-    {
-        var settings = SettingsAt("h:1", "max-command-size = 1MiB, append-max-bytes = 2MiB");
-
-        var refusal =
-            Should.Throw<RaftSettingsException>(() => RemotingChecks.Check(RemoteConfig("128000b"), true, settings));
-
-        refusal.Errors.Count.ShouldBe(2);
     }
 
     static Config RemoteConfig(string frame) => ConfigurationFactory.ParseString($$"""

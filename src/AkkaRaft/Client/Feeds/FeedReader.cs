@@ -117,8 +117,8 @@ internal sealed class FeedReader(RequestChannel channel, IPayloadCodec codec, st
                 + $"restore or recovery of this group, or of another group. {Remedy}", true),
             ChangesOutcome.UnknownFeed => new QueryFailedException(
                 $"The state machine declares no feed \"{feed}\". Check the name that it gives to ChangeFeed."),
-            _ => new QueryFailedException($"The change after {after} in the feed \"{feed}\" exceeds append-max-bytes "
-                + $"of node {node.Id}. Raise that setting to its default."),
+            _ => new QueryFailedException($"The change after {after} in the feed \"{feed}\" does not fit into a "
+                + $"message of node {node.Id}. Raise its akka.raft.max-command-size to the default."),
         };
     }
 

@@ -45,7 +45,7 @@ internal static class ClientErrors
     {
         var (key, limit) = settings.MaxPayloadSize > settings.MaxCommandSize
             ? ("akka.raft.max-payload-size", settings.MaxPayloadSize)
-            : ("akka.raft.client.max-command-size", settings.MaxCommandSize);
+            : (settings.Nodes.PathOf(Settings.SettingKeys.MaxCommandSize), settings.MaxCommandSize);
         var message = string.Create(CultureInfo.InvariantCulture,
             $"The {type} takes {size} bytes when serialized, more than {key} = {limit}. Nothing was sent, and it would "
             + $"fail again. Make it smaller, split it, or raise akka.raft.max-payload-size, up to 16MiB, here and on "

@@ -89,7 +89,7 @@ internal sealed class RequestChannel
     {
         // The contact points may have been replaced by members that only this client has heard of.
         var known = Settings.ContactPoints.UnionBy(Open.Members, member => member.Id);
-        return new(System, Settings.WithSessions(true).WithContactPoints(known) with { IsOrdered = true }, _resolve,
+        return new(System, Settings.WithContactPoints(known) with { Sessions = true, IsOrdered = true }, _resolve,
             _replica, parent.ActorOf, "ordered");
     }
 

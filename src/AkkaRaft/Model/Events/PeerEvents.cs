@@ -2,7 +2,7 @@ namespace AkkaRaft.Events;
 
 /// <summary>
 /// A peer is unreachable; published once per outage. A leader notices after <c>akka.raft.election-timeout-max</c>. Any
-/// node notices a peer that it has not heard since it joined, after <c>akka.raft.peer-unreachable-warning-after</c>.
+/// node notices a peer that it has not heard since it joined, after 10 s or ten heartbeats, whichever is longer.
 /// Otherwise followers expect nothing of each other.
 /// </summary>
 /// <param name="Peer">The unreachable peer.</param>

@@ -29,7 +29,7 @@ internal sealed class FailoverRehearsal(ExtendedActorSystem system)
           stdout-loglevel = OFF
           coordinated-shutdown.run-by-clr-shutdown-hook = off
           actor.raft-dispatcher.threads = 1
-          raft.journal { plugin-id = akka.persistence.journal.inmem, allow-in-memory = on }
+          raft.journal.plugin-id = akka.persistence.journal.inmem
           raft.client.request-timeout = 60s
         }
         """;
@@ -99,7 +99,8 @@ internal sealed class FailoverRehearsal(ExtendedActorSystem system)
 
     async Task<(NodeId, NodeId)> FailOver()
     {
-        var settings = RaftSettings.Create(system).WithClusterId(RaftMeter.Unreported).WithMembers(Members);
+        var settings = RaftSettings.Create(system).WithClusterId(RaftMeter.Unreported).WithMembers(Members)
+            .WithInternal(old => old with { AllowInMemoryJournal = true });
         var processes = ProcessWatch.Start(system, ProbeOwnPort);
         foreach (var member in Members) Start(member, settings.WithNodeId(member.Id), processes);
         var client = new RaftClient(PayloadCodec.Get(system), new RequestChannel(system,

@@ -26,9 +26,9 @@ public sealed class CrossedDialsTests : IDisposable
     [Fact]
     public async Task Two_nodes_elect_a_leader_after_crossed_dials()
     {
-        await using var cluster = new LocalCluster(2, more: """
+        await using var cluster = new LocalCluster(2, more: $$"""
             akka.remote { retry-gate-closed-for = 200ms, dot-netty.tcp.stalled-after = 1h }
-            akka.raft.transfer-on-stop = off
+            {{Abrupt.Termination}}
             """);
         foreach (var node in _ports.Keys)
         {

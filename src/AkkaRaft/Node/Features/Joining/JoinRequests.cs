@@ -11,7 +11,7 @@ namespace AkkaRaft.Node;
 internal sealed class JoinRequests(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
     MembershipRequests members)
 {
-    /// <summary>A request expires after this many <c>greeting-interval</c>s without a repeat.</summary>
+    /// <summary>A request expires after this many intervals between handshakes without a repeat.</summary>
     const int MissedRequests = 4;
 
     readonly Dictionary<NodeId, Request> _requests = [];

@@ -36,8 +36,8 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
     public bool OnMessage(object message, IActorRef sender)
     {
         if (message is TransferRequest request) OnRequest(request, sender);
-        else if (message is StopNode { MayTransfer: true } && CanTransferBeforeStop) OnTransferBeforeStop(null);
-        else if (message is TransferBeforeStop transfer && CanTransferBeforeStop) OnTransferBeforeStop(transfer.Done);
+        else if (message is StopNode { MayTransfer: true } && LeadsOthers) OnTransferBeforeStop(null);
+        else if (message is TransferBeforeStop transfer && LeadsOthers) OnTransferBeforeStop(transfer.Done);
         else if (message is TransferOverdue) EndTransferBeforeStop();
         else return false;
         return true;
@@ -110,8 +110,6 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
             repeat: false);
         BeginTransfer(++_lastTransfer, null);
     }
-
-    bool CanTransferBeforeStop => context.Settings.TransferOnStop && LeadsOthers;
 
     public bool LeadsOthers => node.State is { Role: RaftRole.Leader, IsOnlyVoter: false };
 

@@ -37,11 +37,12 @@ internal sealed class ResourceWatch(NodeContext context) : INodeFeature
         if (heapLimit == 0) return settings;
         var standard = RaftSettings.Default;
         if (settings.Get(SettingKeys.IdempotencyMaxBytes) == 0 && settings.TableStore != RaftTableStore.Disk)
-            settings = settings.WithIdempotencyMaxBytes(Math.Min(settings.IdempotencyMaxBytes, heapLimit / 4));
+            settings = settings.With(SettingKeys.IdempotencyMaxBytes,
+                Math.Min(settings.IdempotencyMaxBytes, heapLimit / 4));
         if (settings.OutboxMaxBytes == standard.OutboxMaxBytes)
-            settings = settings.WithOutboxMaxBytes(Math.Min(settings.OutboxMaxBytes, heapLimit / 16));
+            settings = settings.With(SettingKeys.OutboxMaxBytes, Math.Min(settings.OutboxMaxBytes, heapLimit / 16));
         if (settings.FeedMaxBytes == standard.FeedMaxBytes)
-            settings = settings.WithFeedMaxBytes(Math.Min(settings.FeedMaxBytes, heapLimit / 16));
+            settings = settings.With(SettingKeys.FeedMaxBytes, Math.Min(settings.FeedMaxBytes, heapLimit / 16));
         return settings;
     }
 
