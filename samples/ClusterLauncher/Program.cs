@@ -89,7 +89,7 @@ root.SetAction((parsed, cancellationToken) =>
     Launcher.RunLive(parsed.GetValue(nodes), parsed.GetValue(data), parsed.GetValue(basePort), parsed.GetValue(config),
         parsed.GetResult(web) is null ? null : parsed.GetValue(web) ?? 0, cancellationToken));
 
-if (TypedArguments.FaultIn(args) is { } fault)
+if (CommandLineProgram.Prepare(root, args) is { } fault)
 {
     StderrLogger.Say(fault);
     return ExitCodes.Usage;
@@ -97,15 +97,8 @@ if (TypedArguments.FaultIn(args) is { } fault)
 
 try
 {
-    var commandLine = root.Parse(args);
-    if (AmbiguousWords.FaultIn(args, commandLine) is { } ambiguous)
-    {
-        StderrLogger.Say(ambiguous);
-        return ExitCodes.Usage;
-    }
-
     // After Ctrl-C the nodes have 5 s to stop before they are killed.
-    return await commandLine.InvokeAsync(
+    return await root.Parse(args).InvokeAsync(
         new InvocationConfiguration
         {
             ProcessTerminationTimeout = TimeSpan.FromSeconds(8), EnableDefaultExceptionHandler = false,

@@ -77,7 +77,9 @@ public static class JsonValue
         ArgumentNullException.ThrowIfNull(problem);
         if (text.Trim(" \t\r\n"u8).IsEmpty) return "it is empty";
         if (IsTooDeep(text)) return $"it has objects or arrays in each other that are more than {MaxDepth} deep";
-        return (problem is JsonException json ? JsonFault.Explain(text, json) : null) ?? problem.Message;
+        return Ascii.IsValid(text)
+            ? problem.Message
+            : $"{problem.Message} Outside its strings, JSON has no typographic quotes, dashes or spaces.";
     }
 
     static bool IsTooDeep(ReadOnlySpan<byte> text)

@@ -56,12 +56,6 @@ public static class OperationCommand
                 return ExitCodes.Usage;
             }
 
-            if (StandardOutput.Obstacle() is { } obstacle)
-            {
-                StderrLogger.Say(obstacle);
-                return ExitCodes.Failure;
-            }
-
             var target = options.Read(result);
             var isQuery = app.IsQuery(operation);
             await using var session = ClientSession.Open(app, target);

@@ -54,12 +54,6 @@ public static class ClientCommands
         options.AddTo(command);
         command.SetAction(async (result, _) =>
         {
-            if (StandardOutput.Obstacle() is { } obstacle)
-            {
-                StderrLogger.Say(obstacle);
-                return ExitCodes.Failure;
-            }
-
             var target = options.Read(result);
             await using var session = ClientSession.Open(HashmapApp.App, target);
             var keys = new List<string>();

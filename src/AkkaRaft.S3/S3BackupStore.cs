@@ -20,6 +20,7 @@ public sealed class S3BackupStore : IBackupStore
     /// <param name="client">It needs the rights to list, get, put and delete objects, and to abort uploads.</param>
     /// <param name="bucket">A bucket that exists.</param>
     /// <param name="prefix">A folder in it; empty for none.</param>
+    /// <exception cref="FormatException">The prefix has two slashes in a row.</exception>
     public S3BackupStore(IAmazonS3 client, string bucket, string prefix = "")
         : this(client, bucket, prefix, TimeProvider.System)
     {
@@ -31,6 +32,10 @@ public sealed class S3BackupStore : IBackupStore
         ArgumentException.ThrowIfNullOrWhiteSpace(bucket);
         ArgumentNullException.ThrowIfNull(prefix);
         (_client, _bucket, _prefix) = (client, bucket, prefix.Trim('/') is { Length: > 0 } folder ? $"{folder}/" : "");
+        // Some servers merge the slashes of a key but not those of a listing, which would then be empty.
+        if (_prefix.Contains("//", StringComparison.Ordinal))
+            throw new FormatException($"The S3 prefix {_prefix} has two slashes in a row. Write one. If the bucket has "
+                + "backups whose keys contain both slashes, copy them to the new prefix first.");
         (_listing, _time) = (new S3Listing(client, bucket, _prefix, time), time);
     }
 

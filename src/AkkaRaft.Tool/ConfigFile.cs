@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
@@ -26,6 +27,9 @@ public static class ConfigFile
         ("akka.remote.dot-netty.tcp.public-hostname", "the node's own <peer>"),
         ("akka.remote.dot-netty.tcp.public-port", "the node's own <peer>"),
     ];
+
+    // A command may read its file several times.
+    static readonly ConcurrentDictionary<string, bool> Warned = new();
 
     /// <summary><c>--config</c></summary>
     /// <param name="description">For the help.</param>
@@ -75,7 +79,10 @@ public static class ConfigFile
     {
         try
         {
-            var config = HoconFile.Read(path);
+            var config = HoconFile.Read(path, warning =>
+            {
+                if (Warned.TryAdd(warning, true)) StderrLogger.Say($"Warning: {warning}");
+            });
             Check(path, config, blocks, owned);
             return config;
         }

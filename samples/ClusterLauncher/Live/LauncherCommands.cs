@@ -20,20 +20,16 @@ internal sealed class LauncherCommands(HashmapCluster cluster, ClusterClient cli
     {
         ArgumentNullException.ThrowIfNull(line);
         var words = TypedLine.Words(line);
-        string message;
         try
         {
-            if (await Run(line, words) is { } done) return done;
-            message = Help;
+            return await Run(line, words) ?? Help;
         }
         catch (Exception failed) when (failed is RaftException or InvalidOperationException or KeyNotFoundException
             or FormatException
             or TimeoutException or PlatformNotSupportedException or ArgumentException or IOException)
         {
-            message = failed.Message.Split(" (Parameter", 2)[0];
+            return failed.Message.Split(" (Parameter", 2)[0];
         }
-
-        return string.Join(' ', [message, .. Signs.In(words, [message == Help ? line : message])]);
     }
 
     // Null: no such command.

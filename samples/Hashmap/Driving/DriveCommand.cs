@@ -35,12 +35,6 @@ public static class DriveCommand
 
     static async Task<int> Run(ClientOptions options, int clients)
     {
-        if (StandardOutput.Obstacle() is { } obstacle)
-        {
-            StderrLogger.Say(obstacle);
-            return ExitCodes.Failure;
-        }
-
         // Concurrent operations share messages.
         await using var session = ClientSession.Open(HashmapApp.App, options);
         var client = new SampleClient(HashmapApp.App, session);

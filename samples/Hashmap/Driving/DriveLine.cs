@@ -69,8 +69,8 @@ public sealed record DriveLine(string Id, object? Operation, string? Error)
 
     static string? EncodingFaultIn(ReadOnlySpan<byte> line) =>
         line.Contains((byte)0) ? Utf16
-        : Utf8Text.FaultIn(line) is { } found ? $"It is not text in UTF-8: {found}. {CodePage}"
-        : null;
+        : System.Text.Unicode.Utf8.IsValid(line) ? null
+        : $"It is not text in UTF-8. {CodePage}";
 
     // JSON treats a lone CR as whitespace, even if the user meant it as a line ending.
     static bool HasLoneReturn(ReadOnlySpan<byte> line) => line.TrimEnd(" \t\r"u8).Contains((byte)'\r');

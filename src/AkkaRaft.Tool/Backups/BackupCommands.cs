@@ -56,8 +56,6 @@ public static class BackupCommands
     static async Task<int> Make(OperatorProgram app, ClientOptions target, string file, RaftBackupOptions options,
         bool hasTimeout)
     {
-        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
-
         StderrLogger.Say($"writing a backup of cluster {target.Cluster} to {file}"
             + (options.From is { } node ? $", from node {node}" : "")
             + (options.Overwrite ? ", replacing any existing file" : ""));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 
 namespace AkkaRaft.Tool;
@@ -26,16 +27,15 @@ public static class CommandLineProgram
             return ExitCodes.Usage;
         }
 
-        if (TypedArguments.FaultIn(args) is { } fault) return ExitCodes.Report(ExitCodes.Usage, fault);
+        if (Prepare(root, args) is { } fault) return ExitCodes.Report(ExitCodes.Usage, fault);
 
         var parsed = root.Parse(args[0] == "help" ? [.. args.Skip(1), "--help"] : args, Parser);
-        var errors = parsed.Action is System.CommandLine.Help.HelpAction
+        var errors = parsed.Action is HelpAction
             ? []
             : parsed.Errors.Select(e => e.Message).Distinct(StringComparer.Ordinal).ToList();
-        if (args[0] != "help" && AmbiguousWords.FaultIn(args, parsed) is { } ambiguous) errors.Add(ambiguous);
         if (errors.Count > 0)
         {
-            foreach (var line in errors.Concat(Signs.In(args, errors))) StderrLogger.Say(line);
+            foreach (var line in errors) StderrLogger.Say(line);
             return ExitCodes.Report(ExitCodes.Usage, $"Try: {Path(parsed)} --help");
         }
 
@@ -50,12 +50,42 @@ public static class CommandLineProgram
         }
     }
 
+    /// <summary>Configures the options so that none takes a key or a value for its own.</summary>
+    /// <returns>Why the arguments must be refused, or null.</returns>
+    public static string? Prepare(Command root, IReadOnlyList<string> args)
+    {
+        ArgumentNullException.ThrowIfNull(root);
+        // .NET has put this character in place of each byte that is not UTF-8.
+        if (args.FirstOrDefault(word => word.Contains('\ufffd', StringComparison.Ordinal)) is { } broken)
+            return $"\"{ShortText.Of(broken)}\" is not valid UTF-8. Nothing was done. Set the terminal to UTF-8, or "
+                + "save the script in it.";
+
+        var flags = OptionsOf(root).Where(option => option is Option<bool> or HelpOption).ToList();
+        foreach (var flag in flags)
+        {
+            flag.Arity = ArgumentArity.Zero;
+            // Keys often begin with a slash.
+            flag.Aliases.Remove("/h");
+            flag.Aliases.Remove("/?");
+        }
+
+        // The parser would pass the value of --json=false on to the command, as its next argument.
+        var names = flags.SelectMany(flag => flag.Aliases.Append(flag.Name));
+        return args.TakeWhile(word => word != "--").Select(word => word.Split(['=', ':'], 2))
+            .FirstOrDefault(parts => parts.Length == 2 && names.Contains(parts[0])) is [var name, _]
+            ? $"{name} takes no value. Nothing was done. Write {name} alone, or leave it out."
+            : null;
+    }
+
     /// <summary>Ends the process without waiting for connections.</summary>
     public static int Exit(int code)
     {
         Environment.Exit(code);
         return code;
     }
+
+    static IEnumerable<Option> OptionsOf(Command command) =>
+        command.Options.Concat(command.Subcommands.SelectMany(OptionsOf));
 
     // Finds a message that is meant for users. Akka wraps such exceptions while a system starts.
     static string? UserMessage(Exception problem) =>

@@ -48,8 +48,6 @@ internal sealed class MembersRunner(OperatorProgram app, ClientOptions target, b
     async Task<int> Change(ClientOptions group, string plan, Func<RaftClient, Task<RaftConfiguration>> change,
         Func<RaftConfiguration, int> report)
     {
-        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
-
         if (plan.Length > 0) StderrLogger.Say(plan);
         await using var session = ClientSession.Open(app, group);
         try

@@ -82,8 +82,6 @@ internal static class ReplicaCommands
     public static async Task<int> Run(OperatorProgram app, ClientOptions target,
         Func<RaftClient, TimeSpan, Task<int>> run)
     {
-        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
-
         await using var session = ClientSession.OpenForLongOperation(app, target);
         try
         {

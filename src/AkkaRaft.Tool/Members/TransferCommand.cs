@@ -30,8 +30,6 @@ public static class TransferCommand
 
     static async Task<int> Run(OperatorProgram app, ClientOptions target, NodeId? to)
     {
-        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
-
         StderrLogger.Say(Plan(to));
         await using var session = ClientSession.Open(app, target);
         var outcome = await session.TransferLeadership(to, target.Timeout);

@@ -54,7 +54,6 @@ internal sealed class SqlCommand(OperatorProgram app)
 
     async Task<int> Run(ParseResult result)
     {
-        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
         var (text, path) = ArgumentsIn(result.CommandResult);
         var format = result.GetValue(_csv) ? SqlFormat.Csv : result.GetValue(_json) ? SqlFormat.Json : SqlFormat.Table;
         using var progress = new SqlProgress(StderrLogger.Say, TimeProvider.System);

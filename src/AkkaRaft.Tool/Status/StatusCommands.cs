@@ -47,7 +47,6 @@ public static class StatusCommands
         Func<RaftDiagnosis, (string Text, int Code)> show)
     {
         ArgumentNullException.ThrowIfNull(options);
-        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
 
         await using var session = ClientSession.Open(app, options);
         RaftDiagnosis diagnosis;

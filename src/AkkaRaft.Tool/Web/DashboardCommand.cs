@@ -28,8 +28,6 @@ public static class DashboardCommand
 
     static async Task<int> Run(OperatorProgram app, ClientOptions target, int port)
     {
-        if (StandardOutput.Obstacle() is { } obstacle) return ExitCodes.Report(ExitCodes.Failure, obstacle);
-
         using var signal = new EndSignal();
         await using var session = ClientSession.Open(app, target);
         try

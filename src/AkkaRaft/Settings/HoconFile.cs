@@ -9,8 +9,7 @@ namespace AkkaRaft;
 /// <remarks>
 /// <para><c>${NODE_ID}</c> must be set; a key with <c>${?PORT}</c> has no effect if the variable is absent. Akka.NET's
 /// own parser skips variables silently.</para>
-/// <para>Probable mistakes are warnings. They are logged when a group or client starts in the system, or passed to the
-/// caller's callback.</para>
+/// <para>Probable mistakes are warnings. They are written to stderr, or passed to the caller's callback.</para>
 /// </remarks>
 public static class HoconFile
 {
@@ -20,14 +19,10 @@ public static class HoconFile
     /// <param name="path">The file; it may include others from its folder.</param>
     /// <returns>The configuration for <c>ActorSystem.Create</c>.</returns>
     /// <exception cref="HoconFileException">The file cannot be used; the message says why.</exception>
-    public static Config Read(string path)
-    {
-        var warnings = new List<string>();
-        return FileWarnings.In(Read(path, warnings.Add), warnings);
-    }
+    public static Config Read(string path) => Read(path, WriteWarning);
 
     /// <inheritdoc cref="Read(string)" />
-    /// <remarks><paramref name="warn"/> gets each warning, a sentence with file and line, instead of the log.</remarks>
+    /// <remarks><paramref name="warn"/> gets each warning, a sentence with file and line, instead of stderr.</remarks>
     public static Config Read(string path, Action<string> warn)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -42,11 +37,11 @@ public static class HoconFile
     public static Config Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var warnings = new List<string>();
-        text = text.TrimStart('\ufeff');
-        return FileWarnings.In(Read("The configuration text", text, Environment.CurrentDirectory, warnings.Add),
-            warnings);
+        return Read("The configuration text", text.TrimStart('\ufeff'), Environment.CurrentDirectory, WriteWarning);
     }
+
+    // No logger exists before the configuration does.
+    static void WriteWarning(string warning) => Console.Error.WriteLine($"Warning: {warning}");
 
     static Config Read(string path, string text, string folder, Action<string> warn)
     {

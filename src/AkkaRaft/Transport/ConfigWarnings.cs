@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaRaft.Settings;
-using AkkaRaft.Settings.Files;
 
 namespace AkkaRaft.Transport;
 
@@ -24,8 +23,7 @@ internal static class ConfigWarnings
         foreach (var warning in Of(system.Settings.Config).Concat(ofSettings)) Notices.WarnOnce(system, warning);
     }
 
-    public static IEnumerable<string> Of(Config config) =>
-        FileWarnings.Of(config).Concat(AkkaHocon.MisreadKeys(config)).Concat(WithoutUnit(config));
+    public static IEnumerable<string> Of(Config config) => AkkaHocon.MisreadKeys(config).Concat(WithoutUnit(config));
 
     static IEnumerable<string> WithoutUnit(Config config) =>
         config.IsEmpty

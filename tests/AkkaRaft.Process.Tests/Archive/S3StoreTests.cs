@@ -19,13 +19,6 @@ public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
             await WritesLargeFilesWholeOrNotAtAll(store);
         }
 
-        // This server merges the slashes of a key, but not those of a listing's prefix.
-        var doubled = server.Open("prod//orders");
-        (await Names(doubled, "")).ShouldBeEmpty();
-        await Write(doubled, "log/first", [1]);
-        (await Names(doubled, "")).ShouldBe(["log/"]);
-        (await Names(doubled, "log/")).ShouldBe(["log/first"]);
-
         using var client = server.NewClient();
         ((await client.ListMultipartUploadsAsync(S3Server.Bucket)).MultipartUploads ?? []).ShouldBeEmpty();
         (await client.GetObjectMetadataAsync(S3Server.Bucket, "of/orders/large")).ETag.ShouldEndWith("-3\"");

@@ -120,24 +120,11 @@ public sealed class S3AnswerTests
         (await Names(s3.Open())).ShouldBe(names.Split(' '));
     }
 
-    [Theory]
-    [InlineData(true, "prod/orders/own", "own")]
-    [InlineData(false, "prod//orders/own prod/orders/foreign", "own")]
-    [InlineData(false, "prod/orders/foreign", "")]
-    public async Task A_prefix_with_two_slashes_lists_what_was_written_there(bool merges, string stored, string names)
-    {
-        var keys = stored.Split(' ');
-        await using var s3 = await MockS3.Start((request, response) =>
-        {
-            if (request.Query["prefix"] is [{ } prefix])
-                return MockS3.Listing(keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal)));
-            var asked = request.Path.Value!["/bucket/".Length..];
-            return keys.Contains(merges ? asked.Replace("//", "/", StringComparison.Ordinal) : asked) ? "content"
-                : MockS3.Error(response, 404, "NoSuchKey");
-        });
-
-        string.Join(' ', await Names(s3.Open("prod//orders"))).ShouldBe(names);
-    }
+    [Fact]
+    public void A_prefix_with_two_slashes_is_refused() =>
+        Should.Throw<FormatException>(() => S3.S3BackupStore.OpenWith(
+            "s3://bucket/prod//orders?endpoint=http://127.0.0.1:1", name => name.Contains("ACCESS_KEY") ? "x" : null))
+            .Message.ShouldStartWith("The S3 prefix prod//orders/ has two slashes in a row. Write one.");
 
     [Fact]
     public async Task The_token_of_a_service_account_is_exchanged_for_the_credentials_of_its_role()

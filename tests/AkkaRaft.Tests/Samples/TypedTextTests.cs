@@ -1,4 +1,3 @@
-using System.Text;
 using AkkaRaft.Samples.Common;
 using AkkaRaft.Tool;
 
@@ -6,45 +5,13 @@ namespace AkkaRaft.Samples.Tests;
 
 public sealed class TypedTextTests
 {
-    /// <summary>The words of <c>hashmap put KEY VALUE</c> as .NET and Linux have them.</summary>
-    static string? FaultIn(string key, byte[] typedKey) => TypedArguments.FaultIn(
-        ["put", key, "1"], [.. "/usr/bin/hashmap\0put\0"u8, .. typedKey, .. "\0"u8, .. "1\0"u8]);
-
     [Theory]
-    [InlineData("caf\ufffd")]
-    [InlineData("caf\ufffd\ufffd")]
-    public void Argument_with_invalid_utf_8_is_named_with_its_position(string asDotNetHasIt)
-    {
-        var fault = FaultIn(asDotNetHasIt, Encoding.Latin1.GetBytes("café"));
-
-        fault.ShouldNotBeNull().ShouldStartWith("Argument 2 is not valid UTF-8: byte 4, after caf, is 0xE9");
-        fault.ShouldContain("Nothing was done");
-    }
-
-    [Theory]
-    [InlineData("caf\ufffd")]
-    [InlineData("")]
-    public void Replacement_character_may_be_typed(string key) =>
-        FaultIn(key, Encoding.UTF8.GetBytes(key)).ShouldBeNull();
-
-    [Fact]
-    public void The_bytes_of_another_command_line_are_ignored()
-    {
-        FaultIn("other\ufffd", "key"u8.ToArray()).ShouldBeNull();
-        FaultIn("key", [0xE9]).ShouldBeNull();
-        TypedArguments.FaultIn(["a\ufffd", "b"], "b\0"u8.ToArray()).ShouldBeNull();
-    }
-
-    [Theory]
-    [InlineData("“text”", "typographic quotation mark (“, U+201C")]
-    [InlineData("−5", "typographic dash (−, U+2212")]
-    [InlineData("{\n\"a\":\n «b»}", "at byte 9 there is a typographic quotation mark («, U+00AB")]
-    [InlineData("[\"a”]", "begin or end at byte 4")]
-    public void A_character_that_makes_json_invalid_is_named(string text, string cause)
+    [InlineData("“text”"), InlineData("−5"), InlineData("[\"a”]")]
+    public void Invalid_json_with_typographic_characters_gets_a_hint(string text)
     {
         JsonValue.TryParse(text, out _, out var error).ShouldBeFalse();
 
-        error.ShouldNotBeNull().ShouldContain(cause);
+        error.ShouldNotBeNull().ShouldContain("no typographic quotes, dashes or spaces");
     }
 
     [Theory]
@@ -65,15 +32,6 @@ public sealed class TypedTextTests
     [InlineData("\"\\ude00\\ud83d\"")]
     [InlineData("\"\\u0022\\u005c\"")]
     public void An_escape_without_a_printable_character_stays(string json) => PrintedJson.Of(json).ShouldBe(json);
-
-    [Fact]
-    public void Dash_that_begins_no_option_is_named_and_what_was_understood_is_not()
-    {
-        Signs.In(["get", "k", "—local"], ["Unrecognized command or argument '—local'."])
-            .ShouldHaveSingleItem().ShouldStartWith("\"—local\" has a typographic dash (—, U+2014");
-        Signs.In(["get", "—local", "k"], ["Unrecognized command or argument 'k'."]).ShouldHaveSingleItem();
-        Signs.In(["get", "“k”", "--x"], ["Unrecognized command or argument '--x'."]).ShouldBeEmpty();
-    }
 
     [Theory]
     [InlineData("./hashmap-data/1", "./hashmap-data/1")]

@@ -94,24 +94,19 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
     }
 
     [Fact]
-    public void Warnings_about_a_file_are_logged_once()
+    public void A_warning_is_logged_once()
     {
-        var file = Path.Combine(Directory.CreateTempSubdirectory("akkaraft-warned-").FullName, "my.conf");
-        File.WriteAllText(file, "akka.loggers = [\"Akka.TestKit.TestEventListener, "
-            + "Akka.TestKit\"]\nakka.remote.retry-gate-closed-for = 5\na = 1\na = 2");
-        var more = HoconFile.Parse("b = 1, b = 2");
-        using var system = ActorSystem.Create("warned", more.WithFallback(HoconFile.Read(file)));
+        using var system = ActorSystem.Create("warned", """
+            akka.loggers = ["Akka.TestKit.TestEventListener, Akka.TestKit"]
+            akka.remote.retry-gate-closed-for = 5
+            """);
         using var kit = new TestKit(system);
 
-        kit.EventFilter.Warning(start: $"{file}, line 4: a is set there again, and line 3 has no effect.")
-            .ExpectOne(() =>
-            kit.EventFilter.Warning(start: "The configuration text, line 1: b is set there again").ExpectOne(() =>
-                kit.EventFilter.Warning(start: "akka.remote.retry-gate-closed-for = 5: without a unit").ExpectOne(() =>
-                {
-                    ConfigWarnings.Tell(system, []);
-                    ConfigWarnings.Tell(system, []);
-                })));
-        Directory.Delete(Path.GetDirectoryName(file)!, recursive: true);
+        kit.EventFilter.Warning(start: "akka.remote.retry-gate-closed-for = 5: without a unit").ExpectOne(() =>
+        {
+            ConfigWarnings.Tell(system, []);
+            ConfigWarnings.Tell(system, []);
+        });
     }
 
     [Fact]
@@ -129,7 +124,8 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
     {
         foreach (var file in RepositoryRoot.Files("hocon", "*.conf"))
         {
-            var config = HoconFile.Read(RepositoryRoot.PathOf(file)).WithFallback(ConfigurationFactory.Default());
+            var config = HoconFile.Read(RepositoryRoot.PathOf(file), warning => Assert.Fail(warning))
+                .WithFallback(ConfigurationFactory.Default());
             ConfigWarnings.Of(config).ShouldBeEmpty(file);
             if (!config.HasPath("akka.raft")) continue;
             RaftSettings.Create(config.GetConfig("akka.raft")).Warnings.ShouldBeEmpty(file);

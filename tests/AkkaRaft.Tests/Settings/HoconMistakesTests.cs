@@ -12,12 +12,6 @@ public sealed class HoconMistakesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("akka {\n  a = 1\n  }\n  b = 2\n}\nc = 3",
-        "line 5: } closes nothing. The one in line 3 is probably too many: it closes akka { of line 1")]
-    [InlineData("a = 1 }\nc = 3", "line 1: } closes nothing")]
-    [InlineData("akka {\n  raft {\n    a = 1\n  b {\n    x = 1\n  }\n}\nc = 3",
-        "line 1: akka { is never closed. Probably a } is missing for raft { of line 2")]
-    [InlineData("akka { raft { a = 1 }", "line 1: akka { is never closed")]
     [InlineData("a.b = 1\na { b = 2 }", "line 2: a.b is set there again, and line 1 has no effect")]
     [InlineData("a = ${?AKKARAFT_TEST_UNSET}\na = 2", "line 2: a is set there again, and line 1 has no effect")]
     [InlineData("a { b = 1 }\na = 2", "line 2: a is set there again, and line 1 has no effect")]
@@ -33,15 +27,6 @@ public sealed class HoconMistakesTests : IDisposable
         Read(text);
 
         _warnings[0].ShouldBe($"{Path.Combine(_folder, "my.conf")}, {warning}.");
-    }
-
-    [Fact]
-    public void Settings_after_an_extra_brace_still_apply()
-    {
-        var config = Read("a {\n b = 1 }\n}\nc = 3");
-
-        config.GetInt("a.b").ShouldBe(1);
-        config.GetInt("c").ShouldBe(3);
     }
 
     [Theory]
@@ -73,6 +58,9 @@ public sealed class HoconMistakesTests : IDisposable
     [InlineData("a += 1", "+= is not known to Akka.NET")]
     [InlineData("a = x@y", "a text with '@' needs quotes")]
     [InlineData("a = $x", "needs quotes")]
+    [InlineData("akka {\n  a = 1\n  }\n  b = 2\n}\nc = 3", "line 5: } closes nothing")]
+    [InlineData("{ a = 1 } }", "line 1: } closes nothing")]
+    [InlineData("\nakka { raft { a = 1 }\nc = 3", "line 2: { is never closed")]
     [InlineData("a = [1,,2]", "there is a comma too many")]
     public void Is_refused_with_its_line(string text, string why) =>
         Should.Throw<HoconFileException>(() => Read(text)).Message.ShouldContain(why);

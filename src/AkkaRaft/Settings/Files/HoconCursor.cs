@@ -10,7 +10,6 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
     const string TypographicQuotes = "“”„‟‘’‚‛«»";
 
     int _at;
-    int _lineStart;
     string? _hint;
 
     public int Line { get; private set; } = 1;
@@ -25,19 +24,12 @@ internal sealed partial class HoconCursor(string path, string text, Action<strin
 
     public bool AtLineEnd => Next is '\n' or '\r';
 
-    /// <summary>The line's indentation if the next character is its first; else null.</summary>
-    public int? Indent => _at - _lineStart == LineIndent ? LineIndent : null;
-
-    public int LineIndent { get; private set; } = IndentAt(text, 0);
-
-    static int IndentAt(string text, int start) => text.AsSpan(start).IndexOfAnyExcept(' ', '\t');
-
     public bool Follows(string expected) => text.AsSpan(_at).StartsWith(expected, StringComparison.Ordinal);
 
     public char Take()
     {
         var taken = text[_at++];
-        if (taken == '\n') (Line, _lineStart, LineIndent) = (Line + 1, _at, IndentAt(text, _at));
+        if (taken == '\n') Line++;
         return taken;
     }
 

@@ -14,7 +14,6 @@ internal sealed class HoconReader(string path, string text, IReadOnlyList<string
     public const int MaxDepth = 100;
 
     readonly HoconCursor _in = new(path, text, warn);
-    readonly BraceCheck _braces = new(warn);
 
     int _listsAbove;
 
@@ -32,27 +31,16 @@ internal sealed class HoconReader(string path, string text, IReadOnlyList<string
                 warn($"line {_in.Line}: the brace that encloses the file's settings is closed before it");
         }
 
-        while (true)
-        {
-            ReadSettings(into, includedAt);
-            if (_in.AtEnd) return;
-            _braces.Extra(_in.Line);
-            _in.Take();
-        }
+        ReadSettings(into, includedAt);
+        if (!_in.AtEnd) throw _in.Error("} closes nothing; remove it, or an extra one above it");
     }
 
     void ReadBlock(HoconObject into, IReadOnlyList<string> path)
     {
-        _braces.Open(_in.Line, _in.LineIndent, path);
+        var begins = _in.Line;
         _in.Take();
         ReadSettings(into, path);
-        if (_in.AtEnd)
-        {
-            _braces.Missing();
-            return;
-        }
-
-        _braces.Close(_in.Line, _in.Indent);
+        if (_in.AtEnd) throw _in.Error(begins, "{ is never closed; add a } for it, or for a block inside it");
         _in.Take();
     }
 
