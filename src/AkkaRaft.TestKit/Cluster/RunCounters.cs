@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaRaft.TestKit;
 
 /// <summary>Counts the events of runs, to show that they exercised what they were meant to.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunCounters
+internal sealed record RunCounters
 {
     /// <summary>Runs.</summary>
     public long Runs { get; set; }

@@ -49,7 +49,7 @@ public sealed class SimulatedCluster : IDisposable
     public History History => new(World.Operations);
 
     /// <summary>What has happened so far.</summary>
-    public RunCounters Counters
+    internal RunCounters Counters
     {
         get
         {

@@ -24,30 +24,33 @@ public static class Simulate
     /// <param name="count">The number of seeds.</param>
     /// <param name="define">Defines the scenario; called once.</param>
     /// <param name="test">Set by the compiler, for the report.</param>
-    /// <returns>What happened in all runs together.</returns>
     /// <exception cref="SimulationFailedException">A run failed.</exception>
-    public static RunCounters Seeds(int count, Action<Scenario> define, [CallerMemberName] string test = "")
+    public static void Seeds(int count, Action<Scenario> define, [CallerMemberName] string test = "")
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
         var scenario = Defined(define);
-        if (Number("AKKARAFT_SEED") is { } only) return RunOnly(only, scenario, test);
+        if (Number("AKKARAFT_SEED") is { } only)
+        {
+            RunOnly(only, scenario, test);
+            return;
+        }
+
         RunFiles.RefuseForMany();
-        return new SeedRunner(scenario, test).Run(Number("AKKARAFT_FIRST_SEED") ?? 1, count);
+        new SeedRunner(scenario, test).Run(Number("AKKARAFT_FIRST_SEED") ?? 1, count);
     }
 
     /// <summary>Runs one seed.</summary>
     /// <param name="seed">The seed.</param>
     /// <param name="define">Defines the scenario; called once.</param>
     /// <param name="test">Set by the compiler, for the report.</param>
-    /// <returns>What happened.</returns>
     /// <exception cref="SimulationFailedException">The run failed.</exception>
-    public static RunCounters Seed(ulong seed, Action<Scenario> define, [CallerMemberName] string test = "") =>
+    public static void Seed(ulong seed, Action<Scenario> define, [CallerMemberName] string test = "") =>
         RunOnly(seed, Defined(define), test);
 
-    static RunCounters RunOnly(ulong seed, Scenario scenario, string test)
+    static void RunOnly(ulong seed, Scenario scenario, string test)
     {
         using var files = RunFiles.Asked(test);
-        return new SeedRunner(scenario, test) { Files = files }.Run(seed, 1);
+        new SeedRunner(scenario, test) { Files = files }.Run(seed, 1);
     }
 
     internal static Scenario Defined(Action<Scenario> define)

@@ -1,7 +1,7 @@
 namespace AkkaRaft.TestKit;
 
 /// <summary>What happened on a disk.</summary>
-public sealed class DiskCounters
+internal sealed class DiskCounters
 {
     /// <summary>Batches that journals began to write.</summary>
     public long Writes { get; internal set; }

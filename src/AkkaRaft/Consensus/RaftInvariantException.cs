@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
@@ -10,9 +9,8 @@ namespace AkkaRaft;
 /// A Raft safety invariant is violated, by a bug here or by a peer. The node stops rather than continue with data that
 /// it cannot trust; what it acknowledged is in its journals and at its peers.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 [Serializable]
-public sealed class RaftInvariantException : Exception, ISerializable
+internal sealed class RaftInvariantException : Exception, ISerializable
 {
     const string TraceField = "StackTraceString";
 

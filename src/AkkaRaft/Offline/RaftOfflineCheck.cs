@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaRaft;
 
 /// <summary>What a check found in one node's data, and what the node will do at its next start.</summary>
@@ -8,8 +6,7 @@ namespace AkkaRaft;
 /// <param name="Node">The node.</param>
 /// <param name="Outcome">The outcome, which also reflects <see cref="RaftOfflineJournal.Damage" /> in its
 /// journals.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftOfflineCheck(ClusterId Cluster, GroupId Group, NodeId Node, RaftCheckOutcome Outcome)
+internal sealed record RaftOfflineCheck(ClusterId Cluster, GroupId Group, NodeId Node, RaftCheckOutcome Outcome)
     : IPortableData
 {
     /// <summary>What is corrupt or missing besides its journals: snapshots, and the small files.</summary>
@@ -31,7 +28,7 @@ public sealed record RaftOfflineCheck(ClusterId Cluster, GroupId Group, NodeId N
 }
 
 /// <summary>What a node does with its data at its next start.</summary>
-public enum RaftCheckOutcome
+internal enum RaftCheckOutcome
 {
     /// <summary>Nothing is corrupt.</summary>
     Intact,

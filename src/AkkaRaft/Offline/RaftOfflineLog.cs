@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.Serialization;
 using AkkaRaft.Offline;
 using AkkaRaft.Storage;
@@ -11,7 +10,7 @@ namespace AkkaRaft;
 /// <param name="NeededBytes">The size of the live events. The rest is free space, reclaimed when the WAL is
 /// used.</param>
 /// <param name="Journals">Two for each node: its log, and its term with the vote.</param>
-public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
+internal sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
     IReadOnlyList<RaftOfflineJournal> Journals) : IPortableData
 {
     /// <summary>File and offset of an incomplete last write, which the next start drops; else null.</summary>
@@ -161,8 +160,7 @@ public sealed record RaftOfflineLog(string Place, long Bytes, long NeededBytes,
 /// <param name="Name"><c>log</c> or <c>term</c>.</param>
 /// <param name="First">The first event that is not deleted.</param>
 /// <param name="Last">The last event that can be read.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftOfflineJournal(ClusterId Cluster, GroupId Group, NodeId Node, string Name, long First,
+internal sealed record RaftOfflineJournal(ClusterId Cluster, GroupId Group, NodeId Node, string Name, long First,
     long Last)
 {
     /// <summary>The size of its events.</summary>

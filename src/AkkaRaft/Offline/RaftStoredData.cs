@@ -13,7 +13,7 @@ namespace AkkaRaft;
 /// The log and the snapshot in a stopped node's data folder, or the snapshot in a backup, as JSON. It needs none of the
 /// application's types, and changes nothing.
 /// </summary>
-public sealed class RaftStoredData : IDisposable
+internal sealed class RaftStoredData : IDisposable
 {
     readonly string _path;
     readonly StoredSnapshot? _snapshot;

@@ -27,7 +27,7 @@ public sealed class GroupReportTests
     [InlineData(RaftPeerState.Probe, 0, null)]      // the former leader has never answered this one
     [InlineData(RaftPeerState.Probe, 7, 2L)]
     [InlineData(RaftPeerState.Snapshot, 0, 9L)]
-    public void A_lag_is_shown_only_if_the_leader_knows_it(RaftPeerState state, long match, long? lag)
+    internal void A_lag_is_shown_only_if_the_leader_knows_it(RaftPeerState state, long match, long? lag)
     {
         var leader = Told.ByLeader(commit: 9, stored: [9, 9, match])
             .WithPeer(3, peer => peer with { State = state, Match = new LogIndex(match) });

@@ -41,10 +41,10 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : ClusterTest(outpu
 
         Report.WriteLine($"Refused at {(long)rows * RowBytes >> 20} MiB of rows.");
         ((long)rows * RowBytes >> 20).ShouldBeGreaterThan(HeapMegabytes / 4);
-        var statuses = await Task.WhenAll(cluster.Nodes.Select(cluster.StatusOf));
-        statuses.ShouldAllBe(each => each.Resources.HeapLimit == HeapMegabytes << 20 && each.Resources.DiskBytes > 0);
-        var fullest = cluster.Nodes.MaxBy(node => statuses[node - 1].Resources.HeapBytes);
-        statuses[fullest - 1].Resources.IsHeapHigh.ShouldBeTrue();
+        var used = (await Task.WhenAll(cluster.Nodes.Select(cluster.StatusOf))).Select(UsedResources.Of).ToList();
+        used.ShouldAllBe(each => each.HeapLimit == HeapMegabytes << 20 && each.DiskBytes > 0);
+        var fullest = cluster.Nodes.MaxBy(node => used[node - 1].HeapBytes);
+        used[fullest - 1].IsHeapHigh.ShouldBeTrue();
         (await cluster.Page(fullest, "health")).ShouldBe("Degraded");
         await Promtool.ShouldRaise("RaftHeapIsHigh", fullest, empty, await cluster.Scrape(), folder);
 

@@ -121,9 +121,11 @@ public sealed class LeadershipTests
     [Fact, Trait("Category", "Properties"), Slow]
     public void Repeated_leadership_transfers_break_nothing()
     {
-        var counters = Simulate.Seeds(PropertyHunt.IsLong ? 10 : 4, cluster => cluster
+        var scenario = Simulate.Defined(cluster => cluster
             .Nodes(3).For(10.Seconds()).Faults(Faults.Transfers).StateMachine(() => new Journaled())
             .Clients(3, random => new AddLine($"{random.Between(0, 1000)}")));
+
+        var counters = new TestKit.Scenarios.SeedRunner(scenario, "transfers").Run(1, PropertyHunt.IsLong ? 10 : 4);
 
         counters.TransfersDone.ShouldBeGreaterThan(10);
         // A client that waits only 150 ms may give up meanwhile.

@@ -13,7 +13,7 @@ public sealed class HoldTests
     [InlineData(RaftHoldKind.Timers, 1, "1 euros"), InlineData(RaftHoldKind.Expiry, 0, "none")]
     [InlineData(RaftHoldKind.Handlers, 1, "none"), InlineData(RaftHoldKind.Build, 1, "none")]
     [InlineData(RaftHoldKind.Outbox, 1, "none")]
-    public void Each_kind_is_released_by_itself(RaftHoldKind kind, long expiring, string ofTimer)
+    internal void Each_kind_is_released_by_itself(RaftHoldKind kind, long expiring, string ofTimer)
     {
         using var group = new Rollout(Expiring);
         group.Send(new Gift(2));

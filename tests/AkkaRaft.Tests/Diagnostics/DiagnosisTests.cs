@@ -126,7 +126,8 @@ public sealed class DiagnosisTests
     [InlineData(RaftVoteAnswer.LogBehind, RaftCause.LogBehind, "its log is ahead of 9/6; it ends at 12/6")]
     [InlineData(RaftVoteAnswer.AlreadyVoted, RaftCause.VotesSplit, "it had voted for another in term 7")]
     [InlineData(RaftVoteAnswer.StaleTerm, RaftCause.TermOver, "it was in term 7")]
-    public void A_refused_candidate_names_the_rule_that_refused_it(RaftVoteAnswer answer, RaftCause cause, string why)
+    internal void A_refused_candidate_names_the_rule_that_refused_it(
+        RaftVoteAnswer answer, RaftCause cause, string why)
     {
         var finding = NoLeader(cause, [By(1).Asked((2, answer), (3, RaftVoteAnswer.Granted)), By(2, last: 12), By(3)]);
 

@@ -1,7 +1,7 @@
 namespace AkkaRaft;
 
 /// <summary>Why a node does not start an election.</summary>
-public enum RaftElectionObstacle
+internal enum RaftElectionObstacle
 {
     /// <summary>No obstacle: it asks for votes, or will with its next tick.</summary>
     None,

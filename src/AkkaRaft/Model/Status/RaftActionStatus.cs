@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaRaft;
 
 /// <summary>How many timers, outbox messages and changes a group has.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftActionStatus
+internal sealed record RaftActionStatus
 {
     /// <summary>The status of a group without timers, outbox messages or changes.</summary>
     public static RaftActionStatus None { get; } = new();

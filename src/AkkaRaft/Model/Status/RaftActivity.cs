@@ -13,7 +13,7 @@ public sealed record RaftActivity(NodeId Node, DateTimeOffset StartedAt, TimeSpa
     public IReadOnlyList<RaftHappening> Happenings { get; init; } = [];
 
     /// <summary>Counts and latencies of its clients' commands.</summary>
-    public RaftTraffic Traffic { get; init; } = new();
+    internal RaftTraffic Traffic { get; init; } = new();
 
     /// <summary>One line for logs.</summary>
     public override string ToString() => LogText.Of(this);
@@ -65,8 +65,7 @@ public enum RaftHappeningKind
 }
 
 /// <summary>Counts and latencies of the commands that a node has handled as leader since it started.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftTraffic : IPortableData
+internal sealed record RaftTraffic : IPortableData
 {
     /// <summary>Commands that the node committed as the leader.</summary>
     public long Committed { get; init; }
@@ -89,5 +88,4 @@ public sealed record RaftTraffic : IPortableData
 /// <summary>One bucket of a latency histogram.</summary>
 /// <param name="UpTo">The bucket's upper bound. It begins where the previous one ends.</param>
 /// <param name="Count">How many.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RaftTimeCount(TimeSpan UpTo, long Count);
+internal readonly record struct RaftTimeCount(TimeSpan UpTo, long Count);

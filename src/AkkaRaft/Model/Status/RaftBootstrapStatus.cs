@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaRaft;
 
 /// <summary>Which cluster of its name a node belongs to, and whether it has heard of another one.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftBootstrapStatus : IPortableData
+internal sealed record RaftBootstrapStatus : IPortableData
 {
     /// <summary>Nothing is known.</summary>
     public static readonly RaftBootstrapStatus None = new();

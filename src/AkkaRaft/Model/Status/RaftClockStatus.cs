@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace AkkaRaft;
 
 /// <summary>How a node's wall clock compares with those of the other voters.</summary>
 /// <param name="Skew">How far the clock is ahead of the majority's; negative if behind, and null if unknown.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftClockStatus(TimeSpan? Skew)
+internal sealed record RaftClockStatus(TimeSpan? Skew)
 {
     /// <summary>Nothing is known.</summary>
     public static RaftClockStatus Unknown { get; } = new(Skew: null);

@@ -5,15 +5,25 @@ namespace AkkaRaft;
 /// <summary>
 /// Why there is no leader, why nothing is committed, and which node is unhealthy, from the evidence of all nodes.
 /// </summary>
-/// <param name="NoLeader">Why there is no leader, or which node leads.</param>
-/// <param name="CommitStuck">Why nothing is committed, or that commits progress.</param>
-/// <param name="Explanations">The evidence, ordered by node.</param>
-/// <param name="Silent">The nodes that did not answer, ordered.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftDiagnosis(
-    RaftAnswer NoLeader, RaftAnswer CommitStuck, IReadOnlyList<RaftExplanation> Explanations,
-    IReadOnlyList<RaftSilentNode> Silent) : IPortableData
+public sealed record RaftDiagnosis : IPortableData
 {
+    internal RaftDiagnosis(RaftAnswer noLeader, RaftAnswer commitStuck, IReadOnlyList<RaftExplanation> explanations,
+        IReadOnlyList<RaftSilentNode> silent) =>
+        (NoLeader, CommitStuck, Explanations, Silent) = (noLeader, commitStuck, explanations, silent);
+
+    /// <summary>Why there is no leader, or which node leads.</summary>
+    public RaftAnswer NoLeader { get; init; }
+
+    /// <summary>Why nothing is committed, or that commits progress.</summary>
+    public RaftAnswer CommitStuck { get; init; }
+
+    /// <summary>The evidence, ordered by node.</summary>
+    public IReadOnlyList<RaftExplanation> Explanations { get; init; }
+
+    /// <summary>The nodes that did not answer, ordered.</summary>
+    internal IReadOnlyList<RaftSilentNode> Silent { get; init; }
+
     /// <summary>
     /// Which nodes are unhealthy, although the group may work without them. Problems that
     /// <see cref="NoLeader"/> already reports are not repeated.
@@ -21,7 +31,7 @@ public sealed record RaftDiagnosis(
     public RaftAnswer OddNodes { get; init; } = new("Nothing is said of single nodes.", []);
 
     /// <summary>Everything that waits for a person, on all nodes that have answered.</summary>
-    public IReadOnlyList<RaftHold> Holds => RaftHold.Among(Explanations.Select(answer => answer.Status));
+    internal IReadOnlyList<RaftHold> Holds => RaftHold.Among(Explanations.Select(answer => answer.Status));
 
     /// <summary>Whether there is a leader, and commits progress. Some nodes may still be unhealthy.</summary>
     public bool IsWell => NoLeader.Findings.Count == 0 && CommitStuck.Findings.Count == 0;
@@ -40,18 +50,27 @@ public sealed record RaftAnswer(string Verdict, IReadOnlyList<RaftFinding> Findi
     public override string ToString() => LogText.Of(this);
 }
 
-/// <summary>One cause.</summary>
-/// <param name="Cause">Its kind.</param>
-/// <param name="Verdict">One sentence, with what to do.</param>
-/// <param name="Evidence">At least one fact.</param>
+/// <summary>One cause. Its <see cref="ToString"/> adds the facts that show it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftFinding(RaftCause Cause, string Verdict, IReadOnlyList<RaftEvidence> Evidence) : IPortableData
+public sealed record RaftFinding : IPortableData
 {
+    internal RaftFinding(RaftCause cause, string verdict, IReadOnlyList<RaftEvidence> evidence) =>
+        (Cause, Verdict, What, Evidence) = (cause, verdict, verdict, evidence);
+
     internal RaftFinding(RaftCause cause, string what, string? toDo, IReadOnlyList<RaftEvidence> evidence)
         : this(cause, toDo is null ? what : $"{what} {toDo}", evidence) => (What, ToDo) = (what, toDo);
 
+    /// <summary>Its kind.</summary>
+    public RaftCause Cause { get; init; }
+
+    /// <summary>One sentence, with what to do.</summary>
+    public string Verdict { get; init; }
+
+    /// <summary>At least one fact.</summary>
+    internal IReadOnlyList<RaftEvidence> Evidence { get; init; }
+
     /// <summary>The verdict without <see cref="ToDo"/>.</summary>
-    public string What { get; init; } = Verdict;
+    public string What { get; init; }
 
     /// <summary>What an operator can do; null if nothing, or if it is obvious.</summary>
     public string? ToDo { get; init; }
@@ -63,14 +82,12 @@ public sealed record RaftFinding(RaftCause Cause, string Verdict, IReadOnlyList<
 /// <summary>A fact about a node.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Fact">The fact.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftEvidence(NodeId Node, string Fact);
+internal sealed record RaftEvidence(NodeId Node, string Fact);
 
 /// <summary>A node that did not answer in time.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Address">The <c>host:port</c> that was tried.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftSilentNode(NodeId Node, string Address);
+internal sealed record RaftSilentNode(NodeId Node, string Address);
 
 /// <summary>Why a group has no leader, or its leader does not commit.</summary>
 public enum RaftCause

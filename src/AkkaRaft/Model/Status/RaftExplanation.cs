@@ -22,13 +22,13 @@ public sealed record RaftExplanation(RaftStatus Status) : IPortableData
             : [new MajorityQuorum([.. voters]), new MajorityQuorum([.. outgoing])]);
 
     /// <summary>Why the node does not start an election now.</summary>
-    public RaftElectionObstacle Obstacle { get; init; } = RaftElectionObstacle.TakesNoPart;
+    internal RaftElectionObstacle Obstacle { get; init; } = RaftElectionObstacle.TakesNoPart;
 
     /// <summary>Its last campaign since it joined, won or not, or null.</summary>
-    public RaftCampaign? LastCampaign { get; init; }
+    internal RaftCampaign? LastCampaign { get; init; }
 
     /// <summary>The voters' logs, from a leader; else null.</summary>
-    public RaftCommitEvidence? Commit { get; init; }
+    internal RaftCommitEvidence? Commit { get; init; }
 
     /// <summary>The node's setting. Shorter waits are normal.</summary>
     public TimeSpan ElectionTimeoutMin { get; init; }
@@ -48,8 +48,7 @@ public sealed record RaftExplanation(RaftStatus Status) : IPortableData
 /// <param name="Term">The term in which it would lead.</param>
 /// <param name="BeganAgo">The time since the requests.</param>
 /// <param name="Answers">One per other voter, ordered.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftCampaign(bool IsRehearsal, Term Term, TimeSpan BeganAgo,
+internal sealed record RaftCampaign(bool IsRehearsal, Term Term, TimeSpan BeganAgo,
     IReadOnlyList<RaftVoterAnswer> Answers) : IPortableData
 {
     /// <summary>One line for logs.</summary>
@@ -61,11 +60,10 @@ public sealed record RaftCampaign(bool IsRehearsal, Term Term, TimeSpan BeganAgo
 /// <param name="Answer">Its answer.</param>
 /// <param name="Term">The voter's term; zero without a reply.</param>
 /// <param name="Ago">The time since the reply, or null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftVoterAnswer(NodeId Voter, RaftVoteAnswer Answer, Term Term, TimeSpan? Ago);
+internal sealed record RaftVoterAnswer(NodeId Voter, RaftVoteAnswer Answer, Term Term, TimeSpan? Ago);
 
 /// <summary>A voter's answer.</summary>
-public enum RaftVoteAnswer
+internal enum RaftVoteAnswer
 {
     /// <summary>No reply yet.</summary>
     NoAnswer,
@@ -94,8 +92,7 @@ public enum RaftVoteAnswer
 /// <param name="Stored">The durable part of each voter's log, with the leader's own, ordered by voter.</param>
 /// <param name="OnMajority">The last entry that a majority stores; zero if there is none or it is compacted.</param>
 /// <param name="MajorityHeardAgo">The time since the leader heard a majority, itself included.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftCommitEvidence(LogIndex NoOp, IReadOnlyList<RaftVoterLog> Stored, EntryId OnMajority,
+internal sealed record RaftCommitEvidence(LogIndex NoOp, IReadOnlyList<RaftVoterLog> Stored, EntryId OnMajority,
     TimeSpan MajorityHeardAgo) : IPortableData
 {
     /// <summary>The first uncommitted entry, or null.</summary>
@@ -115,5 +112,4 @@ public sealed record RaftCommitEvidence(LogIndex NoOp, IReadOnlyList<RaftVoterLo
 /// <summary>The durable part of a voter's log, as the leader knows it.</summary>
 /// <param name="Voter">The voter.</param>
 /// <param name="Index">Its last entry.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftVoterLog(NodeId Voter, LogIndex Index);
+internal sealed record RaftVoterLog(NodeId Voter, LogIndex Index);

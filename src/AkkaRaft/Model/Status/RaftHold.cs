@@ -7,7 +7,7 @@ namespace AkkaRaft;
 /// <param name="Subject">Names or counts it.</param>
 /// <param name="Reason">Why it is held.</param>
 /// <param name="Remedy">What to do.</param>
-public sealed record RaftHold(RaftHoldKind Kind, string Subject, string Reason, string Remedy)
+internal sealed record RaftHold(RaftHoldKind Kind, string Subject, string Reason, string Remedy)
 {
     const string AfterRestore = "If this cluster replaces the original, run akkaraft holds release";
 

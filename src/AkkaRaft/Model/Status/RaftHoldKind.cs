@@ -1,7 +1,7 @@
 namespace AkkaRaft;
 
 /// <summary>What a <see cref="RaftHold"/> keeps from running. <c>akkaraft holds release</c> ends one kind.</summary>
-public enum RaftHoldKind
+internal enum RaftHoldKind
 {
     /// <summary>Timers, after a restore or because their handler has failed or could not run.</summary>
     Timers,

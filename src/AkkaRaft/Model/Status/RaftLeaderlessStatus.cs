@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace AkkaRaft;
 
 /// <summary>A member has not heard from a leader for several election timeouts.</summary>
 /// <param name="For">The time since it heard from a leader, led, or started.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftLeaderlessStatus(TimeSpan For)
+internal sealed record RaftLeaderlessStatus(TimeSpan For)
 {
     /// <summary>
     /// The leader of a peer that the member reaches: the member is cut off from a working group. Null if no such peer

@@ -6,8 +6,7 @@ namespace AkkaRaft;
 /// <param name="Number">Its release of AkkaRaft, as in "0.2.0"; null before 0.2.</param>
 /// <param name="NewestFormat">The newest format that it reads (docs/formats.md).</param>
 /// <param name="MachineVersion">The newest version of its state machine; 0 if unknown.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftReleaseStatus(string? Number, int NewestFormat, int MachineVersion)
+internal sealed record RaftReleaseStatus(string? Number, int NewestFormat, int MachineVersion)
 {
     /// <summary>
     /// A hash of the compiled state machine and its libraries. Local reads and rebalancing need equal builds. Null for

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace AkkaRaft;
 
 /// <summary>Corrupt data that a node has found, and the repair in progress.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftRepairStatus
+internal sealed record RaftRepairStatus
 {
     /// <summary>No corruption was found, and no repair is in progress.</summary>
     public static readonly RaftRepairStatus None = new();

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace AkkaRaft;
 
 /// <summary>How much of its memory and its disk a node has left. What is unknown is 0.</summary>
@@ -7,8 +5,7 @@ namespace AkkaRaft;
 /// <param name="HeapLimit">The size at which that heap ends the process.</param>
 /// <param name="DiskFreeBytes">The free space on the disk of the node's data folder.</param>
 /// <param name="DiskBytes">The size of that disk.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftResources(long HeapBytes, long HeapLimit, long DiskFreeBytes, long DiskBytes)
+internal sealed record RaftResources(long HeapBytes, long HeapLimit, long DiskFreeBytes, long DiskBytes)
 {
     /// <summary>Nothing is known.</summary>
     public static RaftResources Unknown { get; } = new(0, 0, 0, 0);

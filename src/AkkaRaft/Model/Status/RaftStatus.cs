@@ -35,13 +35,13 @@ public sealed record RaftStatus(
     public TimeSpan? LeaderHeardAgo { get; init; }
 
     /// <summary>Set while it has lacked a leader for longer than an election takes.</summary>
-    public RaftLeaderlessStatus? Leaderless { get; init; }
+    internal RaftLeaderlessStatus? Leaderless { get; init; }
 
     /// <summary>Its memory and its disk space.</summary>
-    public RaftResources Resources { get; init; } = RaftResources.Unknown;
+    internal RaftResources Resources { get; init; } = RaftResources.Unknown;
 
     /// <summary>The skew of its wall clock.</summary>
-    public RaftClockStatus Clock { get; init; } = RaftClockStatus.Unknown;
+    internal RaftClockStatus Clock { get; init; } = RaftClockStatus.Unknown;
 
     /// <summary>
     /// While its process has both a secret and the entry <c>none</c>: up to 32 hosts with which it is connected without
@@ -62,13 +62,13 @@ public sealed record RaftStatus(
     public RaftSnapshotStatus Snapshot { get; init; } = RaftSnapshotStatus.None;
 
     /// <summary>Its pending work.</summary>
-    public RaftPendingStatus Pending { get; init; } = RaftPendingStatus.None;
+    internal RaftPendingStatus Pending { get; init; } = RaftPendingStatus.None;
 
     /// <summary>Its log journal's speed and failures.</summary>
-    public RaftJournalStatus Journal { get; init; } = RaftJournalStatus.None;
+    internal RaftJournalStatus Journal { get; init; } = RaftJournalStatus.None;
 
     /// <summary>Corrupt data that it has found, and the repair in progress.</summary>
-    public RaftRepairStatus Repair { get; init; } = RaftRepairStatus.None;
+    internal RaftRepairStatus Repair { get; init; } = RaftRepairStatus.None;
 
     /// <summary>Whether its state machine can serve.</summary>
     public RaftMachineStatus Machine { get; init; } = RaftMachineStatus.Healthy;
@@ -77,25 +77,25 @@ public sealed record RaftStatus(
     public RaftStateCheckStatus StateCheck { get; init; } = RaftStateCheckStatus.None;
 
     /// <summary>Timers, outbox and change feeds, as far as the node has applied the log.</summary>
-    public RaftActionStatus Actions { get; init; } = RaftActionStatus.None;
+    internal RaftActionStatus Actions { get; init; } = RaftActionStatus.None;
 
     /// <summary>The indexes and expiries that its build declares.</summary>
     public IReadOnlyList<RaftIndexStatus> Indexes { get; init; } = [];
 
     /// <summary>Its initial members, and other clusters of the same name.</summary>
-    public RaftBootstrapStatus Bootstrap { get; init; } = RaftBootstrapStatus.None;
+    internal RaftBootstrapStatus Bootstrap { get; init; } = RaftBootstrapStatus.None;
 
     /// <summary>Its release.</summary>
-    public RaftReleaseStatus? Release { get; init; }
+    internal RaftReleaseStatus? Release { get; init; }
 
     /// <summary>The group's format and state machine version; null while the node recovers.</summary>
     public RaftUpgradeStatus? Upgrade { get; init; }
 
     /// <summary>Refused messages since it joined, ordered by reason; at most 65 reasons.</summary>
-    public IReadOnlyList<RaftDroppedMessages> Dropped { get; init; } = [];
+    internal IReadOnlyList<RaftDroppedMessages> Dropped { get; init; } = [];
 
     /// <summary>Everything that waits for a person, as far as this node knows.</summary>
-    public IReadOnlyList<RaftHold> Holds => [.. RaftHold.Of(Node, Actions, Indexes, Machine)];
+    internal IReadOnlyList<RaftHold> Holds => [.. RaftHold.Of(Node, Actions, Indexes, Machine)];
 
     /// <summary>One line for logs.</summary>
     public override string ToString() => LogText.Of(this);

@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace AkkaRaft;
 
 /// <summary>How a leader sends to a peer.</summary>
-public enum RaftPeerState
+internal enum RaftPeerState
 {
     /// <summary>Looks for the last common entry, one append at a time.</summary>
     Probe,
@@ -26,7 +26,7 @@ public sealed record RaftPeerStatus(NodeId Node, string Address)
     public TimeSpan? HeardAgo { get; init; }
 
     /// <summary>How the leader sends to it; null from other nodes, with zeros below.</summary>
-    public RaftPeerState? State { get; init; }
+    internal RaftPeerState? State { get; init; }
 
     /// <summary>The last entry that is durable there, as far as the leader knows; commits count it.</summary>
     public LogIndex Match { get; init; }
@@ -56,7 +56,7 @@ public sealed record RaftPeerStatus(NodeId Node, string Address)
     public string? WhyStopped { get; init; }
 
     /// <summary>The peer's release; null before its first message.</summary>
-    public RaftReleaseStatus? Release { get; init; }
+    internal RaftReleaseStatus? Release { get; init; }
 }
 
 /// <summary>A snapshot in flight between two nodes.</summary>
@@ -95,8 +95,7 @@ public sealed record RaftSnapshotStatus
 }
 
 /// <summary>The pending work of a node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftPendingStatus
+internal sealed record RaftPendingStatus
 {
     /// <summary>No pending work.</summary>
     public static readonly RaftPendingStatus None = new();
@@ -115,8 +114,7 @@ public sealed record RaftPendingStatus
 }
 
 /// <summary>The log journal's speed, from request to confirmation, with the time in its queue.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftJournalStatus
+internal sealed record RaftJournalStatus
 {
     /// <summary>No write.</summary>
     public static readonly RaftJournalStatus None = new();
@@ -149,8 +147,7 @@ public sealed record RaftJournalStatus
 /// <summary>Messages that a node refused.</summary>
 /// <param name="Reason">Why.</param>
 /// <param name="Count">How many.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftDroppedMessages(string Reason, long Count)
+internal sealed record RaftDroppedMessages(string Reason, long Count)
 {
     internal static string OfOtherHistory(NodeId node) =>
         $"of node {node}, whose data is of another history since a recovery";
