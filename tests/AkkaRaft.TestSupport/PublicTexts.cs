@@ -41,10 +41,13 @@ public static partial class PublicTexts
         if (type.IsGenericType && type.IsAssignableTo(typeof(IEnumerable)))
             return SampleList(type, type.GetGenericArguments()[0]);
 
-        var constructor = type.GetConstructors().Where(one => one.GetParameters() is not [var only]
+        var constructors = type.GetConstructors() is [_, ..] open
+            ? open
+            : type.GetConstructors(BindingFlags.Instance | BindingFlags.NonPublic);
+        var constructor = constructors.Where(one => one.GetParameters() is not [var only]
             || only.ParameterType != type).MaxBy(one => one.GetParameters().Length)
             ?? throw new InvalidOperationException(
-                $"{type} has no public constructor: give PublicTexts.Of an instance.");
+                $"{type} has no constructor: give PublicTexts.Of an instance.");
         var sample = constructor.Invoke(
             [.. constructor.GetParameters().Select(parameter => Sample(parameter.ParameterType))]);
         foreach (var property in type.GetProperties().Where(property => property.SetMethod is { IsPublic: true }))

@@ -349,8 +349,8 @@ public sealed class RaftSettings
     internal int SnapshotStoreChunkBytes => _internal.SnapshotStoreChunkBytes;
 
     /// <summary>How often the node checks its timeouts. Akka's scheduler has no finer resolution than 10 ms.</summary>
-    internal TimeSpan TickInterval =>
-        _internal.TickInterval ?? TimeSpan.FromMilliseconds(Math.Clamp(HeartbeatInterval.TotalMilliseconds / 4, 10, 25));
+    internal TimeSpan TickInterval => _internal.TickInterval
+        ?? TimeSpan.FromMilliseconds(Math.Clamp(HeartbeatInterval.TotalMilliseconds / 4, 10, 25));
 
     /// <inheritdoc cref="InternalSettings.GreetingInterval" />
     internal TimeSpan GreetingInterval => _internal.GreetingInterval;

@@ -112,6 +112,26 @@ public sealed class KeyCommandTests(ITestOutputHelper output) : ServedTest(outpu
             user.Succeeds(["kv", "watch", "app/", "--present", "--limit", "1", "--resume", .. from]);
     });
 
+    [FactWith(Needs.Shell)]
+    public Task A_watch_ends_when_its_reader_has_gone() => WithNode(async (user, _) =>
+    {
+        await user.Succeeds("kv", "put", "a", "one");
+
+        await Bash.Succeeds(user.Path, "{ akkaraft kv watch a --present || echo $? > code; } | true");
+
+        (await File.ReadAllTextAsync(Path.Combine(user.Path, "code"))).ShouldBe($"{ExitCodes.Failure}\n");
+    });
+
+    [FactWith(Needs.Shell)]
+    public Task Commands_that_share_an_output_file_append_to_it() => WithNode(async (user, _) =>
+    {
+        await user.Succeeds("kv", "put", "a", "one");
+
+        await Bash.Succeeds(user.Path, "{ echo first; akkaraft kv get a; akkaraft kv get a; echo last; } > both");
+
+        (await File.ReadAllTextAsync(Path.Combine(user.Path, "both"))).ShouldBe("first\noneonelast\n");
+    });
+
     static ClientSession Connect(ServedFolder user) => ClientSession.Open(new OperatorProgram("coordination", 0),
         new ClientOptions(PeerList.Parse([user.Peers()], 0), ClusterId.Parse("coordination"), Patience,
             Akka.Event.LogLevel.WarningLevel)
