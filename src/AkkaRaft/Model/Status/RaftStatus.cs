@@ -65,7 +65,7 @@ public sealed record RaftStatus(
     internal RaftPendingStatus Pending { get; init; } = RaftPendingStatus.None;
 
     /// <summary>Its log journal's speed and failures.</summary>
-    internal RaftJournalStatus Journal { get; init; } = RaftJournalStatus.None;
+    public RaftJournalStatus Journal { get; init; } = RaftJournalStatus.None;
 
     /// <summary>Corrupt data that it has found, and the repair in progress.</summary>
     internal RaftRepairStatus Repair { get; init; } = RaftRepairStatus.None;

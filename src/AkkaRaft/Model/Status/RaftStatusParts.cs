@@ -114,7 +114,8 @@ internal sealed record RaftPendingStatus
 }
 
 /// <summary>The log journal's speed, from request to confirmation, with the time in its queue.</summary>
-internal sealed record RaftJournalStatus
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record RaftJournalStatus
 {
     /// <summary>No write.</summary>
     public static readonly RaftJournalStatus None = new();
