@@ -199,9 +199,6 @@ public sealed class RaftOptions : RaftRemotingOptions
     /// <inheritdoc cref="RaftSettings.JournalPluginId" />
     public string? JournalPluginId { get; set; }
 
-    /// <inheritdoc cref="RaftSettings.JournalStore" />
-    public RaftJournalStore? JournalStore { get; set; }
-
     /// <inheritdoc cref="RaftSettings.JournalRestartBackoffMin" />
     public TimeSpan? JournalRestartBackoffMin { get; set; }
 

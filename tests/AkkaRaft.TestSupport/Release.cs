@@ -16,7 +16,7 @@ internal static class Release
     public static IReadOnlyList<string> DeletedKeys { get; } =
     [
         "tick-interval", "append-max-bytes", "peer-unreachable-warning-after", "greeting-interval", "transfer-on-stop",
-        "random-seed", "journal.allow-in-memory", "journal.max-event-bytes", "snapshot.chunk-bytes",
+        "random-seed", "journal.store", "journal.allow-in-memory", "journal.max-event-bytes", "snapshot.chunk-bytes",
         "snapshot.store-chunk-bytes", "testing", "client.sessions", "client.retry-interval",
         "client.leader-poll-interval", "client.silence-before-probe", "client.max-batch-bytes",
         "client.max-command-size", "cluster.address-hints", "cluster.hand-over-on-leave",

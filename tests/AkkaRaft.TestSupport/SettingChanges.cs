@@ -108,9 +108,6 @@ internal static class SettingChanges
     public static RaftSettings WithMaxSessionResultBytes(this RaftSettings settings, int value) =>
         settings.With(SettingKeys.MaxSessionResultBytes, value);
 
-    public static RaftSettings WithJournalStore(this RaftSettings settings, RaftJournalStore value) =>
-        settings.With(SettingKeys.JournalStore, value);
-
     public static RaftSettings WithJournalRestartBackoffMax(this RaftSettings settings, TimeSpan value) =>
         settings.With(SettingKeys.JournalRestartBackoffMax, value);
 

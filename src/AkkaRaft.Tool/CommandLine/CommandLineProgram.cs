@@ -69,12 +69,17 @@ public static class CommandLineProgram
             flag.Aliases.Remove("/?");
         }
 
-        // The parser would pass the value of --json=false on to the command, as its next argument.
-        var names = flags.SelectMany(flag => flag.Aliases.Append(flag.Name));
-        return args.TakeWhile(word => word != "--").Select(word => word.Split(['=', ':'], 2))
-            .FirstOrDefault(parts => parts.Length == 2 && names.Contains(parts[0])) is [var name, _]
-            ? $"{name} takes no value. Nothing was done. Write {name} alone, or leave it out."
-            : null;
+        // The parser would pass the value of --force=false or --force false on to the command, and set the flag.
+        var names = flags.SelectMany(flag => flag.Aliases.Append(flag.Name)).ToHashSet();
+        foreach (var (at, word) in args.TakeWhile(word => word != "--").Index())
+        {
+            var name = word.Split('=', ':')[0];
+            if (names.Contains(name) && (name != word || bool.TryParse(args.ElementAtOrDefault(at + 1), out _)))
+                return $"{name} takes no value. Nothing was done. Write it alone, or leave it out. If true or false is "
+                    + "an argument, put -- before it.";
+        }
+
+        return null;
     }
 
     /// <summary>Ends the process without waiting for connections.</summary>

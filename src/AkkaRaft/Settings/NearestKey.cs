@@ -11,7 +11,7 @@ internal static class NearestKey
     {
         var nearest = known.Select(key => (Key: key, Distance: Distance(mistyped, key)))
             .OrderBy(pair => pair.Distance).FirstOrDefault();
-        return nearest.Key is not null && nearest.Distance <= Math.Max(1, mistyped.Length / 4)
+        return nearest.Key is not null && nearest.Distance <= Math.Clamp(mistyped.Length / 4, 1, 3)
             ? $" Is {nearest.Key} meant?"
             : "";
     }

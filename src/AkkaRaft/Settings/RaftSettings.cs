@@ -261,14 +261,9 @@ public sealed class RaftSettings
     public int MaxSessionResultBytes => Get(SettingKeys.MaxSessionResultBytes);
 
     /// <summary>
-    /// The Akka.Persistence journal plug-in. Default empty: <see cref="JournalStore"/> in <see cref="DataDir"/>.
+    /// The Akka.Persistence journal plug-in. Default empty: the write-ahead log in <see cref="DataDir"/>.
     /// </summary>
     public string JournalPluginId => Get(SettingKeys.JournalPluginId);
-
-    /// <summary>
-    /// The storage engine of an empty node in <see cref="DataDir"/>. Default <see cref="RaftJournalStore.Log"/>.
-    /// </summary>
-    public RaftJournalStore JournalStore => Get(SettingKeys.JournalStore);
 
     /// <summary>The wait after a journal failure; each further one doubles it. Default 200 ms.</summary>
     public TimeSpan JournalRestartBackoffMin => Get(SettingKeys.JournalRestartBackoffMin);

@@ -98,7 +98,6 @@ internal static class SettingKeys
     public static readonly SettingKey<int> MaxSessionResultBytes = Bytes("sessions.max-result-bytes", min: 1);
 
     public static readonly SettingKey<string> JournalPluginId = Text("journal.plugin-id");
-    public static readonly SettingKey<RaftJournalStore> JournalStore = Choice<RaftJournalStore>("journal.store");
     public static readonly SettingKey<TimeSpan> JournalRestartBackoffMin = Duration("journal.restart-backoff-min");
     public static readonly SettingKey<TimeSpan> JournalRestartBackoffMax = Duration("journal.restart-backoff-max");
     public static readonly SettingKey<int> JournalMaxRestarts = Limit("journal.max-restarts", min: 0);

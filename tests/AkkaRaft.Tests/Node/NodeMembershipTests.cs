@@ -89,7 +89,7 @@ public sealed class NodeMembershipTests : NodeTestKit
         switch (how)
         {
             case "stops":
-                node.Tell(StopNode.Instance);
+                node.Tell(StopNode.WithoutTransfer);
                 break;
             case "its journal fails":
                 LogJournal.Send(Child("log-journal"),

@@ -14,7 +14,7 @@ public sealed class FlagTests
     [Theory]
     [InlineData("kv put a --json=false"), InlineData("kv put a --if-missing=true"), InlineData("kv range --json:1")]
     [InlineData("kv delete --prefix=false"), InlineData("kv put a -h=x"), InlineData("kv put a 1 --json true")]
-    [InlineData("members remove 3 --force false" + Group)]
+    [InlineData("members remove 3 --force false" + Group), InlineData("kv put a --json False")]
     public async Task A_flag_with_a_value_is_refused(string line) =>
         (await Run(line), _arguments).ShouldBe((ExitCodes.Usage, null));
 
@@ -23,8 +23,8 @@ public sealed class FlagTests
         (await Run("kv put caf\ufffd 1"), _arguments).ShouldBe((ExitCodes.Usage, null));
 
     [Theory]
-    [InlineData("kv put a false --json", "a false"), InlineData("kv put a --json false", "a false")]
-    [InlineData("kv put --json true 1", "true 1"), InlineData("kv delete --prefix a/", "a/")]
+    [InlineData("kv put a false --json", "a false"), InlineData("kv put a --json -- false", "a false")]
+    [InlineData("kv put --json a 1", "a 1"), InlineData("kv delete --prefix a/", "a/")]
     [InlineData("kv put -- -h --json=1", "-h --json=1"), InlineData("kv put a --if-value -h", "a")]
     [InlineData("kv get /h", "/h"), InlineData("kv put /? /h:x", "/? /h:x")]
     [InlineData("kv put put kv", "put kv"), InlineData("kv put /hosts -1", "/hosts -1")]

@@ -20,7 +20,7 @@ internal enum RaftPeerState
 /// <param name="Address">The <c>host:port</c> that messages go to: from the configuration, or from an address book that
 /// the peer confirmed.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftPeerStatus(NodeId Node, string Address)
+public sealed record RaftPeerStatus(NodeId Node, string Address) : IPortableData
 {
     /// <summary>The time since its last message, or null. Followers do not hear each other.</summary>
     public TimeSpan? HeardAgo { get; init; }
