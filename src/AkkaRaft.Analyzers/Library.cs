@@ -8,6 +8,7 @@ internal static class Library
     public const string TransactionalMachine = "AkkaRaft.TransactionalStateMachine";
     public const string TrackedTable = "AkkaRaft.TrackedTable";
     public const string Indexes = "AkkaRaft.TableIndexExtensions";
+    public const string ClientExtensions = "AkkaRaftClientExtensions";
     public const string Range = "AkkaRaft.TableRange";
     public const string Entry = "AkkaRaft.EntryContext";
     public const string Stored = "AkkaRaft.StoredAttribute";

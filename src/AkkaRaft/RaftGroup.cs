@@ -8,7 +8,7 @@ using AkkaRaft.Transport;
 namespace AkkaRaft;
 
 /// <summary>This process's node of a group, and the group's operations.</summary>
-public sealed class RaftGroup
+public sealed class RaftGroup : IRaftClient
 {
     readonly IActorRef _group;
 
@@ -48,71 +48,37 @@ public sealed class RaftGroup
     /// <summary>Completes when the node has stopped; the result says why. Never fails.</summary>
     public Task<RaftNodeStopped> WhenStopped { get; }
 
-    /// <inheritdoc cref="RaftClient.Propose{T}(object, TimeSpan?, CancellationToken)" />
+    /// <inheritdoc />
     public Task<T> Propose<T>(object command, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        Client.Propose<T>(command, timeout, cancellationToken);
+        CancellationToken cancellationToken = default) => Client.Propose<T>(command, timeout, cancellationToken);
 
-    /// <inheritdoc cref="RaftClient.ProposeDetailed{T}(object, TimeSpan?, CancellationToken)" />
+    /// <inheritdoc />
+    public Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => Client.Propose<T>(command, timeout, cancellationToken);
+
+    /// <inheritdoc />
+    public Task Propose(object command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Client.Propose(command, timeout, cancellationToken);
+
+    /// <inheritdoc />
     public Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         Client.ProposeDetailed<T>(command, timeout, cancellationToken);
 
-    /// <inheritdoc cref="RaftClient.Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" />
-    public Task<T> Query<T>(
-        object query, ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => consistency == ReadConsistency.Linearizable
-        ? Client.Query<T>(query, consistency, timeout, cancellationToken)
-        : Query<T>(query, new ReadOptions { Consistency = consistency }, timeout, cancellationToken);
-
-    /// <inheritdoc cref="RaftClient.Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
+    /// <inheritdoc />
     /// <remarks><see cref="ReadOptions.From"/> says when this process's node answers.</remarks>
-    public async Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
+    public Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        (await QueryDetailed<T>(query, options, timeout, cancellationToken).NoContext()).Value;
+        Client.Query<T>(query, WithOwnNode(options), timeout, cancellationToken);
 
-    /// <inheritdoc cref="RaftClient.QueryDetailed{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
+    /// <inheritdoc />
     /// <remarks><see cref="ReadOptions.From"/> says when this process's node answers.</remarks>
     public Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(options);
-        var here = options.From is null
-            ? options.Consistency == ReadConsistency.Local
-            : options.From == ReadFrom.LocalNode;
-        return Client.QueryDetailed<T>(query, here ? options with { From = ReadFrom.Node(Settings.NodeId) } : options,
-            timeout, cancellationToken);
-    }
-
-    /// <inheritdoc cref="RaftClient.Propose(object, TimeSpan?, CancellationToken)" />
-    public Task Propose(object command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        Client.Propose(command, timeout, cancellationToken);
-
-    /// <inheritdoc cref="RaftClient.Propose{T}(IRaftCommand{T}, TimeSpan?, CancellationToken)" />
-    public Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        Propose<T>((object)command, timeout, cancellationToken);
+        Client.QueryDetailed<T>(query, WithOwnNode(options), timeout, cancellationToken);
 
-    /// <inheritdoc cref="ProposeDetailed{T}(object, TimeSpan?, CancellationToken)" />
-    public Task<RaftResult<T>> ProposeDetailed<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        ProposeDetailed<T>((object)command, timeout, cancellationToken);
-
-    /// <inheritdoc cref="RaftClient.Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" />
-    public Task<T> Query<T>(IRaftQuery<T> query,
-        ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        Query<T>((object)query, consistency, timeout, cancellationToken);
-
-    /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
-    public Task<T> Query<T>(IRaftQuery<T> query, ReadOptions options, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        Query<T>((object)query, options, timeout, cancellationToken);
-
-    /// <inheritdoc cref="QueryDetailed{T}(object, ReadOptions, TimeSpan?, CancellationToken)" />
-    public Task<RaftResult<T>> QueryDetailed<T>(IRaftQuery<T> query, ReadOptions options,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        QueryDetailed<T>((object)query, options, timeout, cancellationToken);
+    Task<RaftClient> IRaftClient.GetClient(TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Task.FromResult(Client);
 
     /// <summary>The status of this node.</summary>
     /// <param name="timeout">How long to wait for its answer; null for <c>akka.raft.client.request-timeout</c>.</param>
@@ -139,22 +105,9 @@ public sealed class RaftGroup
     public Task<RaftConfiguration> GetConfiguration(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => Client.GetConfiguration(timeout, cancellationToken);
 
-    /// <inheritdoc cref="RaftClient.Changes" />
+    /// <inheritdoc />
     public IAsyncEnumerable<Change<T>> Changes<T>(string feed, ChangePosition after = default,
         CancellationToken cancellationToken = default) => Client.Changes<T>(feed, after, cancellationToken);
-
-    /// <inheritdoc cref="RaftClient.ChangeSource" />
-    public Akka.Streams.Dsl.Source<Change<T>, Akka.NotUsed> ChangeSource<T>(string feed,
-        ChangePosition after = default) => Client.ChangeSource<T>(feed, after);
-
-    /// <inheritdoc cref="RaftClient.ProposeFlow{TCommand, TResult}" />
-    public Akka.Streams.Dsl.Flow<TCommand, RaftResult<TResult>, Akka.NotUsed> ProposeFlow<TCommand, TResult>(
-        int parallelism = GroupProxy.Window) where TCommand : notnull =>
-        Client.ProposeFlow<TCommand, TResult>(parallelism);
-
-    /// <inheritdoc cref="RaftClient.ProposeFlow{TCommand}" />
-    public Akka.Streams.Dsl.Flow<TCommand, TCommand, Akka.NotUsed> ProposeFlow<TCommand>(
-        int parallelism = GroupProxy.Window) where TCommand : notnull => Client.ProposeFlow<TCommand>(parallelism);
 
     /// <summary>Its scheduled backups, which end soon after the node. CoordinatedShutdown waits for them.</summary>
     internal Task Backups { get; set; } = Task.CompletedTask;
@@ -198,6 +151,15 @@ public sealed class RaftGroup
     {
         _group.Tell(StopNode.Instance);
         return WhenStopped;
+    }
+
+    ReadOptions WithOwnNode(ReadOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var isHere = options.From is null
+            ? options.Consistency == ReadConsistency.Local
+            : options.From == ReadFrom.LocalNode;
+        return isHere ? options with { From = ReadFrom.Node(Settings.NodeId) } : options;
     }
 
     // Not Task.WaitAsync, which would continue on the thread pool, and so escape a simulation.

@@ -25,7 +25,7 @@ public sealed class IndexTests
     [InlineData("if (unique.Find(1) is { } one) [|one.Deposit(1)|];")]
     [InlineData("if (unique.TryGetValue(1, out var one)) [|one.Deposit(1)|];")]
     [InlineData("foreach (var one in many[1].Values) [|one.Deposit(1)|];")]
-    [InlineData("var range = _index.Prefix(1).Reverse(); [|range.First().Value.Deposit(1)|];")]
+    [InlineData("var range = _index.Matching(1).Reverse(); [|range.First().Value.Deposit(1)|];")]
     [InlineData("[|_index.Last().Value.Deposit(1)|];")]
     [InlineData("foreach (var one in Rich().Values) [|one.Deposit(1)|];")]
     public async Task A_changed_row_needs_a_write_back_only_if_its_table_is_untracked(string body)

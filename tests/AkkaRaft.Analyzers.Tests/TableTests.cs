@@ -61,7 +61,7 @@ public sealed class TableTests
     [InlineData("if (_accounts.GetValueOrDefault(c.Text) is { } a) [|a.Balance|]++;")]
     [InlineData("var a = _accounts.GetValueOrDefault(c.Text) ?? new(); _accounts[c.Text] = a; [|a.Balance|]++;")]
     [InlineData("_accounts.GetValueOrDefault(c.Text)?[|.Deposit(1)|];")]
-    [InlineData("foreach (var row in _accounts.Prefix(c.Text).Reverse().Page(9).Rows) [|row.Value.Balance|] = 0;")]
+    [InlineData("foreach (var row in _accounts.Matching(c.Text).Reverse().Page(9).Rows) [|row.Value.Balance|] = 0;")]
     [InlineData("foreach (var (_, a) in _accounts) [|a.Balance|] = 0;")]
     [InlineData("foreach (var a in _accounts.Values.Where(x => x.Balance > 0).ToList()) [|a.Balance|] = 0;")]
     [InlineData("""

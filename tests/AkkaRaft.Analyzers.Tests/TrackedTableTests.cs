@@ -16,7 +16,7 @@ public sealed class TrackedTableTests
 
     [Theory]
     [InlineData("tracked[c.Text].Balance++; tracked.Find(c.Text)?.Deposit(1); [|_accounts[c.Text].Deposit(1)|];")]
-    [InlineData("var range = tracked.Prefix(c.Text).Reverse(); foreach (var one in range.Values) one.Notes.Clear();")]
+    [InlineData("var range = tracked.Matching(c.Text).Reverse(); foreach (var one in range.Values) one.Notes.Clear();")]
     [InlineData("var added = new Account(); tracked.Add(added); tracked[c.Text] = added; added.Deposit(1);")]
     [InlineData("Table<string, Account> plain = tracked; plain[c.Text].Deposit(1);")]
     [InlineData("repository.Get(c.Text).Deposit(1);")]

@@ -101,11 +101,11 @@ internal sealed class Wholesale : MeasuredMachine
 
     int? Deliver(int w, int d, int carrier)
     {
-        if (NewOrders.Prefix((w, d)).Keys.FirstOrDefault() is not { O: > 0 } oldest) return null;
+        if (NewOrders.Matching((w, d)).Keys.FirstOrDefault() is not { O: > 0 } oldest) return null;
         NewOrders.Remove(oldest);
         var order = Orders.Update(oldest, o => o with { CarrierId = carrier });
         var total = 0m;
-        foreach (var (key, line) in Lines.Prefix(oldest))
+        foreach (var (key, line) in Lines.Matching(oldest))
         {
             Lines[key] = line with { DeliveryDate = Entry.Time };
             total += line.Amount;
@@ -120,7 +120,7 @@ internal sealed class Wholesale : MeasuredMachine
         var key = KeyOf(buyer);
         var customer = Customers[key];
         var order = _ordersByCustomer[key].Last().Value;
-        return Describe(customer, order, Lines.Prefix((key.W, key.D, order.Id)).Values);
+        return Describe(customer, order, Lines.Matching((key.W, key.D, order.Id)).Values);
     }
 
     int CountLowStock(StockLevel q)
@@ -134,7 +134,7 @@ internal sealed class Wholesale : MeasuredMachine
     (int W, int D, int C) KeyOf(Who who)
     {
         if (who.Id is { } id) return (who.W, who.D, id);
-        var namesakes = _customersByName.Prefix((who.W, who.D, who.Last!)).Values.ToList();
+        var namesakes = _customersByName.Matching((who.W, who.D, who.Last!)).Values.ToList();
         return (who.W, who.D, namesakes[(namesakes.Count - 1) / 2].Id);
     }
 }

@@ -7,10 +7,10 @@ internal static class WholesaleAudit
     {
         SortedSet<int> broken = [];
         var district = tables.Districts[(w, d)];
-        var orders = tables.Orders.Prefix((w, d)).ToDictionary(row => row.Key.O, row => row.Value);
-        var open = tables.NewOrders.Prefix((w, d)).Keys.Select(key => key.O).ToHashSet();
+        var orders = tables.Orders.Matching((w, d)).ToDictionary(row => row.Key.O, row => row.Value);
+        var open = tables.NewOrders.Matching((w, d)).Keys.Select(key => key.O).ToHashSet();
         var (lineCounts, delivered, paid) = (new int[district.NextOrderId + 1], new decimal[3001], new decimal[3001]);
-        foreach (var (key, line) in tables.Lines.Prefix((w, d)))
+        foreach (var (key, line) in tables.Lines.Matching((w, d)))
         {
             var order = orders[key.O];
             lineCounts[key.O]++;
@@ -18,10 +18,10 @@ internal static class WholesaleAudit
             if (line.DeliveryDate is not null) delivered[order.CustomerId] += line.Amount;
         }
 
-        var history = tables.Payments.Prefix((w, d)).Values.ToList();
+        var history = tables.Payments.Matching((w, d)).Values.ToList();
         foreach (var payment in history) paid[payment.CustomerId] += payment.Amount;
         var deliveries = 0;
-        foreach (var (key, customer) in tables.Customers.Prefix((w, d)))
+        foreach (var (key, customer) in tables.Customers.Matching((w, d)))
         {
             Require(10, customer.Balance == delivered[key.C] - paid[key.C]);
             Require(12, customer.Balance + customer.YtdPayment == delivered[key.C]);

@@ -56,7 +56,7 @@ internal static class ForbiddenApis
             "System.Net.Mail.SmtpClient", "System.Net.NetworkInformation.Ping", "Grpc.Core.ClientBase",
             "System.Data.IDbConnection", "System.Data.IDbCommand", "System.Data.Common.DbDataSource", "Dapper",
             "Microsoft.EntityFrameworkCore", "StackExchange.Redis.IRedisAsync", "MongoDB.Driver.IMongoCollection",
-            "Akka.Actor.Futures", "AkkaRaft.RaftGroup", "AkkaRaft.RaftClient", "AkkaRaft.Hosting.IRaft",
+            "Akka.Actor.Futures", "AkkaRaft.IRaftClient", Library.ClientExtensions,
         ]),
         // A message to a local subscriber changes no state.
         (new(Rules.RemoteCall, Certain: false),

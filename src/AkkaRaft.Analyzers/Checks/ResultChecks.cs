@@ -14,10 +14,11 @@ internal sealed class ResultChecks(SourceCode code, Findings findings)
         var marker = method.Name.StartsWith("Propose", StringComparison.Ordinal) ? Library.TypedCommand
             : method.Name.StartsWith("Query", StringComparison.Ordinal) ? Library.TypedQuery
             : null;
-        if (marker is null || method.Arity != 1 || !method.ContainingType.IsIn("AkkaRaft")
+        var isExtension = method.ContainingType.FullName() == Library.ClientExtensions;
+        if (marker is null || method.Arity != 1 || !(isExtension || method.ContainingType.IsIn("AkkaRaft"))
             || method.ContainingType.IsMachine()
-            || call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == 0)?.Value.Unconverted().Type
-                is not { } message) return;
+            || call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == (isExtension ? 1 : 0))
+                ?.Value.Unconverted().Type is not { } message) return;
 
         var (asked, declared) = (method.TypeArguments[0], message.DeclaredResults(marker));
         if (declared.Count == 0 || declared.Any(result => MayBe(result, asked, context.Compilation))) return;

@@ -97,7 +97,7 @@ internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(
     }
 
     public void DeleteLeased(long lease, long revision) => TryWrite(
-        [.. leased.Prefix(lease).Keys.Select(bound => new Write(bound.Key, Find(bound.Key), null))], revision);
+        [.. leased.Matching(lease).Keys.Select(bound => new Write(bound.Key, Find(bound.Key), null))], revision);
 
     /// <summary>An upper bound: the member names and numbers, the key with its escapes, and base64.</summary>
     static long EncodedSizeOf(string key, int rowBytes) =>
@@ -107,7 +107,7 @@ internal sealed class KeySpace(Table<string, ReadOnlyMemory<byte>> keys, Table<(
         stored is null ? 0 : KeyLimits.SizeOf(key, stored.Value.Value.Length);
 
     TableRange<string, ReadOnlyMemory<byte>> WithPrefix(string prefix) =>
-        prefix.Length == 0 ? keys : keys.Prefix(prefix);
+        prefix.Length == 0 ? keys : keys.StartingWith(prefix);
 
     /// <returns>False if the writes would grow the store beyond its quota. Shrinking it is always allowed.</returns>
     bool TryWrite(ReadOnlySpan<Write> writes, long revision)

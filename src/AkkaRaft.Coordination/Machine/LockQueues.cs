@@ -13,7 +13,7 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
         if (claims.TryGetValue((claim.Lease, claim.Request), out var known))
             return known.Name is null ? new ClaimResult(ClaimState.Busy) : ResultOf(queues[(known.Name, known.Ticket)]);
 
-        var token = queues.Prefix(claim.Name).Keys.Any() ? 0 : nextToken();
+        var token = queues.Matching(claim.Name).Keys.Any() ? 0 : nextToken();
         if (token == 0 && !claim.Waits) return new ClaimResult(ClaimState.Busy);
         var stored = queues[(claim.Name, revision)] = new StoredClaim(claim.Lease, claim.Request, claim.Owner, token);
         claims[(claim.Lease, claim.Request)] = new ClaimPlace(claim.Name, revision);
@@ -35,7 +35,7 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
     {
         // All claims are dequeued first, so that none of them is granted a lock that another one frees.
         List<string> freed = [];
-        foreach (var (id, position) in claims.Prefix(lease))
+        foreach (var (id, position) in claims.Matching(lease))
         {
             claims.Remove(id);
             if (Dequeue(position)) freed.Add(position.Name!);
@@ -53,14 +53,14 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
     }
 
     public StoredClaim? HolderOf(string name) =>
-        queues.Prefix(name).Values.FirstOrDefault() is { Token: not 0 } holder ? holder : null;
+        queues.Matching(name).Values.FirstOrDefault() is { Token: not 0 } holder ? holder : null;
 
     public IEnumerable<LockHolder> Holders(string from) => Firsts(from)
         .Where(first => first.Value.Token != 0).Select(first => ChangeOf(first.Key.Name, first.Value).Holder!);
 
     public (long Request, long Token)[] GrantedAfterWait(long lease) =>
     [
-        .. from position in claims.Prefix(lease).Values
+        .. from position in claims.Matching(lease).Values
            where position.Name is not null
            let claim = queues[(position.Name!, position.Ticket)]
            where claim.Token > position.Ticket
@@ -91,7 +91,7 @@ internal sealed class LockQueues(Table<(string Name, long Ticket), StoredClaim> 
 
     bool TryGrant(string name)
     {
-        if (queues.Prefix(name).FirstOrDefault() is not { Value: { } next } first
+        if (queues.Matching(name).FirstOrDefault() is not { Value: { } next } first
             || nextToken() is not (not 0 and var token)) return false;
         changes.Publish(ChangeOf(name, queues[first.Key] = next with { Token = token }));
         return true;

@@ -3,7 +3,11 @@ using Akka.Configuration;
 namespace AkkaRaft.Hosting.Starting;
 
 /// <summary>A started group; <paramref name="Node"/> is null if it runs in other processes only.</summary>
-internal sealed record HostedGroup(GroupId Id, RaftClient Client, RaftGroup? Node);
+internal sealed record HostedGroup(GroupId Id, RaftClient Client, RaftGroup? Node)
+{
+    /// <summary>Sends local reads to this process's node, if it has one.</summary>
+    public IRaftClient Reader { get; } = (IRaftClient?)Node ?? Client;
+}
 
 /// <summary>A group that <c>WithRaft</c> or <c>WithRaftClient</c> declared, and that starts later.</summary>
 internal sealed class DeclaredGroup(Type type, Action<Config, Func<Type, object?>> validate)

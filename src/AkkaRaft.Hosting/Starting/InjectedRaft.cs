@@ -32,22 +32,16 @@ internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
         return await group.Client.ProposeDetailed<TResult>(command, left, cancellationToken).NoContext();
     }
 
-    public Task<TResult> Query<TResult>(object query, ReadConsistency consistency, TimeSpan? timeout,
-        CancellationToken cancellationToken) => _known is { } group && consistency == ReadConsistency.Linearizable
-        ? group.Client.Query<TResult>(query, consistency, timeout, cancellationToken)
-        : Query<TResult>(query, new ReadOptions { Consistency = consistency }, timeout, cancellationToken);
-
-    public async Task<TResult> Query<TResult>(object query, ReadOptions options, TimeSpan? timeout,
-        CancellationToken cancellationToken) =>
-        (await QueryDetailed<TResult>(query, options, timeout, cancellationToken).NoContext()).Value;
+    public Task<TResult> Query<TResult>(object query, ReadOptions options, TimeSpan? timeout,
+        CancellationToken cancellationToken) => _known is { } group
+        ? group.Reader.Query<TResult>(query, options, timeout, cancellationToken)
+        : ValueOf(QueryDetailed<TResult>(query, options, timeout, cancellationToken));
 
     public async Task<RaftResult<TResult>> QueryDetailed<TResult>(object query, ReadOptions options, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
         var (group, left) = await Started(ref query, timeout, cancellationToken).NoContext();
-        return group.Node is { } node
-            ? await node.QueryDetailed<TResult>(query, options, left, cancellationToken).NoContext()
-            : await group.Client.QueryDetailed<TResult>(query, options, left, cancellationToken).NoContext();
+        return await group.Reader.QueryDetailed<TResult>(query, options, left, cancellationToken).NoContext();
     }
 
     public async Task<RaftClient> GetClient(TimeSpan? timeout, CancellationToken cancellationToken) =>
@@ -59,6 +53,8 @@ internal class InjectedRaft<T>(HostedGroups groups) : IRaft<T>
         return group.Node ?? throw new GroupNotRunningException($"No node of group \"{group.Id}\" runs in this "
             + "process: WithRaftClient connects it to nodes elsewhere. Use GetClient.", group.Id, []);
     }
+
+    static async Task<TResult> ValueOf<TResult>(Task<RaftResult<TResult>> answer) => (await answer.NoContext()).Value;
 
     // A call that has to wait returns before its request is serialized, and its caller may then change that request.
     ValueTask<(HostedGroup Group, TimeSpan? Left)> Started(ref object request, TimeSpan? timeout,

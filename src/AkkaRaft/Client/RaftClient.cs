@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
-using Akka;
 using Akka.Actor;
-using Akka.Streams.Dsl;
 using AkkaRaft.Client;
 using AkkaRaft.Serialization;
 
@@ -26,7 +24,7 @@ namespace AkkaRaft;
 /// may still be applied.
 /// </para>
 /// </remarks>
-public sealed class RaftClient : IAsyncDisposable
+public sealed class RaftClient : IRaftClient, IAsyncDisposable
 {
     /// <summary>The longest timeout: 1 day. <see cref="Timeout.InfiniteTimeSpan"/> is allowed too.</summary>
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(1);
@@ -107,100 +105,35 @@ public sealed class RaftClient : IAsyncDisposable
         return client;
     }
 
-    /// <summary>Proposes a command, and completes when it is committed and applied (thesis 6.3).</summary>
-    /// <typeparam name="T">The type of the state machine's result.</typeparam>
-    /// <param name="command">Its type must be known to the payload serializer.</param>
-    /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
-    /// <param name="cancellationToken">Ends the wait; the command may still be applied.</param>
-    /// <returns>
-    /// The result. The task fails with <see cref="NotLeaderException"/>, <see cref="OverloadedException"/>,
-    /// <see cref="CommandRejectedException"/> or <see cref="CommandNotAgreedException"/> (definitely not applied),
-    /// <see cref="OutcomeUnknownException"/>, or <see cref="ResultUnavailableException"/> (applied).
-    /// </returns>
+    /// <inheritdoc />
     public Task<T> Propose<T>(object command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => _data.Propose<T>(command, timeout, cancellationToken);
 
-    /// <summary>Proposes a command, and ignores its result.</summary>
-    /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/param"/>
-    /// <returns>Fails as <c>Propose&lt;T&gt;</c>, but never with <see cref="ResultUnavailableException"/>.</returns>
+    /// <inheritdoc />
+    public Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => _data.Propose<T>(command, timeout, cancellationToken);
+
+    /// <inheritdoc />
     public Task Propose(object command, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _data.Propose(command, timeout, cancellationToken);
 
-    /// <summary>As <c>Propose&lt;T&gt;</c>, with the command's index and the node that answered.</summary>
-    /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
+    /// <inheritdoc />
     public Task<RaftResult<T>> ProposeDetailed<T>(object command, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => _data.ProposeDetailed<T>(command, timeout, cancellationToken);
-
-    /// <summary>Asks the state machine a query, which changes nothing.</summary>
-    /// <typeparam name="T">The type of the answer.</typeparam>
-    /// <param name="query">Its type must be known to the payload serializer.</param>
-    /// <param name="consistency">How current the answer must be.</param>
-    /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>
-    /// The answer. The task fails with <see cref="NotLeaderException"/> (no leader in time),
-    /// <see cref="OutcomeUnknownException"/> (no answer in time), <see cref="OverloadedException"/>,
-    /// <see cref="QueryFailedException"/>, or <see cref="ResultUnavailableException"/>.
-    /// </returns>
-    public Task<T> Query<T>(object query, ReadConsistency consistency = ReadConsistency.Linearizable,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _data.Query<T>(query, OptionsOf(consistency), timeout, cancellationToken);
-
-    /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
-    /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"
-    ///   path="/*[not(self::summary)]"/>
-    public Task<RaftResult<T>> QueryDetailed<T>(object query,
-        ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        _data.QueryDetailed<T>(query, OptionsOf(consistency), timeout, cancellationToken);
+        _data.ProposeDetailed<T>(command, timeout, cancellationToken);
 
-    /// <summary>
-    /// Asks the state machine a query. The options say how fresh the answer must be, and which node gives it.
-    /// </summary>
-    /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)" path="/param|/typeparam"/>
-    /// <returns>
-    /// The answer. The task fails as for the other overload, with <see cref="TooStaleException"/>, or with
-    /// <see cref="NodeUnreachableException"/> if the named node does not answer.
-    /// </returns>
-    /// <exception cref="ArgumentException">The options contradict each other.</exception>
+    /// <inheritdoc />
     public Task<T> Query<T>(object query, ReadOptions options, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => _data.Query<T>(query, options, timeout, cancellationToken);
+        CancellationToken cancellationToken = default) =>
+        _data.Query<T>(query, options, timeout, cancellationToken);
 
-    /// <summary>As <c>Query</c>, with the index that the answer reflects and the node that answered.</summary>
-    /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
+    /// <inheritdoc />
     public Task<RaftResult<T>> QueryDetailed<T>(object query, ReadOptions options, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         _data.QueryDetailed<T>(query, options, timeout, cancellationToken);
 
-    /// <summary>Proposes a command that names its result type, and completes when it is applied.</summary>
-    /// <inheritdoc cref="Propose{T}(object, TimeSpan?, CancellationToken)" path="/*[not(self::summary)]"/>
-    public Task<T> Propose<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => Propose<T>((object)command, timeout, cancellationToken);
-
-    /// <inheritdoc cref="ProposeDetailed{T}(object, TimeSpan?, CancellationToken)"/>
-    public Task<RaftResult<T>> ProposeDetailed<T>(IRaftCommand<T> command, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        ProposeDetailed<T>((object)command, timeout, cancellationToken);
-
-    /// <inheritdoc cref="Query{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"/>
-    public Task<T> Query<T>(IRaftQuery<T> query, ReadConsistency consistency = ReadConsistency.Linearizable,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        Query<T>((object)query, consistency, timeout, cancellationToken);
-
-    /// <inheritdoc cref="Query{T}(object, ReadOptions, TimeSpan?, CancellationToken)"/>
-    public Task<T> Query<T>(IRaftQuery<T> query, ReadOptions options, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => Query<T>((object)query, options, timeout, cancellationToken);
-
-    /// <inheritdoc cref="QueryDetailed{T}(object, ReadConsistency, TimeSpan?, CancellationToken)"/>
-    public Task<RaftResult<T>> QueryDetailed<T>(IRaftQuery<T> query,
-        ReadConsistency consistency = ReadConsistency.Linearizable, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        QueryDetailed<T>((object)query, consistency, timeout, cancellationToken);
-
-    /// <inheritdoc cref="QueryDetailed{T}(object, ReadOptions, TimeSpan?, CancellationToken)"/>
-    public Task<RaftResult<T>> QueryDetailed<T>(IRaftQuery<T> query, ReadOptions options, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) =>
-        QueryDetailed<T>((object)query, options, timeout, cancellationToken);
+    Task<RaftClient> IRaftClient.GetClient(TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Task.FromResult(this);
 
     /// <summary>Finds the leader. Completes when a node confirms, after this call, that it leads.</summary>
     /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
@@ -276,10 +209,7 @@ public sealed class RaftClient : IAsyncDisposable
 
     /// <summary>Asks one node for its last events, and how many commands it has committed and refused.</summary>
     /// <inheritdoc cref="GetStatus" path="/param"/>
-    /// <returns>
-    /// The answer, also without a leader. The task fails as that of <see cref="GetStatus"/>, and after the timeout for
-    /// a node of release 0.1, which does not support this request.
-    /// </returns>
+    /// <returns>The answer, also without a leader. The task fails as that of <see cref="GetStatus"/>.</returns>
     public Task<RaftActivity> GetActivity(NodeId node, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => Status.GetActivity(node, null, timeout, cancellationToken);
 
@@ -440,41 +370,9 @@ public sealed class RaftClient : IAsyncDisposable
     internal Task<RaftBackup> BackupTo(IBackupStore store, Func<LogIndex, string> nameOf,
         CancellationToken cancellation) => _backups.Backup(store, nameOf, cancellation);
 
-    /// <summary>
-    /// Reads a change feed in order, with no gap or repeat, and then waits for further changes. It continues through
-    /// failovers and outages until it is canceled. A slow consumer slows only itself.
-    /// </summary>
-    /// <typeparam name="T">The type with which the feed is declared.</typeparam>
-    /// <param name="feed">Its name.</param>
-    /// <param name="after">The position of the last change that the reader has processed, or a query's
-    /// <c>FeedPosition</c>.</param>
-    /// <param name="cancellationToken">Ends the enumeration.</param>
-    /// <returns>The enumeration fails with <see cref="ChangesUnavailableException"/> if the feed cannot continue from
-    /// the position, and with <see cref="QueryFailedException"/> for a wrong name or type.</returns>
+    /// <inheritdoc />
     public IAsyncEnumerable<Change<T>> Changes<T>(string feed, ChangePosition after = default,
         CancellationToken cancellationToken = default) => _actions.Changes<T>(feed, after, cancellationToken);
-
-    /// <summary>The same as <see cref="Changes"/>, as an Akka.Streams source with backpressure.</summary>
-    /// <inheritdoc cref="Changes" path="/typeparam|/param[@name='feed' or @name='after']" />
-    public Source<Change<T>, NotUsed> ChangeSource<T>(string feed, ChangePosition after = default) =>
-        _actions.ChangeSource<T>(feed, after);
-
-    /// <summary>Proposes a stream of commands in its order, with backpressure, and emits their results.</summary>
-    /// <typeparam name="TCommand">The type of the commands.</typeparam>
-    /// <typeparam name="TResult">The type of their results.</typeparam>
-    /// <param name="parallelism">
-    /// The most commands in flight, from 1 to 256. A failed command fails the stream, but those behind it that are in
-    /// flight may still be applied. With 1, none is.
-    /// </param>
-    public Flow<TCommand, RaftResult<TResult>, NotUsed> ProposeFlow<TCommand, TResult>(
-        int parallelism = GroupProxy.Window) where TCommand : notnull =>
-        ProposeFlows.OfResults<TCommand, TResult>(() => Task.FromResult(this), parallelism);
-
-    /// <summary>Proposes a stream of commands in its order, with backpressure, and emits each once applied.</summary>
-    /// <typeparam name="TCommand">The type of the commands.</typeparam>
-    /// <inheritdoc cref="ProposeFlow{TCommand, TResult}" path="/param"/>
-    public Flow<TCommand, TCommand, NotUsed> ProposeFlow<TCommand>(int parallelism = GroupProxy.Window)
-        where TCommand : notnull => ProposeFlows.OfCommands<TCommand>(() => Task.FromResult(this), parallelism);
 
     /// <summary>Lists the timers by name, from the leader, a page at a time.</summary>
     /// <param name="timeout">For each page.</param>
@@ -514,15 +412,7 @@ public sealed class RaftClient : IAsyncDisposable
         CancellationToken cancellationToken = default) =>
         _actions.Order(new(true, true, selection), timeout, cancellationToken);
 
-    /// <summary>
-    /// Lets the leader run the <c>Version</c> steps of a failed migration again (docs/upgrades.md). It does not wait
-    /// for them: the leader's status shows the outcome.
-    /// </summary>
-    /// <inheritdoc cref="ResumeTimers" path="/param[@name!='selection']" />
-    public Task RetryMigration(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _actions.Order(ActionOrder.RetryMigration, timeout, cancellationToken);
-
-    /// <summary>Ends one kind of hold. Check the leader first, because release 0.5 ignores the order.</summary>
+    /// <summary>Ends one kind of hold.</summary>
     /// <returns>How many timers or messages were released.</returns>
     internal Task<long> Release(RaftHoldKind kind, TimeSpan? timeout = null) =>
         _actions.Order(ActionOrder.Release(kind), timeout, CancellationToken.None);
@@ -533,8 +423,4 @@ public sealed class RaftClient : IAsyncDisposable
     /// <summary>A second client of the same group, which still works when this one is at its limits.</summary>
     internal RaftClient Another() =>
         new(PayloadCodec.Get(Channel.System), new RequestChannel(Channel.System, Settings, isShared: false));
-
-    static ReadOptions OptionsOf(ReadConsistency consistency) => consistency == ReadConsistency.Linearizable
-        ? ReadOptions.Default
-        : new ReadOptions { Consistency = consistency };
 }

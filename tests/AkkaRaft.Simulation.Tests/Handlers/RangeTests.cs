@@ -10,7 +10,7 @@ public sealed class RangeTests : WorkbenchTest
         Command(() =>
         {
             Ids(ByRank.Matching(0).Before((0, 7)).Values).ShouldBe("2");
-            Ids(ByRank.Through((0, 9)).Prefix(0).Reverse().Values).ShouldBe("4 2");
+            Ids(ByRank.Through((0, 9)).Matching(0).Reverse().Values).ShouldBe("4 2");
             Ids(ByRank.Matching(0).Before((0, 7)).From((0, null)).Values).ShouldBe("1 3 2");
             Ids(ByRank.Matching(0).Through((0, null)).Values).ShouldBe("1 3");
             Ids(ByRank.Matching(0).Values).ShouldBe("1 3 2 4");

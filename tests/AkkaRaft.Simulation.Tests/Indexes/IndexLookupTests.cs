@@ -35,10 +35,10 @@ public sealed class IndexLookupTests
             app.Do(people => people.Rows.TryAdd(new Person(id, null) { Tags = ["ab", "a", "a", "a\0"] }));
         app.Do(people => people.Rows[4].Tags.RemoveAll(tag => tag == "a"));
 
-        var next = app.Read(_ => byTag.Prefix("a").Reverse().Page(2).Continuation);
+        var next = app.Read(_ => byTag.Matching("a").Reverse().Page(2).Continuation);
 
-        app.Read(_ => IdsOf(byTag.Prefix("a"))).ShouldBe("1 2 3 5");
-        app.Read(_ => IdsOf(byTag.Prefix("a").Reverse().Page(2, next).Rows)).ShouldBe("2 1");
+        app.Read(_ => IdsOf(byTag.Matching("a"))).ShouldBe("1 2 3 5");
+        app.Read(_ => IdsOf(byTag.Matching("a").Reverse().Page(2, next).Rows)).ShouldBe("2 1");
         app.Read(_ => IdsOf(byTag.After(("ab", 0)).Through(("ab", 1)))).ShouldBe("2 3");
         app.Tester.Indexes().ShouldHaveSingleItem().Entries.ShouldBe(14);
     }
@@ -81,13 +81,13 @@ public sealed class IndexLookupTests
             app.Do(people => people.Sales[(sale / 100, sale / 10 % 10, sale % 10)] = sale);
 
         Amounts(sales => sales.Range((1, 2), (1, 3))).ShouldBe("121 122");
-        Amounts(sales => sales.Prefix(1).After((1, 2))).ShouldBe("131");
-        Amounts(sales => sales.Prefix(1).Through((1, 2))).ShouldBe("111 121 122");
+        Amounts(sales => sales.Matching(1).After((1, 2))).ShouldBe("131");
+        Amounts(sales => sales.Matching(1).Through((1, 2))).ShouldBe("111 121 122");
         Amounts(sales => sales.From(2)).ShouldBe("211");
-        app.Read(people => (people.Sales.Before(2).Last().Value, people.Sales.Prefix(3).LastOrDefault().Value))
+        app.Read(people => (people.Sales.Before(2).Last().Value, people.Sales.Matching(3).LastOrDefault().Value))
             .ShouldBe("(131, 0)");
         app.Read(_ => byAmount.From(122).First().Key).ShouldBe("122");
-        Should.Throw<QueryFailedException>(() => Amounts(sales => sales.Prefix(1).From(2)))
+        Should.Throw<QueryFailedException>(() => Amounts(sales => sales.Matching(1).From(2)))
             .Message.ShouldContain("must repeat the fixed members");
         Should.Throw<QueryFailedException>(() => Amounts(sales => sales.From("1")))
             .Message.ShouldContain("does not begin with String");
@@ -146,8 +146,8 @@ public sealed class IndexLookupTests
         app.Do(people => (people.Fill(2), people.Rows[1].Age = 1));
 
         app.Read(_ => string.Join(',', byTeam.Keys.Select(key => key.Team?.Number))).ShouldBe(",1");
-        app.Read(_ => IdsOf(byTeam.Prefix(new Team(1)))).ShouldBe("1");
-        Should.Throw<QueryFailedException>(() => app.Read(_ => byTeam.Prefix(DayOfWeek.Monday)))
+        app.Read(_ => IdsOf(byTeam.Matching(new Team(1)))).ShouldBe("1");
+        Should.Throw<QueryFailedException>(() => app.Read(_ => byTeam.Matching(DayOfWeek.Monday)))
             .Message.ShouldContain("are (Team, DayOfWeek), which does not begin with DayOfWeek");
     }
 

@@ -26,10 +26,10 @@ public sealed class DomainTypeTests
         using var tester = With(visits);
         var rows = tester.Machine.Rows;
 
-        rows.Prefix(Nine).Keys.ShouldBe(visits[..2]);
-        rows.Prefix((Nine, Epoch)).Keys.ShouldBe(visits[..1]);
+        rows.Matching(Nine).Keys.ShouldBe(visits[..2]);
+        rows.Matching((Nine, Epoch)).Keys.ShouldBe(visits[..1]);
         rows.After(visits[0]).Reverse().Keys.ShouldBe([visits[2], visits[1]]);
-        Should.Throw<ArgumentException>(() => rows.Prefix(Ulid.Empty));
+        Should.Throw<ArgumentException>(() => rows.Matching(Ulid.Empty));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class DomainTypeTests
     {
         using var tester = With(Ulid.MinValue, Ulid.MaxValue);
 
-        tester.Machine.Rows.Prefix("76E").Keys.ShouldBe([Ulid.MaxValue]);
+        tester.Machine.Rows.StartingWith("76E").Keys.ShouldBe([Ulid.MaxValue]);
     }
 
     [Fact]

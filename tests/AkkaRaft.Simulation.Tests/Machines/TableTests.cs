@@ -22,15 +22,15 @@ public sealed class TableTests : IDisposable
         Words.Keys.ShouldBe(["B", "a", "ab", "abc", "b", "c"]);
         Words.Range("ab", "c").Keys.ShouldBe(["ab", "abc", "b"]);
         Words.After("ab").Through("c").Reverse().Keys.ShouldBe(["c", "b", "abc"]);
-        Words.Prefix("ab").Values.ShouldBe([2, 3]);
-        Words.Prefix("").Count().ShouldBe(6);
-        Words.Prefix("a").From("B").Before("abc").Keys.ShouldBe(["a", "ab"]);
+        Words.StartingWith("ab").Values.ShouldBe([2, 3]);
+        Words.StartingWith("").Count().ShouldBe(6);
+        Words.StartingWith("a").From("B").Before("abc").Keys.ShouldBe(["a", "ab"]);
         Words.Range("c", "a").ShouldBeEmpty();
 
         var sales = _tester.Machine.Sales;
-        sales.Prefix("ann").Keys.Select(key => key.Number).ShouldBe([-1, 2, 10]);
-        sales.Prefix(("ann", 2026)).Reverse().Keys.Select(key => key.Number).ShouldBe([10, 2]);
-        Should.Throw<ArgumentException>(() => sales.Prefix(2026)).Message.ShouldContain("does not begin with");
+        sales.Matching("ann").Keys.Select(key => key.Number).ShouldBe([-1, 2, 10]);
+        sales.Matching(("ann", 2026)).Reverse().Keys.Select(key => key.Number).ShouldBe([10, 2]);
+        Should.Throw<ArgumentException>(() => sales.Matching(2026)).Message.ShouldContain("does not begin with");
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class Workbench : TableStateMachine
         Key = Cell<ReadOnlyMemory<byte>>("key");
         Main = Cell("main", new Account());
         Command((Run _) => Next(this)?.ToString());
-        Query((Rows _) => Words.Prefix("ab"));
+        Query((Rows _) => Words.StartingWith("ab"));
         Query((Look _) => Next(this)?.ToString());
     }
 

@@ -75,7 +75,7 @@ internal sealed class Badges
     public bool AreLookupsRight()
     {
         var (all, tag) = (_badges.Values.ToList(), new string('t', 61));
-        return Finds(_byGroup.Prefix(1), all.Where(badge => badge.Code % 3 == 1))
+        return Finds(_byGroup.Matching(1), all.Where(badge => badge.Code % 3 == 1))
             && Finds(_byCode?.From(20), all.Where(badge => badge.Code >= 20).OrderBy(badge => badge.Code))
             && Finds(_byTag?[tag], all.Where(badge => badge.Tags().Contains(tag)));
     }

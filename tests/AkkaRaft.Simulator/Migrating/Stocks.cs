@@ -85,12 +85,12 @@ public sealed class NewStock : TransactionalStateMachine
             var byValue = _items.Index("value", item => (item.Key, item.Value));
             // No client writes -1, so the check of linearizability finds it.
             LongQuery((Get get) => !_badges.AreLookupsRight() ? -1
-                : byValue.Prefix(get.Key).Keys.Select(row => (int?)row.Value).SingleOrDefault() - _offset.Value);
+                : byValue.Matching(get.Key).Keys.Select(row => (int?)row.Value).SingleOrDefault() - _offset.Value);
             return;
         }
 
         Query<Get>(get => _items.GetValueOrDefault(get.Key)?.Value);
-        Query<Get>(get => _index.Prefix(get.Key).Keys.Select(row => (int?)row.Value).SingleOrDefault() - _offset.Value,
+        Query<Get>(get => _index.Matching(get.Key).Keys.Select(row => (int?)row.Value).SingleOrDefault() - _offset.Value,
             since: 3);
     }
 

@@ -141,7 +141,8 @@ public sealed partial class ArchitectureTests
             var text = RepositoryRoot.Read(path);
             var space = NamespaceName().Match(text).Value;
             var types = TopLevelType().Matches(text);
-            return new SourceFile(path, space, [.. types.Select(type => $"{space}.{type.Groups["name"]}")],
+            return new SourceFile(path, space,
+                [.. types.Select(type => $"{space}.{type.Groups["name"]}".TrimStart('.'))],
                 types.Any(type => type.Value.StartsWith("public", StringComparison.Ordinal)));
         }
 

@@ -21,13 +21,4 @@ public sealed class PublicApiTests
         types[true].ShouldContain(typeof(RaftPeerStatus));
         types[true].Where(type => !type.IsEnum).Intersect(named).ShouldBeEmpty();
     }
-
-    [Fact]
-    public void A_group_has_each_way_to_propose_that_its_client_has()
-    {
-        ProposalsOf(typeof(RaftGroup)).ShouldBe(ProposalsOf(typeof(RaftClient)), ignoreOrder: true);
-
-        static IEnumerable<string> ProposalsOf(Type type) => type.GetMethods()
-            .Where(method => method.Name is "Propose" or "ProposeDetailed").Select(method => $"{method}");
-    }
 }

@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using Akka;
-using Akka.Streams.Dsl;
 using AkkaRaft.Serialization;
 using AkkaRaft.StateMachine;
 using AkkaRaft.Storage;
@@ -16,12 +14,6 @@ internal sealed class ActionsClient(RequestChannel channel, IPayloadCodec codec)
         RaftSelection.Checked(feed);
         codec.Admit([typeof(T)]);
         return new FeedReader(channel, codec, feed).Read<T>(after, cancellation);
-    }
-
-    public Source<Change<T>, NotUsed> ChangeSource<T>(string feed, ChangePosition after)
-    {
-        var changes = Changes<T>(feed, after, CancellationToken.None);
-        return Source.From(() => changes);
     }
 
     public IAsyncEnumerable<RaftTimer> ListTimers(TimeSpan? timeout, CancellationToken cancellation) =>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using AkkaRaft.StateMachine;
 
@@ -101,46 +100,6 @@ public static class TableIndexExtensions
         ArgumentNullException.ThrowIfNull(time);
         table.ExpireAt(value => InstantOf(time(value)), revision, source);
     }
-
-    /// <summary>For programs that were compiled with release 0.5.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static TableIndex<TIndexKey, TValue> Index<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
-        string name, Func<TValue, TIndexKey?> key, int revision)
-        where TKey : notnull where TIndexKey : notnull => table.Index(name, key, revision, source: null);
-
-    /// <summary>For programs that were compiled with release 0.5.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static TableIndex<TIndexKey, TValue> Index<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
-        string name, Func<TValue, TIndexKey?> key, int revision)
-        where TKey : notnull where TIndexKey : struct => table.Index(name, key, revision, source: null);
-
-    /// <summary>For programs that were compiled with release 0.5.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static UniqueIndex<TIndexKey, TValue> UniqueIndex<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
-        string name, Func<TValue, TIndexKey?> key, int revision)
-        where TKey : notnull where TIndexKey : notnull => table.UniqueIndex(name, key, revision, source: null);
-
-    /// <summary>For programs that were compiled with release 0.5.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static UniqueIndex<TIndexKey, TValue> UniqueIndex<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
-        string name, Func<TValue, TIndexKey?> key, int revision)
-        where TKey : notnull where TIndexKey : struct => table.UniqueIndex(name, key, revision, source: null);
-
-    /// <summary>For programs that were compiled with release 0.5.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static TableIndex<TIndexKey, TValue> MultiIndex<TKey, TValue, TIndexKey>(Table<TKey, TValue> table,
-        string name, Func<TValue, IEnumerable<TIndexKey?>?> key, int revision)
-        where TKey : notnull where TIndexKey : notnull => table.MultiIndex(name, key, revision, source: null);
-
-    /// <summary>For programs that were compiled with release 0.5.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static void ExpireAt<TKey, TValue>(Table<TKey, TValue> table, Func<TValue, DateTimeOffset?> time,
-        int revision) where TKey : notnull => table.ExpireAt(time, revision, source: null);
-
-    /// <summary>For programs that were compiled with release 0.5.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static void ExpireAt<TKey, TValue>(Table<TKey, TValue> table, Func<TValue, DateTime?> time,
-        int revision) where TKey : notnull => table.ExpireAt(time, revision, source: null);
 
     static DateTimeOffset? InstantOf(DateTime? time) =>
         time is not { Year: >= FirstYearOfExpiry } at || at == DateTime.MaxValue ? null

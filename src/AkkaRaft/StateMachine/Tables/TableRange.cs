@@ -82,7 +82,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <param name="members">The first members of the keys.</param>
     /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
     public TableRange<TKey, TValue> Matching<TPart>(TPart members) where TPart : notnull =>
-        Matching(TypeOfPart(typeof(TPart), nameof(members), isStrict: true), members);
+        Matching(TypeOfPart(typeof(TPart), nameof(members)), members);
 
     /// <summary>
     /// The rows whose keys start with a text. <c>StartingWith(("ann", "2026-"))</c> needs the first member to equal
@@ -93,26 +93,12 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     /// <exception cref="ArgumentException">The keys do not begin with this type, or it ends with no text.</exception>
     public TableRange<TKey, TValue> StartingWith<TPart>(TPart members) where TPart : notnull
     {
-        var type = TypeOfPart(typeof(TPart), nameof(members), isStrict: true);
+        var type = TypeOfPart(typeof(TPart), nameof(members));
         var start = Lookup(type, members);
         return start.Length > KeyType.MaxBytes || KeyEncoding.EndsWithSequence(start)
             ? With(Bounds.StartingWith(start, type.Parts.Count))
             : throw new ArgumentException("The last member must be a string or a byte[], and not null. To find equal "
                 + "members, use Matching.", nameof(members));
-    }
-
-    /// <summary>
-    /// <see cref="StartingWith"/> if the whole key is a string or a <c>byte[]</c>, and otherwise
-    /// <see cref="Matching{TPart}(TPart)"/>. Prefer those two, whose meaning does not depend on the key.
-    /// </summary>
-    /// <typeparam name="TPrefix">The key's type, that of its first member, or a tuple of its first members.</typeparam>
-    /// <param name="prefix">The beginning of the keys.</param>
-    /// <exception cref="ArgumentException">The keys do not begin with this type.</exception>
-    public TableRange<TKey, TValue> Prefix<TPrefix>(TPrefix prefix) where TPrefix : notnull
-    {
-        // Released code may pass another enum or id type to a table.
-        var type = TypeOfPart(typeof(TPrefix), nameof(prefix), isStrict: Definition is not null);
-        return KeyType.IsSequence ? With(Bounds.StartingWith(Lookup(type, prefix), parts: 1)) : Matching(type, prefix);
     }
 
     /// <summary>The same rows in the opposite order. Unlike LINQ, it reads only the rows that are used.</summary>
@@ -170,17 +156,17 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
         type.EncodeAny(key) is var bytes && (bytes.Length <= KeyType.MaxBytes || !Store.MayBeReplicated) ? bytes
             : type.Encode(key);
 
-    KeyType TypeOfPart(Type part, string parameter, bool isStrict) =>
-        KeyType.OfPrefix(part) is var type && KeyType.StartsWith(type, isStrict) ? type
+    KeyType TypeOfPart(Type part, string parameter) =>
+        KeyType.OfPrefix(part) is var type && KeyType.StartsWith(type) ? type
         : throw new ArgumentException($"The keys of {Definition?.ToString() ?? $"\"{Stored.Name}\""} are "
-            + $"{KeyType.Describe(isStrict)}, which does not begin with {type.Describe(isStrict)}. "
+            + $"{KeyType.Describe()}, which does not begin with {type.Describe()}. "
             + "Give the first members of a key, in their order.", parameter);
 
     // In Matching(customer).From(number), the number would silently be compared with the customer.
     internal ReadOnlySpan<byte> BoundOf<TPart>(TPart part) where TPart : notnull =>
-        TypeOfPart(typeof(TPart), nameof(part), isStrict: true) is var type && type.Parts.Count > Bounds.FixedParts
+        TypeOfPart(typeof(TPart), nameof(part)) is var type && type.Parts.Count > Bounds.FixedParts
         ? Lookup(type, part)
-        : throw new ArgumentException("A bound after Matching or Prefix must repeat the fixed members, as in "
+        : throw new ArgumentException("A bound after Matching must repeat the fixed members, as in "
             + "Matching(customer).From((customer, number)).", nameof(part));
 
     // Adds a checksum. Otherwise any other text, such as "null", would decode as a key, and end the paging early.

@@ -72,9 +72,6 @@ internal sealed class KeyType
         (_converted?.To.NullableParts ?? _members?.SelectMany(member => member.Type.NullableParts) ?? [false])
         .Select(isNullable => isNullable || _isOptional);
 
-    /// <summary>Whether the whole key is stored as one string or <c>byte[]</c>.</summary>
-    public bool IsSequence => _converted?.To.IsSequence ?? (_type == typeof(string) || _type == typeof(byte[]));
-
     public bool UsesConverter { get; private set; }
 
     public bool HasTimes => _hasTimes ??= Parts.Contains(typeof(DateTime));
@@ -157,15 +154,14 @@ internal sealed class KeyType
     public bool IsUnsetId(ReadOnlySpan<byte> key) => KeyEncoding.IsZero(key) && !Parts[0].IsEnum;
 
     /// <summary>Whether keys of this type begin with the parts of the other. All integers are encoded alike.</summary>
-    /// <param name="prefix">The type of the first parts.</param>
-    /// <param name="isStrict">Whether an enum or a typed id in the prefix fits only a part of the same type.</param>
-    public bool StartsWith(KeyType prefix, bool isStrict = false) => prefix.Parts.Count <= Parts.Count
+    /// <remarks>An enum or a typed id in the prefix fits only a part of the same type.</remarks>
+    public bool StartsWith(KeyType prefix) => prefix.Parts.Count <= Parts.Count
         && prefix.Parts.Select(Kind).SequenceEqual(Parts.Take(prefix.Parts.Count).Select(Kind))
-        && (!isStrict || prefix.Named.Index().All(part => part.Item is null || part.Item == Named[part.Index]));
+        && prefix.Named.Index().All(part => part.Item is null || part.Item == Named[part.Index]);
 
-    /// <summary>For errors: the shape, or else the parts with the names of their enums and typed ids.</summary>
-    public string Describe(bool hasNames) => !hasNames ? Shape
-        : string.Join(", ", Named.Zip(Parts, (named, part) => (named ?? part).Name)) is var names && Parts.Count > 1
+    /// <summary>For errors: the parts, with the names of their enums and typed ids.</summary>
+    public string Describe() =>
+        string.Join(", ", Named.Zip(Parts, (named, part) => (named ?? part).Name)) is var names && Parts.Count > 1
             ? $"({names})"
             : names;
 
