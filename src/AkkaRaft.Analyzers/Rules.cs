@@ -104,10 +104,14 @@ internal static class Rules
         "'{0}' in {1} caches data from a table or cell on one node. It becomes stale after a rollback, or when "
         + "another node leads. Read the table or cell each time.");
 
-    public static readonly DiagnosticDescriptor StepAfterHandlers = Warning(
-        "AKR015", "A Version step runs after the handlers of its build",
-        "During a rolling deployment, this build's handlers run on the old state before this step does, and the step "
-        + "may overwrite what they wrote. Declare it with Migration, which runs first.");
+    public static readonly DiagnosticDescriptor VersionStep = Error(
+        "AKR015", "A transactional machine has a Version step, or a handler for one version",
+        "The handlers of a transactional machine run only after all its steps. Write Migration({0}, step) instead of "
+        + "Version({0}, step). A group that has run the step does not run it again.");
+
+    public static readonly DiagnosticDescriptor VersionedHandler = Variant(VersionStep,
+        "The handlers of a transactional machine run only after all its steps. Remove 'since: {0}', and delete the "
+        + "type's older handler, if it has one. If version {0} has a step, declare it with Migration({0}, step).");
 
     public static readonly DiagnosticDescriptor LazyMember = Error(
         "AKR016", "A stored member goes stale",
@@ -134,7 +138,7 @@ internal static class Rules
     public static ImmutableArray<DiagnosticDescriptor> All { get; } =
     [
         Clock, Randomness, InputOutput, Concurrency, HashOrder, HashCode, Culture, StateReturned, StateOutsideTables,
-        ChangeNotStored, WriteOutsideCommand, ResultType, LostUpdate, LocalCache, StepAfterHandlers, LazyMember,
+        ChangeNotStored, WriteOutsideCommand, ResultType, LostUpdate, LocalCache, VersionStep, LazyMember,
         BehaviorChange, LocalTime,
     ];
 

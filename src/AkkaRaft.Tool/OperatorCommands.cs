@@ -20,7 +20,6 @@ public static class OperatorCommands
         .. ReplicaCommands.Create(app),
         .. ActionCommands.Create(app),
         HoldsCommand.Create(app),
-        MigrationCommand.Create(app),
         RestoreCommand.Create(app),
         RecoverCommand.Create(app),
         BackupCommands.Create(app),

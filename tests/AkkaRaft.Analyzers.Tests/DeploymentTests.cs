@@ -24,13 +24,40 @@ public sealed class DeploymentTests
     }
 
     [Theory]
-    [InlineData("Version([|2|], () => _sums.Clear());")]
-    [InlineData("Version(2);")]
+    [InlineData("[|Version(2, () => _sums.Clear())|];")]
+    [InlineData("[|Version(2, upgrade: _sums.Clear)|]; Query<Ask>(q => MachineVersion);")]
+    [InlineData("Version(2); Version(3, null);")]
     [InlineData("Migration(2, () => _total.Value = DateTime.UtcNow.Ticks);")]
-    [InlineData("Version(2, () => _sums.Clear()); Query<Ask>(q => MachineVersion);")]
-    [InlineData("Version(2, () => _sums.Clear()); Query<Ask>(q => _sums.Count, since: 2);")]
-    public Task A_Version_step_that_no_handler_knows_of(string constructor) =>
+    [InlineData("Version(2); Query<Ask>(q => _sums.Count, since: [|2|]); Command<Do>(c => { }, [|2|]);")]
+    [InlineData("Version(2); LongQuery((Ask q) => _sums.Count, since: [|2|]); Command((Do c) => { }, since: 1);")]
+    public Task A_transactional_machine_has_no_Version_step_and_no_handler_for_one_version(string constructor) =>
         Snippet.ShouldReport("AKR015", Transactional(constructor));
+
+    [Fact]
+    public Task A_machine_keeps_both_up_to_its_switch() => Snippet.ShouldReport("AKR015", """
+        public sealed class Machine : TransactionalStateMachine
+        {
+            public Machine() : base(since: 2)
+            {
+                Version(2, () => { });
+                [|Version(3, () => { })|];
+                Command<int>(n => n, since: 2);
+                Command<int>(n => n, since: [|3|]);
+            }
+        }
+        """);
+
+    [Fact]
+    public async Task A_Version_step_is_an_error_that_shows_its_Migration()
+    {
+        var source = Transactional("Version(2, upgrade: () => _sums.Clear());");
+
+        var error = (await Snippet.Analyze(source)).ShouldHaveSingleItem();
+
+        error.Severity.ShouldBe(DiagnosticSeverity.Error);
+        error.ToString().ShouldContain("Write Migration(2, step)");
+        (await Snippet.Fixed(source))!.ShouldContain("Migration(2, () => _sums.Clear());");
+    }
 
     [Theory]
     [InlineData("public string [|Full|] => field ??= Id;")]

@@ -115,10 +115,10 @@ public sealed class TransactionalTests
         """);
 
     [Fact]
-    public Task A_version_step_may_read_the_clock() => Snippet.ShouldReport("AKR001", Transactional("""
+    public Task A_migration_may_read_the_clock() => Snippet.ShouldReport("AKR001", Transactional("""
         Command<Do>(c => (Shared(), DateTime.UtcNow));
         Outbox<Do>(onFailure: (message, error) => Use(DateTime.UtcNow));
-        Version(2, () => Use((Shared(), MachineVersion)));
+        Migration(2, () => Use((Shared(), MachineVersion)));
         """, "static DateTime Shared() => DateTime.Now;"));
 
     [Theory]
@@ -143,10 +143,9 @@ public sealed class TransactionalTests
                     Command<int>(n => [|DateTime.Today|]);
                     Command<int>(n => [|DateTimeOffset.Now|], since: 2);
                     Command<int>(n => DateTime.UtcNow, since: Switch);
-                    Command<int>(n => DateTime.UtcNow, 4);
                     Version(2, () => _ = [|DateTime.Now|]);
                     Version(Switch, () => _ = [|DateTime.Now|]);
-                    Version(4, () => _ = DateTime.Now);
+                    Migration(4, () => _ = DateTime.Now);
                 }
             }
             """);

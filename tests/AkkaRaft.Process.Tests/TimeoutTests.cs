@@ -11,7 +11,7 @@ public sealed class TimeoutTests(ITestOutputHelper output) : ClusterTest(output)
         "get k", "put k 1", "cas k 1 2", "delete k", "add k 1", "keys", "status", "explain", "transfer", "backup FILE",
         "members", "members add 4=127.0.0.1:1", "members promote 2", "members demote 2", "members remove 2",
         "members move 2=127.0.0.1:1", "members replace 2 4=127.0.0.1:1",
-        "verify", "resync 2 --from 1 --save FILE", "log", "state", "migration retry", "holds", "holds release timers",
+        "verify", "resync 2 --from 1 --save FILE", "log", "state", "holds", "holds release timers",
         "timers", "timers resume --held", "timers drop a", "outbox", "outbox retry --failed", "outbox drop --held",
         "row put --table t --key 1 --value 1", "row remove --table t --key 1",
     ];

@@ -22,7 +22,7 @@ public static class Hunts
 
     /// <summary>Those that switch are deterministic at first, and with upgrades begin in an older release.</summary>
     static readonly string[] Transactional =
-        ["bank", "reminders", "switch", "switch-actions", "migration", "indexes", "standby"];
+        ["bank", "reminders", "switch", "switch-actions", "migration", "indexes"];
 
     public static readonly IReadOnlyList<string> Kinds =
     [
@@ -138,8 +138,6 @@ public static class Hunts
             .StateMachine(() => new TransactionalReminders(since: 2)).Faults(faults).WithReminderClients(),
         "migration" or "indexes" => cluster =>
             cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(hasIndexes: machine == "indexes"),
-        "standby" => cluster =>
-            cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(hasIndexes: true, migratesFirst: true),
         "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine,
             $"There is no such machine. There are: {string.Join(", ", Machines)}."),
@@ -150,11 +148,11 @@ public static class Hunts
             .With("state-check-interval = 1s, idempotency.retention = 3s")
             .With("max-command-size = 2KiB, max-payload-size = 64KiB"));
 
-    static void WithMigration(this Scenario cluster, bool hasIndexes, bool migratesFirst = false)
+    static void WithMigration(this Scenario cluster, bool hasIndexes)
     {
         var smallEntries = cluster.WithSmallEntries().ChangeSettings;
         cluster.StateMachine(() => new Migrating.OldStock(hasIndexes))
-            .NextStateMachine(() => new Migrating.NewStock(hasIndexes, migratesFirst))
+            .NextStateMachine(() => new Migrating.NewStock(hasIndexes))
             // The next build's unique index is built over the duplicates that the old one has admitted.
             .Settings(settings => smallEntries(settings)
                 .With(Settings.SettingKeys.MigrationTimeout, Migrating.MigrationFaults.Timeout)

@@ -11,7 +11,7 @@ internal sealed class DeploymentChecks(SourceCode code, Logging logging, Finding
         var calls = code.OperationsOf(machine).OfType<IInvocationOperation>().ToList();
         foreach (var call in calls.Where(call => call.TargetMethod.ContainingType.FullName() == Library.Indexes))
             CheckSelector(call, machine);
-        CheckSteps(calls, machine);
+        CheckVersions(calls, machine);
         var tables = calls.Where(call => call.TargetMethod is { Name: "Table" or "Cell" } method
             && method.ContainingType.IsMachine()).Select(call => call.Type!).ToList();
         List<ITypeSymbol> tracked =
@@ -25,6 +25,9 @@ internal sealed class DeploymentChecks(SourceCode code, Logging logging, Finding
         INamedTypeSymbol named => named.TypeArguments.SelectMany(WithParts).Prepend(type),
         _ => [],
     };
+
+    static IOperation? Passed(IInvocationOperation call, string parameter) =>
+        call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == parameter)?.Value;
 
     static bool IsMutable(IFieldSymbol field) => !field.IsReadOnly;
 
@@ -49,18 +52,29 @@ internal sealed class DeploymentChecks(SourceCode code, Logging logging, Finding
         }
     }
 
-    // Handlers that were written for both states ask for the version, or are registered for one.
-    void CheckSteps(List<IInvocationOperation> calls, INamedTypeSymbol machine)
+    void CheckVersions(List<IInvocationOperation> calls, INamedTypeSymbol machine)
     {
-        if (Switching.VersionOf(machine, code) != 1
-            || calls.Exists(call => call.TargetMethod.FullName() == Library.TransactionalMachine + ".Migration")
-            || code.OperationsOf(machine).Any(operation => operation
-                is IPropertyReferenceOperation { Property.Name: "MachineVersion" }
-                or IArgumentOperation { Parameter.Name: "since", ArgumentKind: ArgumentKind.Explicit }
-                || operation.Member().FullName() == Library.Entry + ".Version")) return;
-        foreach (var call in calls.Where(call => call.TargetMethod.FullName() == Library.Machine + ".Version"
-            && call.Arguments.Any(one => one is { Parameter.Name: "upgrade", ArgumentKind: ArgumentKind.Explicit })))
-            findings.Add(Diagnostic.Create(Rules.StepAfterHandlers, call.Arguments[0].Syntax.GetLocation()));
+        // A base class in another assembly may pass any version to the library. The start checks that machine.
+        if (Switching.VersionOf(machine, code) is not { } since
+            || machine.Supertypes().OfType<INamedTypeSymbol>().First(type => !code.Declares(type)).FullName()
+                != Library.TransactionalMachine) return;
+        foreach (var call in calls.Where(call =>
+            call.TargetMethod.ContainingType.FullName() is Library.Machine or Library.TransactionalMachine))
+        {
+            if (call.TargetMethod.Name == "Version") CheckStep(call, since);
+            else if (call.TargetMethod.Name is "Command" or "Query" or "LongQuery"
+                && Passed(call, "since") is { ConstantValue.Value: int version } passed && version > since)
+                findings.Add(Diagnostic.Create(Rules.VersionedHandler, passed.Syntax.GetLocation(), version));
+        }
+    }
+
+    void CheckStep(IInvocationOperation call, int since)
+    {
+        if (Passed(call, "upgrade") is not { ConstantValue.HasValue: false } step
+            || Passed(call, "number") is not { } number
+            || (number.ConstantValue.Value is int version ? version <= since : since > 1)) return;
+        var fix = new Fix("Declare the step with Migration", $"Migration({number.Syntax}, {step.Syntax})");
+        findings.Add(Diagnostic.Create(Rules.VersionStep, call.Syntax.GetLocation(), fix.Properties, number.Syntax));
     }
 
     void CheckMembers(ITypeSymbol row, List<ITypeSymbol> tracked)

@@ -43,7 +43,7 @@ internal sealed record Handler(
 
     /// <summary>The last sentence of a diagnostic about code that only a transactional handler may have.</summary>
     public string Advice =>
-        IsStep ? "A Version step runs on every replica, unless the machine was transactional before that version."
+        IsStep ? "A Version step runs on every replica. A Migration runs only on the leader."
         : TransactionalSince is null ? "The handlers of a TransactionalStateMachine do not have this restriction."
         : "This applies to all handlers that can run before the version in base(since: ...).";
 

@@ -93,7 +93,7 @@ internal sealed record RunCounters
     /// <summary>Runs whose group changed to a newer state machine during the faults.</summary>
     public long VersionsRaised { get; set; }
 
-    /// <summary>How often a leader has run the <c>Version</c> steps of a transactional machine.</summary>
+    /// <summary>How often a leader has run the steps of a migration.</summary>
     public long MigrationAttempts { get; set; }
 
     /// <summary>Those attempts in which a step has thrown.</summary>

@@ -467,7 +467,7 @@ internal sealed class SimulatedNode : INodeObserver
         host.HandlerTime.Spend(ActorNames.Stable(RunningActor), time);
         // The machine's message ends in an instant, but its node must see it in the steps.
         _world.Kernel.At(_world.Now, host.Key, host,
-            () => activity.BeginSteps(AkkaRaft.StateMachine.HandlerRunId.Migration, applied));
+            () => activity.BeginSteps(applied));
         host.HandlerTime.Defer(activity.End);
         _world.Counters.StepHangs++;
     }

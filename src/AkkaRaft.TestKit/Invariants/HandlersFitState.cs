@@ -12,9 +12,8 @@ internal sealed class HandlersFitState : ClusterInvariant
 
     public override void OnRunBegins(NodeView node, HandlerSetting run, ClusterView cluster)
     {
-        Holds(run.LastMigration <= run.Version && run.Version <= run.Newest, cluster,
-            $"{node} runs a handler in version {run.Version}, and its build serves versions "
-            + $"{Math.Max(1, run.LastMigration)} to {run.Newest}");
+        Holds(run.Version == run.Newest, cluster,
+            $"{node} runs a handler in version {run.Version}, and its build serves only version {run.Newest}");
         Holds(run.Unrecorded is null, cluster,
             $"{node} runs a command, and the latest recorded schema of \"{run.Unrecorded}\" is not that of its build");
     }
@@ -22,7 +21,6 @@ internal sealed class HandlersFitState : ClusterInvariant
 
 /// <summary>What a handler finds when it begins.</summary>
 /// <param name="Version">The version of the state.</param>
-/// <param name="LastMigration">The highest <c>Migration</c> of the build, or 0.</param>
 /// <param name="Newest">The highest version of the build.</param>
 /// <param name="Unrecorded">For a command, a table whose latest recorded section is not the build's.</param>
-internal readonly record struct HandlerSetting(int Version, int LastMigration, int Newest, string? Unrecorded);
+internal readonly record struct HandlerSetting(int Version, int Newest, string? Unrecorded);

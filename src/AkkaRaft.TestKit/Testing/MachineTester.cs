@@ -242,7 +242,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
             : throw new ArgumentException($"{typeof(T)} declares no feed \"{feed}\" of {typeof(TChange)}.",
                 nameof(feed));
 
-    /// <summary>Runs the <c>Version</c> steps, as a group does once all its nodes have them.</summary>
+    /// <summary>Runs the pending steps, as a group does in a deployment.</summary>
     /// <param name="version">Up to this one; null for the machine's newest.</param>
     /// <exception cref="StateMachineFailedException">A step threw, or the machine lacks that version.</exception>
     public void Upgrade(int? version = null)
@@ -304,7 +304,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     }
 
     /// <summary>
-    /// Tries this build on the data of an earlier one: restores a backup file, runs the pending <c>Version</c> steps,
+    /// Tries this build on the data of an earlier one: restores a backup file, runs the pending steps,
     /// and reads every row, timer, outbox message and feed change.
     /// </summary>
     /// <remarks>
@@ -328,7 +328,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
         Deploy(version: null, Machine.Replicated.IsTransactional);
         if (FindUnreadable(_hosted).FindAll(item => ignore?.Invoke(item) != true) is [_, ..] found)
             throw new UnreadableDataException($"The backup {path} has data that {typeof(T)} cannot use. Change the "
-                + "types so that they read it (docs/changing-types.md), or migrate it in a Version step.", found);
+                + "types so that they read it (docs/changing-types.md), or convert it in a migration.", found);
     }
 
     /// <summary>
@@ -362,8 +362,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
 
     IReadOnlyList<TableMove> MovesAfter(int version)
     {
-        if (!(Machine.Definition.TransactionsSince <= version) || !Machine.Definition.Versions.HasStepsAfter(version))
-            return [];
+        if (!(Machine.Definition.TransactionsSince <= version) || version >= _hosted.Started.Version) return [];
         var own = _hosted;
         using var empty = _hosted = Host();
         try
@@ -380,7 +379,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     // As on a node, no index is built on a state that waits for a Migration.
     IndexReport? ReportIndexes() =>
         _hosted.Started.Indexes.Count == 0 || IsInStandby ? null
-        : _hosted.Serve(replica => replica.ReportIndexes(_leadership));
+        : _hosted.Run(replica => replica.ReportIndexes(_leadership));
 
     void BuildIndexes()
     {
@@ -390,7 +389,6 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     void ExpireRows()
     {
         BuildIndexes();
-        if (Machine.Replicated.Version < _hosted.Started.Version) return;
         while (ReportIndexes()?.NextExpiry <= Time.UtcTicks)
             Propose(new Proposal { Note = new IndexSlice(_leadership, Time.UtcTicks) });
     }
@@ -459,7 +457,7 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
                 + $"state of version {Machine.Replicated.Version}. Call Upgrade first. To get such a state, restore a "
                 + "snapshot or a backup of the previous build.");
         using var limit = RunLimit.Start(Machine.Replica.Entries.Activity, Limits);
-        return _hosted.Serve(work);
+        return _hosted.Run(work);
     }
 
     MigrationEvaluated AppendPieces(Capabilities gained)

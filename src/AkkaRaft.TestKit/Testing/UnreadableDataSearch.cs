@@ -28,7 +28,7 @@ internal sealed class UnreadableDataSearch(MachineDefinition machine, Replicated
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Design", "CA1031", Justification = "It is a finding.")]
     static string? WhyMisplaced(StoredTable table, Row row, object? value)
     {
-        const string Effect = "so no change to this row could be stored. Correct the row in a Version step.";
+        const string Effect = "so no change to this row could be stored. Correct the row in a Migration.";
         if (table.KeyOf is not { } selector || value is null) return null;
         try
         {

@@ -6,7 +6,6 @@ namespace AkkaRaft.Tool;
 internal static class HoldsCommand
 {
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-    static readonly Version FirstRelease = new(0, 6);
 
     static readonly Dictionary<string, RaftHoldKind> Kinds =
         Enum.GetValues<RaftHoldKind>().ToDictionary(RaftHold.NameOf);
@@ -15,7 +14,8 @@ internal static class HoldsCommand
     {
         var options = new ClientOptionSet(app, StatusCommands.DefaultTimeout);
         var json = new Option<bool>("--json") { Description = "Print one JSON object on each line." };
-        var holds = new Command("holds", "Lists everything that waits for a person. Exit code 1 if there is any.")
+        var holds = new Command("holds",
+            "Lists everything that waits for a person, such as a failed migration. Exit code 1 if there is any.")
             { json, Release(app) };
         options.AddTo(holds);
         holds.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), async (client, timeout) =>
@@ -45,10 +45,6 @@ internal static class HoldsCommand
         release.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), async (client, timeout) =>
         {
             var kind = Kinds[result.GetRequiredValue(name)];
-            var leader = await client.GetStatus((await client.FindLeader(timeout)).Node, timeout);
-            if (!Version.TryParse(leader.Release?.Number, out var number) || number < FirstRelease)
-                return ExitCodes.Report(ExitCodes.NotApplied, $"The leader, node {leader.Node}, runs a release that "
-                    + $"cannot end one kind of hold alone. Nothing was changed. Run akkaraft {OldCommand(kind)}.");
             var count = await client.Release(kind, timeout);
             Console.WriteLine(kind switch
             {
@@ -61,11 +57,4 @@ internal static class HoldsCommand
         }));
         return release;
     }
-
-    static string OldCommand(RaftHoldKind kind) => kind switch
-    {
-        RaftHoldKind.Outbox => "outbox retry --held",
-        RaftHoldKind.Build => "migration retry",
-        _ => "timers resume --held, which releases timers, handlers and the expiry of rows at once",
-    };
 }

@@ -63,7 +63,6 @@ internal sealed class MachineDriver(NodeContext context)
             Activity = Activity,
             IsOfNode = true,
             AcceptedSchema = context.Settings.Get(Settings.SettingKeys.AcceptSchema),
-            MaxFormat = context.Settings.MaxFormat,
             FailsCommands = context.Settings.OnHandlerError == RaftHandlerError.FailCommand,
             MaxAnswerBytes = context.Settings.LargestAnswer,
             Services = context.Options.Services,
@@ -91,7 +90,7 @@ internal sealed class MachineDriver(NodeContext context)
                 + "or without a host pass it to Raft.Start in OutboxHandlers. To deliver to an actor, call "
                 + $"WithRaftOutbox<{unhandled.Name}, TActorKey>().");
         if (machine.WhyNoServices is { } missing) throw Refusal($"{missing} Nothing was changed.");
-        if (MachineKinds.WhyInvalid(machine) is { } invalid) throw Refusal($"its state machine {invalid}");
+        if (machine.WhyInvalid is { } invalid) throw Refusal($"its state machine {invalid}");
         if (machine.TransactionsSince is not null && context.Settings.MaxFormat < Formats.Transactions)
             throw Refusal($"its state machine is transactional, which needs format {Formats.Transactions}, and "
                 + $"{context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is {context.Settings.MaxFormat}. Nothing "

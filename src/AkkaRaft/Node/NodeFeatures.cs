@@ -47,8 +47,8 @@ internal sealed class NodeFeatures
         var indexes = new IndexUpkeep(context, node, proposals, clock, agreement, types.Machine);
         var majority = new MigrationMajority(context, node, agreement, peers);
         var trial = new TrialTurn(context, node, agreement, majority);
-        var migration = new LeaderMigration(context, node, agreement, waiting, budget, Transfers,
-            new MigrationGate(context, node, agreement, fatal, indexes, types.Machine, majority, trial));
+        var migration = new LeaderMigration(context, node, agreement, waiting, budget, Transfers, majority, fatal,
+            trial);
         Standby = new Standby(context, node, agreement, peers, fatal, majority, migration, trial,
             new StandbyHandover(context, node, agreement, peers, Transfers, majority));
         var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration,
@@ -155,7 +155,7 @@ internal sealed class NodeFeatures
             {
                 TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
                 BeginsTransactional = ready.Admitted.Machine.TransactionsSince == 1,
-                HasMigration = ready.Admitted.Machine.LastMigration > 0,
+                HasMigration = ready.Admitted.Machine.HasMigration,
                 TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
                 QuiesceAfter = options.Heartbeats is null ? null : settings.RestAfter,
                 ElectsEarly = options.Processes is not null,

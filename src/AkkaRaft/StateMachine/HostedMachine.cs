@@ -25,7 +25,7 @@ internal sealed class HostedMachine : IDisposable
         new TypeAdmission(Started, start.Codec).Admit();
         if (Started.WhyNoSnapshots is { } why)
             throw new InvalidOperationException($"The state of {Machine.GetType()} cannot be stored: {why}");
-        if (MachineKinds.WhyInvalid(Started) is { } invalid)
+        if (Started.WhyInvalid is { } invalid)
             throw new InvalidOperationException($"{Machine.GetType()} {invalid}");
     }
 
@@ -50,13 +50,6 @@ internal sealed class HostedMachine : IDisposable
             InternalCurrentActorCellKeeper.Current = before;
         }
     }
-
-    /// <summary>Like <see cref="Run"/>, for the evaluation of commands and for queries.</summary>
-    public TResult Serve<TResult>(Func<Replica, TResult> work) => Run(replica =>
-    {
-        using var aliases = replica.Renames.Use();
-        return work(replica);
-    });
 
     public void Dispose() => _system.Stop(_actor);
 

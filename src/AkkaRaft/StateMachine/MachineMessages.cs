@@ -33,8 +33,6 @@ internal sealed record StartMachine(IPayloadCodec Codec) : INoSerializationVerif
 
     /// <summary>The <see cref="MachineSchema.Hash"/> whose findings are overridden.</summary>
     public string AcceptedSchema { get; init; } = "";
-
-    public int MaxFormat { get; init; } = Formats.Newest;
 }
 
 /// <summary>Machine to node: what it has registered. The node refuses commands of other types.</summary>
@@ -57,8 +55,6 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
     public IReadOnlyList<DeclaredRows> Rows { get; init; } = [];
 
     public Type Type { get; init; } = typeof(RaftStateMachine);
-
-    public bool HasTrackedTables { get; init; }
 
     /// <inheritdoc cref="Capabilities.Indexes" />
     public IReadOnlyList<string> Indexes { get; init; } = [];
@@ -96,8 +92,11 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 
     public int Version { get; init; } = 1;
 
-    /// <inheritdoc cref="MachineVersions.LastMigration" />
-    public int LastMigration { get; init; }
+    /// <summary>Whether the machine has a version after the one from which it is transactional.</summary>
+    public bool HasMigration => Version > TransactionsSince;
+
+    /// <inheritdoc cref="MachineKinds.WhyInvalid" />
+    public string? WhyInvalid { get; init; }
 }
 
 /// <summary>Node to machine: apply these, in log order. Answered by <see cref="EntriesApplied"/>.</summary>

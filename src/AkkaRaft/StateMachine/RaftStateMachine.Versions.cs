@@ -6,30 +6,33 @@ namespace AkkaRaft;
 public abstract partial class RaftStateMachine
 {
     /// <summary>
-    /// The version that the group runs, in any handler. It is below this build's newest <see cref="Version"/> until the
-    /// migration has succeeded. A step sees the version to which the group is migrating.
+    /// The version that the group runs, in any handler. In a deterministic machine, it is below this build's newest
+    /// <see cref="Version"/> until all members have that. A step sees the version to which the group is migrating.
     /// </summary>
     protected int MachineVersion => Visible.Version;
 
     /// <summary>
-    /// Declares a version, to migrate the state, or to change what a deterministic machine's commands do. The group
+    /// Declares a version of a deterministic machine, to migrate its state or to change what its commands do. The group
     /// upgrades to it in one entry, once all members have it; until then each node behaves as the previous version.
     /// Afterwards a node without it refuses to start.
     /// </summary>
+    /// <remarks>
+    /// For a version after the one from which a machine is transactional, this declares a <c>Migration</c> without a
+    /// step. Such a machine does not start if that version has an <paramref name="upgrade"/>, or is a handler's
+    /// <c>since</c>.
+    /// </remarks>
     /// <param name="number">2 for the first change, then 3, and so on. Keep a declaration as long as a group may have
     /// an older version.</param>
-    /// <param name="upgrade">Turns the state of the version before into that of this one. In a
-    /// <see cref="TransactionalStateMachine"/> it runs on the leader like a handler: perhaps more than once, and
-    /// without any effect if it throws. In a deterministic machine, and in the version that switches one to
-    /// transactions, it runs once on each node, and must be deterministic: no clock, randomness or I/O.</param>
+    /// <param name="upgrade">Turns the state of the version before into that of this one. It runs once on each node,
+    /// and must be deterministic: no clock, randomness or I/O.</param>
     /// <exception cref="ArgumentException">The version is declared already, or less than 2.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>
     protected void Version(int number, Action? upgrade = null) =>
         Definition.ToRegister($"Version {number}").Versions.Add(number, upgrade);
 
     /// <summary>
-    /// Registers what the group does with a command from a version on. Until then an older handler of the type runs; if
-    /// there is none, the command is refused with a <see cref="CommandNotAgreedException"/>.
+    /// Registers what a deterministic group does with a command from a version on. Until then an older handler of the
+    /// type runs; if there is none, the command is refused with a <see cref="CommandNotAgreedException"/>.
     /// </summary>
     /// <typeparam name="TCommand">The exact, concrete type of the command.</typeparam>
     /// <param name="handler">Changes the state and returns the result; null for no result.</param>
@@ -62,8 +65,8 @@ public abstract partial class RaftStateMachine
             command => handler((TCommand)command), since);
 
     /// <summary>
-    /// Registers the handler of a query from a version on, for example because it reads a table that a step fills.
-    /// Until then an older handler of the type answers; if there is none, the query fails.
+    /// In a deterministic machine, registers the handler of a query from a version on, for example because it reads a
+    /// table that a step fills. Until then an older handler of the type answers; if there is none, the query fails.
     /// </summary>
     /// <typeparam name="TQuery">The exact, concrete type of the query.</typeparam>
     /// <param name="handler">Answers from the state; null is an answer.</param>

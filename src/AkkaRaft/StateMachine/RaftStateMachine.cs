@@ -116,7 +116,7 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// the default value null. A <c>CancellationToken</c> parameter is canceled when the run reaches its time limit.
     /// </remarks>
     /// <param name="handler">Takes the command, followed by the services. It may return a result.</param>
-    /// <param name="since">The <see cref="Version"/> from which this handler is used.</param>
+    /// <param name="since">In a machine that switches to transactions, the version of the switch.</param>
     /// <inheritdoc cref="Command{TCommand}(Func{TCommand, object})" path="/exception" />
     // In a derived class, this overload would hide the typed ones, because every handler converts to Delegate.
     [OverloadResolutionPriority(-1)]
@@ -302,7 +302,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Apply(apply);
                 break;
             case EvaluateBatch batch:
-                using (Replica.Renames.Use()) Reply(Replica.Evaluator.Evaluate(batch));
+                Reply(Replica.Evaluator.Evaluate(batch));
                 break;
             case EvaluateMigration migration:
                 Reply(Replica.Migrations.Evaluate(migration));
@@ -316,10 +316,10 @@ public abstract partial class RaftStateMachine : UntypedActor
                 Reply(new TrialEnded());
                 break;
             case RunQueries queries:
-                using (Replica.Renames.Use()) Reply(Replica.QueryTurn.Run(queries));
+                Reply(Replica.QueryTurn.Run(queries));
                 break;
             case LongRun run:
-                using (Replica.Renames.Use()) run.Start(Replica.Queries, Context);
+                run.Start(Replica.Queries, Context);
                 Replica.EndReads();
                 break;
             case LongRunEnded ended:
@@ -327,7 +327,7 @@ public abstract partial class RaftStateMachine : UntypedActor
                 ended.Node.Tell(new QueriesAnswered([ended.Answer]) { IsLong = true });
                 break;
             case ReportIndexes request:
-                using (Replica.Renames.Use()) Reply(Replica.ReportIndexes(request.Leadership));
+                Reply(Replica.ReportIndexes(request.Leadership));
                 break;
             case StartMachine start:
                 _replica = new Replica(Definition, Scope, Replicated, start, Actions);
@@ -360,7 +360,6 @@ public abstract partial class RaftStateMachine : UntypedActor
 
     void HandleUserMessage(object message)
     {
-        using var aliases = _replica?.Renames.Use();
         _activity.Begin(MachineWork.Message, 0, message.GetType());
         _replica?.Observer?.Reads(nameof(OnMessage));
         try
@@ -410,7 +409,6 @@ public abstract partial class RaftStateMachine : UntypedActor
             Context.GetLogger().Warning(cause, "the result of entry {0} cannot be serialized: {1}", entry,
                 cause.Message);
         if (output.Fault is { } fault) throw fault;
-        Replica.Renames.Prepare();
         Sender.Tell(new EntriesApplied(Replicated.Applied, output.Results)
         {
             Agreed = Replicated.Agreed,
@@ -489,7 +487,6 @@ public abstract partial class RaftStateMachine : UntypedActor
                 UserErrors.Restore(UserErrors.Capture(cause)));
         }
 
-        Replica.Renames.Prepare();
         _activity.End();
         Replica.EndReads();
         if (Replica.RestoredGap is { } gap)

@@ -27,9 +27,8 @@ internal sealed class Replica
         _commands = new CommandApplier(machine, scope, state, start.Codec, actions)
             { Observer = start.Observer, FailsCommands = start.FailsCommands, Disk = Disk, Activity = start.Activity };
         var steps = new StepRunner(machine, scope, state, actions);
-        Renames = new PendingRenames(machine, state, new RenameTrial(machine, state, steps, start));
-        Trial = new BuildTrial(machine, state, steps, Renames, start);
-        Migrations = new MigrationEvaluator(steps, Renames, Trial, state, start);
+        Trial = new BuildTrial(machine, state, steps, start);
+        Migrations = new MigrationEvaluator(steps, Trial, state, start);
         Entries = new EntryApplier(machine, state, _commands, steps, Trial)
         {
             Observer = start.Observer,
@@ -53,9 +52,6 @@ internal sealed class Replica
     public MigrationEvaluator Migrations { get; }
 
     public BuildTrial Trial { get; }
-
-    /// <summary>Must be in use whenever a handler of a command, a query or a message runs outside an entry.</summary>
-    public PendingRenames Renames { get; }
 
     public QueryRunner Queries { get; }
 

@@ -55,7 +55,7 @@ public abstract class NextClub : TransactionalStateMachine
     {
         var members = Table("members", (NewMember member) => member.Id);
         ByMail = Table<string, int>("by-mail");
-        Version(2, () =>
+        Migration(2, () =>
         {
             foreach (var member in members.Values)
             {

@@ -17,14 +17,14 @@ public sealed class MigrationTests(ITestOutputHelper output) : ClusterTest(outpu
         var load = Task.WhenAll(_acknowledged.Select((_, member) => KeepVisiting(cluster.Client, member, end.Token)));
         try
         {
-            await Roll(nameof(FailingClub));
+            await Roll(nameof(FailingClub), "3");
             await Reports(cluster, "already has the key");
-            (await cluster.RunTool("status")).ShouldContain("cannot migrate to version 2");
-            (await cluster.Client.Query(new CountMigrated(), timeout: Patience)).ShouldBe(0);
-            _acknowledged.ShouldAllBe(view => view.Badge != null);
+            (await cluster.RunTool("status")).ShouldContain("the step of version 2 has failed");
+            await Serves(load);
+            _acknowledged.ShouldAllBe(view => view.Badge == null);
 
-            await Roll(nameof(FirstClub));
-            await Roll(nameof(CorrectedClub));
+            await Roll(nameof(FirstClub), "3");
+            await Roll(nameof(CorrectedClub), PaymentsCluster.Nodes);
             await Eventually.Holds("the migration", () => Statuses(cluster),
                 all => all.All(status => status.Upgrade?.MachineVersion == 2));
             await Serves(load);
@@ -45,9 +45,9 @@ public sealed class MigrationTests(ITestOutputHelper output) : ClusterTest(outpu
 
         await Patiently.ReplicasAreEqual(cluster.Client, Patience);
 
-        async Task Roll(string build)
+        async Task Roll(string build, params string[] nodes)
         {
-            foreach (var node in PaymentsCluster.Nodes)
+            foreach (var node in nodes)
             {
                 await cluster.Stop(node);
                 await cluster.Start(build, node);
@@ -65,16 +65,10 @@ public sealed class MigrationTests(ITestOutputHelper output) : ClusterTest(outpu
         await cluster.Kill(PaymentsCluster.Nodes);
         foreach (var node in PaymentsCluster.Nodes) cluster.Launch(node, nameof(OverflowingClub));
 
-        for (var death = 1; death <= 2; death++)
-        {
-            var dead = await NextDeath();
-            (await cluster.Client.Propose(new Visit(0), Patience)).Visits.ShouldBe(death);
-            cluster.Launch(dead, nameof(OverflowingClub));
-        }
+        for (var death = 1; death <= 2; death++) cluster.Launch(await NextDeath(), nameof(OverflowingClub));
 
-        await Reports(cluster, "two leaders have died in its steps");
-        (await cluster.Client.Propose(new Visit(0), Patience)).Visits.ShouldBe(3);
-        await cluster.RunTool("migration retry");
+        await Reports(cluster, "two nodes have died in its steps");
+        await cluster.RunTool("holds release build");
         await NextDeath();
 
         async Task<string> NextDeath()
@@ -92,7 +86,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : ClusterTest(outpu
     static async Task Reports(PaymentsCluster cluster, string problem) => await Eventually.Holds(problem,
         () => Statuses(cluster), all => all.Any(one => $"{one.Machine}".Contains(problem, StringComparison.Ordinal)));
 
-    // No command may fail, none may be lost or repeated, and a badge must survive the build that does not know it.
+    // No command may fail, none may be lost or repeated, and a badge never changes.
     async Task KeepVisiting(RaftClient client, int member, CancellationToken end)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
@@ -100,7 +94,6 @@ public sealed class MigrationTests(ITestOutputHelper output) : ClusterTest(outpu
         {
             var before = _acknowledged[member];
             var told = await client.Propose(new Visit(member), 2 * Patience, CancellationToken.None);
-            told = told with { Badge = told.Badge ?? before.Badge };
             told.ShouldBe(new MemberView(before.Visits + 1, before.Badge ?? told.Badge));
             _acknowledged[member] = told;
         }

@@ -160,15 +160,19 @@ public sealed class MigrationOrderTests
     }
 
     [Fact]
-    public void A_Migration_replaces_a_failed_Version_step_of_the_same_number()
+    public void A_version_without_a_step_begins_at_a_majority_and_not_before()
     {
         using var group = new Rollout();
-        group.Deploy(() => Shops.Deployed(shop => shop.LateStep(4, () => throw new ArgumentException("Broken."))));
         group.Lead(1);
+        group.Start(() => Shops.Deployed(shop => shop.NoStep(4)), 3);
+        group.AwaitReady(3).ShouldBeNull();
+        (group.Version, group.FitnessOf(3)).ShouldBe((3, FitnessKind.Rehearsed));
 
-        group.Deploy(Counted).ShouldBeNull();
+        group.Cluster.Upgrade(2);
 
-        group.Send(new Describe(1)).ShouldBe("500 cents");
+        group.AwaitReady(2).ShouldBeNull();
+        group.Settle();
+        (group.Version, group.FitnessOf(1)).ShouldBe((4, FitnessKind.Outdated));
     }
 
     [Fact]
@@ -294,20 +298,6 @@ public sealed class MigrationOrderTests
         })).ShouldBeNull();
 
         group.Send(new Describe(2)).ShouldBe("5 euros");
-    }
-
-    [Fact]
-    public void With_format_6_a_Migration_is_a_finding()
-    {
-        using var old = new SimulatedCluster(1,
-            new ClusterOptions { StateMachine = Counted, Settings = settings => settings.WithMaxFormat(6) });
-        old.Start();
-        old.RunFor(10.Seconds());
-
-        var refused = old.Send(new Place(1, "ann", 5));
-        old.RunUntil(refused.Ended);
-
-        refused.Result!.Error!.ShouldContain("Remove max-format");
     }
 
     [Fact]

@@ -91,7 +91,7 @@ internal sealed class Shop<TOrder> : TransactionalStateMachine
 
     public void Step(int number, Action step) => Migration(number, step);
 
-    public void LateStep(int number, Action step) => Version(number, step);
+    public void NoStep(int number) => Version(number);
 
     public void Rename(string from, string to) => RenameTable(from, to);
 

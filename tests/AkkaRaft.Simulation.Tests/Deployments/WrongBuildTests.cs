@@ -14,7 +14,7 @@ public sealed class WrongBuildTests
         ["throwing step"] = () => Shops.InCents(() => throw new ArgumentException("A duplicate.")),
         ["late step"] = () => Shops.Deployed(shop => shop.Step(2, shop.Orders.Clear)),
         ["forgotten RenameTable"] = () => Shops.Deployed(table: "purchases"),
-        ["forgotten beside a Version step"] = () => Shops.Deployed(shop => shop.LateStep(4, () => { }), "purchases"),
+        ["forgotten beside a step"] = () => Shops.Deployed(shop => shop.Step(4, () => { }), "purchases"),
         ["emptying expiry"] = () => Shops.Keeps(shop => shop.Orders.ExpireAt(one => one.At.AddDays(one.KeepDays))),
         ["unreadable after its step"] = () => Shops.ForgetsFormerly(shop => shop.Step(4, () => { })),
 
@@ -34,7 +34,7 @@ public sealed class WrongBuildTests
     [InlineData("throwing step", "ArgumentException: A duplicate")]
     [InlineData("late step", "would never run")]
     [InlineData("forgotten RenameTable", "RenameTable(\"orders\", \"purchases\")")]
-    [InlineData("forgotten beside a Version step", "RenameTable")]
+    [InlineData("forgotten beside a step", "RenameTable")]
     [InlineData("emptying expiry", "is due, and lacks KeepDays")]
     [InlineData("unreadable after its step", "the row with the key 1 is unreadable")]
     public void A_wrong_build_halts_at_its_first_node_and_changes_nothing(string build, string remedy)
@@ -91,21 +91,6 @@ public sealed class WrongBuildTests
         group.Send(new Place(1, "ann", 5));
 
         group.AwaitReady(canary)!.ShouldContain("RenameTable");
-    }
-
-    [Fact]
-    public void A_step_that_was_rolled_back_before_it_ran_is_late_too()
-    {
-        using var group = new Rollout();
-        group.Start(() => Shops.Deployed(shop => shop.LateStep(4, () => { })), 3);
-        group.Lead(3);
-        group.Deploy(() => Shops.Deployed(shop => shop.Step(5, () => { }))).ShouldBeNull();
-
-        group.Deploy(() => Shops.Deployed(shop =>
-        {
-            shop.Step(4, () => { });
-            shop.Step(5, () => { });
-        }))!.ShouldContain("would never run");
     }
 
     [Fact]

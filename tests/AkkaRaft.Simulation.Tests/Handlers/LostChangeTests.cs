@@ -3,7 +3,7 @@ namespace AkkaRaft.Simulation.Tests.Handlers;
 /// <summary>A change that nothing would store fails its command or its step, in every run and for every row.</summary>
 public sealed class LostChangeTests : IDisposable
 {
-    readonly MachineTester<Shelves> _tester = new(version: 1);
+    readonly MachineTester<Shelves> _tester = new();
 
     public LostChangeTests() => Run(shelves => shelves.Items[1] = new Item(1));
 
@@ -100,22 +100,18 @@ public sealed class LostChangeTests : IDisposable
     public void A_step_fails_if_it_changes_a_row_long_after_reading_it(bool renames)
     {
         Run(shelves => Enumerable.Range(2, 3000).Count(id => shelves.Items.TryAdd(id, new Item(id))));
-        _tester.Machine.Step = shelves =>
+
+        StepError(shelves =>
         {
             shelves.Items.Values.ToList()[1999].Group = 1;
             if (renames) shelves.RenameItems();
-        };
-
-        Should.Throw<StateMachineFailedException>(() => _tester.Upgrade()).Message.ShouldContain("its key, 2000,");
+        }).ShouldContain("its key, 2000,");
     }
 
     [Fact]
-    public void A_step_fails_if_it_changes_an_object_after_writing_it()
-    {
-        _tester.Machine.Step = shelves => (shelves.Items[2] = new Item(2)).Group = 1;
-
-        Should.Throw<StateMachineFailedException>(() => _tester.Upgrade()).Message.ShouldContain("its key, 2,");
-    }
+    public void A_step_fails_if_it_changes_an_object_after_writing_it() =>
+        StepError(shelves => (shelves.Items[2] = new Item(2)).Group = 1)
+            .ShouldContain("its key, 2,");
 
     [Fact]
     public void A_query_in_a_tracked_row_fails_and_names_its_member()
@@ -132,11 +128,15 @@ public sealed class LostChangeTests : IDisposable
     }
 
     [Fact]
-    public void A_query_in_a_tracked_row_fails_a_step()
-    {
-        _tester.Machine.Step = shelves => shelves.Orders.Add(new Order(1) { Lines = shelves.Items.Keys.Skip(1) });
+    public void A_query_in_a_tracked_row_fails_a_step() =>
+        StepError(shelves => shelves.Orders.Add(new Order(1) { Lines = shelves.Items.Keys.Skip(1) }))
+            .ShouldContain("Order.Lines");
 
-        Should.Throw<StateMachineFailedException>(() => _tester.Upgrade()).Message.ShouldContain("Order.Lines");
+    string StepError(Action<Shelves> step)
+    {
+        using var next = new MachineTester<Shelves>(() => new Shelves(step), version: 1);
+        next.Restore(_tester.Snapshot());
+        return Should.Throw<StateMachineFailedException>(() => next.Upgrade()).Message;
     }
 
     object? Run(Func<Shelves, object?> handler)
@@ -154,7 +154,11 @@ public sealed class LostChangeTests : IDisposable
 
     sealed class Shelves : TransactionalStateMachine
     {
-        public Shelves()
+        public Shelves() : this(step: null)
+        {
+        }
+
+        public Shelves(Action<Shelves>? step)
         {
             Items = Table<int, Item>("items");
             Table<int, Item>("renamed");
@@ -166,7 +170,7 @@ public sealed class LostChangeTests : IDisposable
             Pinned = Cell("pinned", new Post());
             Last = Cell("last", new Item(0));
             Command((Do _) => Handler(this));
-            Version(2, () => Step(this));
+            if (step is not null) Migration(2, () => step(this));
         }
 
         public Table<int, Item> Items { get; }
@@ -186,8 +190,6 @@ public sealed class LostChangeTests : IDisposable
         public Cell<Item> Last { get; }
 
         public Func<Shelves, object?> Handler { get; set; } = _ => null;
-
-        public Action<Shelves> Step { get; set; } = _ => { };
 
         public void RenameItems() => RenameTable("items", "renamed");
     }

@@ -138,8 +138,7 @@ public sealed class OwnChangesTests : WorkbenchTest
     [InlineData("renames a cell", false)]
     public void A_step_fails_if_it_forgets_to_write_a_change_back(string step, bool fails)
     {
-        using var tester = new MachineTester<Migrating>(() => new Migrating(step), version: 1);
-        tester.Apply(new Do());
+        using var tester = BeforeStep(() => new Migrating(null), () => new Migrating(step));
 
         var failure = Record.Exception(() => tester.Upgrade());
 
@@ -150,8 +149,7 @@ public sealed class OwnChangesTests : WorkbenchTest
     [Theory, InlineData(1500), InlineData(1999)]
     public void A_step_fails_if_it_forgets_one_late_row(int forgotten)
     {
-        using var tester = new MachineTester<LongStep>(() => new LongStep(forgotten), version: 1);
-        tester.Apply(new Do());
+        using var tester = BeforeStep(() => new LongStep(null), () => new LongStep(forgotten));
 
         Should.Throw<StateMachineFailedException>(() => tester.Upgrade())
             .Message.ShouldContain($"its key, {forgotten},");
@@ -161,6 +159,15 @@ public sealed class OwnChangesTests : WorkbenchTest
     public void The_tester_refuses_a_key_with_its_own_Equals_as_a_node_does() =>
         Should.Throw<InvalidOperationException>(() => new MachineTester<Mailboxes>())
             .Message.ShouldContain("has its own Equals");
+
+    static MachineTester<T> BeforeStep<T>(Func<T> old, Func<T> next) where T : RaftStateMachine
+    {
+        using var first = new MachineTester<T>(old);
+        first.Apply(new Do());
+        var tester = new MachineTester<T>(next, version: 1);
+        tester.Restore(first.Snapshot());
+        return tester;
+    }
 
     Item Replaced()
     {
@@ -183,14 +190,15 @@ public sealed class OwnChangesTests : WorkbenchTest
 
     sealed class LongStep : TransactionalStateMachine
     {
-        public LongStep(int forgotten)
+        public LongStep(int? forgotten)
         {
             var items = Table<int, Item>("items");
             Command((Do _) =>
             {
                 for (var id = 0; id < 2000; id++) items[id] = new Item(id);
             });
-            Version(2, () =>
+            if (forgotten is null) return;
+            Migration(2, () =>
             {
                 foreach (var (id, item) in items)
                 {
@@ -203,13 +211,14 @@ public sealed class OwnChangesTests : WorkbenchTest
 
     sealed class Migrating : TransactionalStateMachine
     {
-        public Migrating(string step)
+        public Migrating(string? step)
         {
             var (items, history) = (Table<int, Item>("items"), Table<int, Archived>("history"));
             var last = Cell("last", new Item(0));
             Cell("latest", new Item(0));
             Command((Do _) => { (items[1], last.Value) = (new Item(1), new Item(1)); });
-            Version(2, () =>
+            if (step is null) return;
+            Migration(2, () =>
             {
                 var item = step.EndsWith("cell", StringComparison.Ordinal) ? last.Value
                     : (step == "does not track" ? items.AsNoTracking() : items).Values.Single();

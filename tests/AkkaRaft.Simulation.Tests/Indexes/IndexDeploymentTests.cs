@@ -77,14 +77,9 @@ public sealed class IndexDeploymentTests
     }
 
     [Fact]
-    public void A_timer_and_a_step_wait_and_the_next_leader_continues_the_build()
+    public void A_timer_waits_and_the_next_leader_continues_the_build()
     {
-        long? entriesAtStep = null;
-        using var group = new PeopleCluster(null, people =>
-        {
-            WithMail(people);
-            people.Migrate(() => entriesAtStep = people.Definition.Tables!.Indexes.All.Single().Entries.Rows.Count);
-        }, Rows);
+        using var group = new PeopleCluster(null, WithMail, Rows);
         group.DeployUntilBuilding();
         var timer = new Change(group.Script(people => people.Counter.Value += people.ByMail[$"m{Rows}"].Id));
         group.Do(people => people.Later(TimeSpan.Zero, timer));
@@ -97,7 +92,7 @@ public sealed class IndexDeploymentTests
         group.Cluster.Restart(killed);
         group.Settle();
 
-        (group.Read(people => people.Counter.Value), entriesAtStep).ShouldBe(($"{Rows}", Rows));
+        group.Read(people => people.Counter.Value).ShouldBe($"{Rows}");
     }
 
     [Theory, InlineData(false), InlineData(true)]

@@ -72,7 +72,7 @@ internal sealed class People : TransactionalStateMachine
     /// <summary>Adds the rows 1, 2, ... with the mail m1, m2, ...</summary>
     public bool Fill(int count) => Enumerable.Range(1, count).All(id => Add(id, $"m{id}"));
 
-    public void Migrate(Action step) => Version(2, step);
+    public void Migrate(Action step) => Migration(2, step);
 
     public void Rename(string from, string to) => RenameTable(from, to);
 

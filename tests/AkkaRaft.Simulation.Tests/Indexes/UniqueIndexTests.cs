@@ -133,10 +133,11 @@ public sealed class UniqueIndexTests : IDisposable
         Person.Unreadable.Value = 2;
         try
         {
-            _app.Deploy(WithMail + Step(people => _ = (people.Rows.Remove(2), people.ByMail.Find("m4")?.Age = 5)));
+            _app.Deploy(WithMail);
             Should.Throw<QueryFailedException>(() => _app.Read(people => people.ByMail.Find("m4")))
                 .Message.ShouldContain("key 2 cannot be read");
 
+            _app.Deploy(WithMail + Step(people => _ = (people.Rows.Remove(2), people.ByMail.Find("m4")?.Age = 5)));
             _app.Tester.Upgrade();
         }
         finally

@@ -218,11 +218,11 @@ public sealed class BackupFileTests : IDisposable
         public Guests(IEnumerable<TGuest> initial, Action<Table<int, TGuest>>? step = null)
         {
             var guests = Table<int, TGuest>("guests");
-            Version(2, () =>
+            Migration(2, () =>
             {
                 foreach (var (key, guest) in initial.Index()) guests[key] = guest;
             });
-            if (step is not null) Version(3, () => step(guests));
+            if (step is not null) Migration(3, () => step(guests));
             Query((CountGuests _) => guests.Count);
         }
     }

@@ -158,7 +158,7 @@ public sealed class EfCoreExampleTests
         {
             var teams = Table("teams", (Team team) => team.Name);
             var players = Table("players", (Player player) => player.Name);
-            Version(2, upgrade: () =>
+            Migration(2, () =>
             {
                 teams.TryAdd(new Team("seeded"));
                 players.TryAdd(new Player("ann", teams["seeded"]));

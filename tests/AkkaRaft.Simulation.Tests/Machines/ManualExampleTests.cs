@@ -56,27 +56,6 @@ public sealed class MigratedStock : TransactionalStateMachine
     }
 }
 
-public sealed class StockWithTotal : TransactionalStateMachine
-{
-    public StockWithTotal()
-    {
-        var pieces = Table<string, int>("pieces");
-        var total = Cell("total", 0);   // new; the handlers keep it up to date
-        Version(2, upgrade: () => total.Value = pieces.Values.Sum());
-        Command((Deliver c) => Add(c.Article, c.Pieces));
-        Command((Take c) => Add(c.Article, -c.Pieces));
-        Query((TotalPieces _) => MachineVersion < 2 ? pieces.Values.Sum() : total.Value);
-
-        int Add(string article, int change)
-        {
-            var left = pieces.GetValueOrDefault(article) + change;
-            if (left < 0) throw new RequestRefusedException("Out of stock.");
-            total.Value += change;
-            return pieces[article] = left;
-        }
-    }
-}
-
 public sealed class OldDeliveries : TableStateMachine
 {
     public OldDeliveries()
@@ -110,22 +89,6 @@ public sealed class ManualExampleTests
     }
 
     [Fact]
-    public void A_version_step_fills_a_new_cell()
-    {
-        using var old = new MachineTester<Stock>();
-        old.Apply(new Deliver("pen", 3));
-        old.Apply(new Take("pen", 1));
-        using var stock = new MachineTester<StockWithTotal>(version: 1);
-        stock.Restore(old.Snapshot());
-        stock.Apply(new Deliver("ink", 1));
-        stock.Query(new TotalPieces()).ShouldBe(3);
-
-        stock.Upgrade();
-
-        stock.Query(new TotalPieces()).ShouldBe(3);
-    }
-
-    [Fact]
     public void A_Migration_runs_before_the_handlers_of_its_build()
     {
         using var old = new MachineTester<Stock>();
@@ -141,7 +104,7 @@ public sealed class ManualExampleTests
     [Fact, Slow]
     public void The_migration_keeps_all_invariants_in_rolling_upgrades() =>
         Simulate.Seeds(10, cluster => cluster
-            .StateMachine(() => new Stock()).NextStateMachine(() => new StockWithTotal())
+            .StateMachine(() => new Stock()).NextStateMachine(() => new MigratedStock())
             .Clients(4, random => random.Pick<object>(new Deliver("ink", 2), new Take("ink", 1)))
             .Faults(Faults.Upgrades));
 

@@ -9,12 +9,12 @@ namespace AkkaRaft.Simulation.Tests.Migrations;
 internal sealed class Deployment : ClusterDriver
 {
     public Deployment(Action<Shelf> second, Action<Shelf>? third = null,
-        Func<RaftSettings, RaftSettings>? settings = null, string table = "values", bool isTracked = false)
+        Func<RaftSettings, RaftSettings>? settings = null, string table = "values")
     {
         Cluster = new SimulatedCluster(1, new ClusterOptions
         {
             StateMachine = () => new Shelf("values"),
-            NextStateMachine = () => new Shelf(table, shelf => Count(shelf, second), third, isTracked),
+            NextStateMachine = () => new Shelf(table, shelf => Count(shelf, second), third),
             Settings = settings ?? (same => same),
         });
         Cluster.Start();
@@ -59,7 +59,7 @@ internal sealed class Deployment : ClusterDriver
 
     public void Retry()
     {
-        Cluster.World.Clients[0].Run(client => client.RetryMigration());
+        Cluster.World.Clients[0].Run(client => client.Release(RaftHoldKind.Build));
         Settle();
     }
 
@@ -75,21 +75,19 @@ public sealed record WhichVersion;
 /// <summary>A map, with what steps need.</summary>
 internal sealed class Shelf : TransactionalStateMachine
 {
-    public Shelf(string table, Action<Shelf>? second = null, Action<Shelf>? third = null, bool isTracked = false)
+    public Shelf(string table, Action<Shelf>? second = null, Action<Shelf>? third = null)
     {
         (Values, Texts, News) = (Table<string, int>(table), Table<int, string>("texts"), ChangeFeed<string>("news"));
-        if (isTracked) Table("tracked", (Put put) => put.Key);
         Command<Put>(put => { Values[put.Key] = put.Value; });
         Command((Delete delete) => Values.Remove(delete.Key));
         Query<Get>(get => Values.GetValueOrDefault(get.Key));
-        Query((WhichVersion _) => $"old handler in {MachineVersion}");
+        Query((WhichVersion _) => MachineVersion);
         if (second is null) return;
 
-        Version(2, () => second(this));
-        if (third is not null) Version(3, () => third(this));
-        Command((Raise raise) => Values[raise.Key] += raise.Cents, since: 2);
-        Query((WhichVersion _) => $"new handler in {MachineVersion}", since: 2);
-        Query((Simulator.Read _) => Texts.Count, since: 2);
+        Migration(2, () => second(this));
+        if (third is not null) Migration(3, () => third(this));
+        Command((Raise raise) => Values[raise.Key] += raise.Cents);
+        Query((Simulator.Read _) => Texts.Count);
     }
 
     public Table<string, int> Values { get; }

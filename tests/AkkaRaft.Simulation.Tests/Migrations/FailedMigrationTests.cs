@@ -1,19 +1,19 @@
 using AkkaRaft.Simulator;
-using Read = AkkaRaft.Simulator.Read;
+using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Simulation.Tests.Migrations;
 
-/// <summary>Steps that throw or hang, and those that format 6 cannot run.</summary>
+/// <summary>Steps that throw or hang.</summary>
 public sealed class FailedMigrationTests
 {
-    [Theory, InlineData(6), InlineData(7)]
-    public void A_later_step_that_throws_undoes_the_earlier_one_and_the_old_build_starts_again(int format)
+    [Fact]
+    public void A_later_step_that_throws_undoes_the_earlier_one_and_the_old_build_starts_again()
     {
         using var group = new Deployment(shelf =>
         {
             shelf.Drop("values");
             shelf.Later(new Put("a", 9));
-        }, _ => throw new ArgumentException("A duplicate."), settings => settings.WithMaxFormat(format));
+        }, _ => throw new ArgumentException("A duplicate."));
 
         group.Deploy();
 
@@ -21,60 +21,26 @@ public sealed class FailedMigrationTests
         var machine = group.Status().Machine;
         machine.Condition.ShouldBe(RaftMachineCondition.Healthy);
         machine.Trouble!.ShouldContain("the step of version 3 has failed with ArgumentException: A duplicate.");
-        group.Send(new Put("b", 2));
         foreach (var node in group.Cluster.AllNodes) group.Cluster.RollBack(node.Number);
         group.Settle();
-        (group.Send(new Get("a")), group.Send(new Get("b"))).ShouldBe((1, 2));
+        group.Send(new Get("a")).ShouldBe(1);
         group.Status().Machine.Trouble.ShouldBeNull();
     }
 
     [Fact]
-    public void The_new_build_serves_in_the_old_version()
+    public void The_step_is_repeated_on_the_order_of_a_client_of_release_0_6()
     {
         using var group = new Deployment(shelf => shelf.Values.Add("a", 2));
-
-        group.Deploy();
-
-        group.Leader.Machine!.Replicated.Agreed!.Commands.ShouldContain(name => name.Contains(nameof(Raise)));
-        group.Send(new WhichVersion()).ShouldBe("old handler in 1");
-        group.Try(new Read()).Error!.ShouldContain("needs version 2");
-        var refused = group.Try(new Raise("a", 1));
-        (refused.Outcome, refused.FailedAt).ShouldBe((OperationOutcome.NotDone, null));
-        refused.Error!.ShouldContain("already has the key");
-    }
-
-    [Fact]
-    public void Each_leader_tries_once_and_again_on_request()
-    {
-        using var group = new Deployment(shelf => shelf.Values.Add("a", 2));
-        group.Deploy();
+        group.Cluster.Upgrade(group.Follower);
         group.Cluster.RunFor(60.Seconds());
+        group.Send(new Delete("a"));
         group.Runs.ShouldBe(1);
-        group.Lead(group.Follower);
+
+        group.Cluster.World.Clients[0].Run(client => client.ResumeTimers(ActionOrder.RetryMigration.Selection));
         group.Settle();
-        group.Send(new Delete("a"));
+
         group.Runs.ShouldBe(2);
-
-        group.Retry();
-
-        (group.Runs, group.Send(new Get("a"))).ShouldBe((3, 2));
-        group.Status().Machine.Trouble.ShouldBeNull();
-    }
-
-    [Fact]
-    public void A_leader_that_stops_for_a_rollback_does_not_start_the_migration_on_its_successor()
-    {
-        using var group = new Deployment(shelf => shelf.Values.Add("a", 2));
-        group.Deploy();
-        group.Send(new Delete("a"));
-        var stopping = group.Leader;
-
-        // As a host does, some time before it stops the node.
-        group.Cluster.World.Kernel.RunAs(stopping.Host!, () => stopping.Group!.TransferBeforeStop());
-        group.Cluster.RunFor(3.Seconds());
-
-        group.Leader.ShouldNotBe(stopping);
-        group.Versions.ShouldBe([1, 1, 1]);
+        group.Cluster.AllNodes[group.Follower - 1].Fitness.ShouldBe(FitnessKind.Rehearsed);
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -88,7 +54,7 @@ public sealed class FailedMigrationTests
         if (isDeposed) group.Cluster.TransferLeadership(group.Follower);
         group.Cluster.RunFor(25.Seconds());
 
-        group.Try(new Put("b", 2)).Outcome.ShouldBe(OperationOutcome.Done);
+        group.Leader.ShouldNotBe(hung);
         group.Cluster.RunFor(70.Seconds());
         group.Runs.ShouldBe(1);
         hung.Group!.Liveness.WhyHung!.ShouldContain("the steps or the trial of a migration");
@@ -118,42 +84,4 @@ public sealed class FailedMigrationTests
         group.Retry();
         group.Versions.ShouldBe([2, 2, 2]);
     }
-
-    [Fact]
-    public void In_format_6_the_leader_tries_the_steps_twice_before_each_node_runs_them()
-    {
-        var runs = 0;
-        using var group = new Deployment(shelf =>
-        {
-            // The trial for renames has no rows.
-            if (shelf.Values.Count > 0) (shelf.Values["a"], runs) = (shelf.Values["a"] + 1, runs + 1);
-        }, settings: Format6);
-
-        group.Deploy();
-
-        (runs, group.Send(new Get("a"))).ShouldBe((2 + 3, 2));
-    }
-
-    [Fact]
-    public void In_format_6_a_step_that_is_not_deterministic_fails()
-    {
-        using var group = new Deployment(shelf => shelf.Texts[1] = $"{Guid.NewGuid()}", settings: Format6);
-
-        group.Deploy();
-
-        group.Versions.ShouldBe([1, 1, 1]);
-        group.Status().Machine.Trouble!.ShouldContain("Steps must be deterministic until");
-    }
-
-    [Fact]
-    public void In_format_6_the_steps_of_a_machine_with_tracked_tables_wait()
-    {
-        using var group = new Deployment(_ => { }, settings: Format6, isTracked: true);
-
-        group.Deploy();
-
-        group.Status().Upgrade!.HeldUp.ShouldContain("version 2 of the state machine waits for format 7");
-    }
-
-    static RaftSettings Format6(RaftSettings settings) => settings.WithMaxFormat(6);
 }

@@ -22,7 +22,7 @@ public sealed class LeaderMigrationTests
 
         (group.Runs, group.Send(new Get("a"))).ShouldBe((1, 31));
         group.Versions.ShouldBe([3, 3, 3]);
-        group.Send(new WhichVersion()).ShouldBe("new handler in 3");
+        group.Send(new WhichVersion()).ShouldBe(3);
     }
 
     [Theory, InlineData(RaftTableStore.Memory), InlineData(RaftTableStore.Disk), Slow]
@@ -75,33 +75,29 @@ public sealed class LeaderMigrationTests
     }
 
     [Fact]
-    public void A_new_leader_discards_the_pieces_and_serves_until_all_members_are_up()
+    public void A_new_leader_discards_the_pieces_and_starts_over()
     {
         var rows = 40;
         using var group = new Deployment(shelf => shelf.Fill(rows), settings: SmallWindow);
         group.DeployUntilPieces();
         var killed = group.Leader.Number;
+        rows = 1;
 
         group.Cluster.Crash(killed);
-        group.Send(new Put("b", 2));
-        group.Cluster.RunFor(10.Seconds());
-
-        (group.Runs, Deployment.PiecesOf(group.Leader)).ShouldBe((1, 0));
-        group.Status().Upgrade!.HeldUp.ShouldHaveSingleItem().ShouldContain($"waits for node {killed} to be up");
-        rows = 1;
         group.Cluster.Restart(killed);
         group.Cluster.RunUntil(Upgraded);
-        group.Send(new Read()).ShouldBe(1);
+
+        (group.Runs, group.Send(new Read())).ShouldBe((2, 1));
     }
 
     [Fact]
-    public void A_rollback_of_one_member_ends_the_attempt()
+    public void A_rollback_of_the_majority_ends_the_attempt()
     {
         using var group = new Deployment(Doubling, settings: SmallWindow);
         group.DeployUntilPieces();
 
         group.Cluster.StallLeaderStateMachine(2.Seconds());
-        group.Cluster.RollBack(group.Follower);
+        foreach (var node in Enumerable.Range(1, 3).Except([group.Leader.Number])) group.Cluster.RollBack(node);
         group.Settle();
 
         group.Versions.ShouldBe([1, 1, 1]);
@@ -142,7 +138,8 @@ public sealed class LeaderMigrationTests
 
         group.Cluster.RunFor(90.Seconds());
 
-        group.Status().Machine.ShouldBe(RaftMachineStatus.Healthy);
+        (group.Status().Machine.Condition, group.Status().Machine.Trouble)
+            .ShouldBe((RaftMachineCondition.Healthy, null));
         group.Status().Upgrade!.HeldUp.ShouldBe(["the migration to version 2 is running"]);
         first.Group!.Liveness.WhyHung.ShouldBeNull();
         group.Cluster.RunUntil(Upgraded);
@@ -186,7 +183,7 @@ public sealed class LeaderMigrationTests
         public Switching(List<int> runs) : base(since: 2)
         {
             Version(2, () => runs.Add(2));
-            Version(3, () => runs.Add(3));
+            Migration(3, () => runs.Add(3));
         }
     }
 }

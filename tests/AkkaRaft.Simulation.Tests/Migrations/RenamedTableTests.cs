@@ -5,18 +5,15 @@ namespace AkkaRaft.Simulation.Tests.Migrations;
 /// <summary>The next build declares the table "values" as "amounts".</summary>
 public sealed class RenamedTableTests
 {
-    [Theory, InlineData(7, false), InlineData(7, true), InlineData(6, false), InlineData(6, true)]
-    public void Both_builds_use_the_same_rows_during_the_deployment(int format, bool isEmpty)
+    [Theory, InlineData(false), InlineData(true)]
+    public void The_rows_that_the_old_build_writes_during_the_deployment_move_too(bool isEmpty)
     {
-        using var group = new Deployment(Rename, table: "amounts", settings: all => all.WithMaxFormat(format));
+        using var group = new Deployment(Rename, table: "amounts");
         if (isEmpty) group.Send(new Delete("a"));
 
-        group.Cluster.Upgrade(1);
-        group.Lead(1);
-        group.Send(new Get("a")).ShouldBe(isEmpty ? 0 : 1);
+        group.Cluster.Upgrade(group.Follower);
+        group.Settle();
         group.Send(new Put("b", 2));
-        group.Lead(2);
-        group.Send(new Get("b")).ShouldBe(2);
         group.Deploy();
 
         group.Versions.ShouldBe([2, 2, 2]);
@@ -32,28 +29,24 @@ public sealed class RenamedTableTests
         using var group = new Deployment(Rename, shelf => shelf.Values.Add("a", 5), table: "amounts",
             settings: all => all.WithTableStore(store));
 
-        group.Deploy();
+        group.Cluster.Upgrade(group.Follower);
+        group.Settle();
 
-        group.Versions.ShouldBe([1, 1, 1]);
+        group.Cluster.AllNodes[group.Follower - 1].Fitness.ShouldBe(StateMachine.FitnessKind.Unfit);
         group.Send(new Put("b", 2));
         group.Send(new Delete("a")).ShouldBe(true);
         group.Retry();
+        group.Deploy();
         (group.Send(new Get("a")), group.Send(new Get("b"))).ShouldBe((5, 2));
     }
 
     [Fact]
-    public void A_table_that_may_be_the_target_does_not_look_empty_if_the_steps_fail_without_rows()
+    public void Steps_that_fail_without_rows_are_not_run_on_a_table_that_may_be_renamed_later()
     {
-        var isServiceDown = true;
-        using var group = new Deployment(_ => ObjectDisposedException.ThrowIf(isServiceDown, this), Rename,
-            table: "amounts");
+        using var tester = Restored(() => new Shelf("amounts", shelf => shelf.Values.First(), Rename));
 
-        group.Deploy();
-
-        group.Try(new Get("a")).Error!.ShouldContain("unknown whether a pending Version step renames \"values\"");
-        isServiceDown = false;
-        group.Cluster.RunFor(11.Seconds());
-        group.Try(new Get("a")).Output.ShouldBe(1);
+        Should.Throw<StateMachineFailedException>(() => tester.Upgrade())
+            .Message.ShouldContain("on empty tables, as in a new group, the step of version 2 has failed");
     }
 
     [Fact]
@@ -73,40 +66,10 @@ public sealed class RenamedTableTests
     [Fact]
     public void A_target_with_other_keys_does_not_look_empty()
     {
-        using var tester = Restored<Renumbering>();
+        using var tester = Restored(() => new Renumbering());
 
-        Should.Throw<QueryFailedException>(() => tester.Query(new Get("a"))).Message.ShouldContain("keys of String");
-    }
-
-    [Fact]
-    public void A_machine_that_never_renames_gets_no_trial()
-    {
-        using var tester = Restored<Forgetting>();
-
-        tester.Query(new Get("a")).ShouldBe(0);
-    }
-
-    [Fact]
-    public void The_trial_runs_at_the_start_and_not_when_the_group_needs_the_node()
-    {
-        using var group = new Deployment(Rename, table: "amounts");
-
-        group.Cluster.Upgrade(group.Follower);
-        group.Settle();
-
-        group.Runs.ShouldBe(1);
-    }
-
-    [Fact]
-    public void No_step_runs_during_a_deployment_that_cannot_rename_a_table()
-    {
-        using var group = new Deployment(_ => { });
-
-        group.Cluster.Upgrade(1);
-        group.Lead(1);
-        group.Send(new Put("b", 2));
-
-        group.Runs.ShouldBe(0);
+        Should.Throw<StateMachineFailedException>(() => tester.Upgrade())
+            .Message.ShouldMatch("a later step renames .* keys of String");
     }
 
     [Fact]
@@ -126,11 +89,11 @@ public sealed class RenamedTableTests
 
     static void Rename(Shelf shelf) => shelf.Rename("values", "amounts");
 
-    static MachineTester<T> Restored<T>() where T : RaftStateMachine
+    static MachineTester<T> Restored<T>(Func<T> make) where T : RaftStateMachine
     {
         using var old = new MachineTester<Shelf>(() => new Shelf("values"));
         old.Apply(new Put("a", 1));
-        var next = new MachineTester<T>(version: 1);
+        var next = new MachineTester<T>(make, version: 1);
         next.Restore(old.Snapshot());
         return next;
     }
@@ -140,18 +103,8 @@ public sealed class RenamedTableTests
         public Renumbering()
         {
             var amounts = Table<long, int>("amounts");
-            Version(2, () => RenameTable("values", "amounts"));
-            Query((Get _) => amounts.Count);
-        }
-    }
-
-    public sealed class Forgetting : TransactionalStateMachine
-    {
-        public Forgetting()
-        {
-            var amounts = Table<string, int>("amounts");
-            Version(2, () => throw new InvalidOperationException());
-            Query((Get _) => amounts.Count);
+            Migration(2, () => amounts[0] = amounts.Count);
+            Migration(3, () => RenameTable("values", "amounts"));
         }
     }
 }

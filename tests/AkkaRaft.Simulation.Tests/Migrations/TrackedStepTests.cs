@@ -56,7 +56,7 @@ public sealed class TrackedStepTests
             Items = Table(table, (Item item) => item.Name);
             Command((Put put) => Items.Add(new Item(put.Key) { Count = put.Value }));
             Query((Get get) => Items[get.Key].Count);
-            foreach (var (number, step) in steps.Index()) Version(number + 2, () => step(this));
+            foreach (var (number, step) in steps.Index()) Migration(number + 2, () => step(this));
         }
 
         public TrackedTable<string, Item> Items { get; }

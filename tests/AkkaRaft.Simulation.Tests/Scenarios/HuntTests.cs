@@ -86,7 +86,6 @@ public sealed class HuntTests(ITestOutputHelper output)
 
     [Theory, Trait("Category", "Properties"), Slow]
     [InlineData("migration", nameof(Faults.Upgrades)), InlineData("migration-on-disk-archived", nameof(Faults.All))]
-    [InlineData("standby", nameof(Faults.Upgrades))]
     public void No_seed_breaks_a_group_whose_steps_throw_hang_and_differ_by_node(string machine, string faults)
     {
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;

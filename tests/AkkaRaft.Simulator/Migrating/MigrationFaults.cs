@@ -14,7 +14,6 @@ internal sealed class MigrationFaults : ISimulatedApplication
     readonly SimulatedCluster _cluster;
     readonly SimulationRandom _random;
     bool _isWatching;
-    long _retried;
 
     public MigrationFaults(SimulatedCluster cluster)
     {
@@ -42,12 +41,9 @@ internal sealed class MigrationFaults : ISimulatedApplication
         if (_cluster.Leader is { } leader && World.NodeAt(leader) is { Machine.Replicated.Version: 1 } node)
         {
             // After a failed rehearsal, the leader still has the old build.
-            if ((node.RunsNext && (World.AreFaultsOver || World.Counters.FailedMigrations > _retried))
+            if ((node.RunsNext && World.AreFaultsOver)
                 || Array.Exists(World.Nodes, node => node.Fitness == StateMachine.FitnessKind.Unfit))
-            {
-                _retried = World.Counters.FailedMigrations;
-                World.Clients[0].Run(client => client.RetryMigration(400.Milliseconds()));
-            }
+                World.Clients[0].Run(client => client.Release(RaftHoldKind.Build, 400.Milliseconds()));
 
             if (!World.AreFaultsOver && World.Counters.Transactions > 10 && _random.Chance(0.5)
                 && Array.Find(World.Nodes, one => one is { RunsNext: false, Host: not null }) is { } old)

@@ -60,16 +60,14 @@ public sealed class NewStock : TransactionalStateMachine
     readonly Badges? _badges;
 
     /// <param name="hasIndexes">Whether its queries use indexes.</param>
-    /// <param name="migratesFirst">Whether its last step is a <c>Migration</c>.</param>
-    public NewStock(bool hasIndexes, bool migratesFirst = false)
+    public NewStock(bool hasIndexes)
     {
         _items = Table("stock", (NewItem item) => item.Key);
         (_index, _ballast) = (Table<(string, int), bool>("index"), Table<int, string>("ballast"));
         (_offset, _news) = (Cell<int>("offset"), ChangeFeed<string>("news"));
         _variation = new Variation(() => Clock);
-        Version(2, Shift);
-        if (migratesFirst) Migration(3, FillIndex);
-        else Version(3, FillIndex);
+        Migration(2, Shift);
+        Migration(3, FillIndex);
 
         Command<Put>(put => { Set(put.Key, put.Value); });
         Command((Add add) => !_items.ContainsKey(add.Key) && Set(add.Key, add.Value));
@@ -78,7 +76,7 @@ public sealed class NewStock : TransactionalStateMachine
             if (_items.Remove(delete.Key, out var item)) _index.Remove((item.Key, item.Value));
             return item is not null;
         });
-        Command((Announce _) => _news.Publish($"migrated with {_ballast.Count} rows of ballast"), since: 2);
+        Command((Announce _) => _news.Publish($"migrated with {_ballast.Count} rows of ballast"));
         if (hasIndexes)
         {
             _badges = new Badges(Table("badges", (Badge badge) => badge.Id), isNext: true);
@@ -89,9 +87,8 @@ public sealed class NewStock : TransactionalStateMachine
             return;
         }
 
-        Query<Get>(get => _items.GetValueOrDefault(get.Key)?.Value);
-        Query<Get>(get => _index.Matching(get.Key).Keys.Select(row => (int?)row.Value).SingleOrDefault() - _offset.Value,
-            since: 3);
+        Query<Get>(get =>
+            _index.Matching(get.Key).Keys.Select(row => (int?)row.Value).SingleOrDefault() - _offset.Value);
     }
 
     void Shift()
@@ -123,13 +120,11 @@ public sealed class NewStock : TransactionalStateMachine
 
     bool Set(string key, int value)
     {
-        // A seed may start a group with both builds at once. In production the old build has run before the new one.
-        if (MachineVersion == 1 && _items.Count == 0) throw new RequestRefusedException("The old build has not run.");
         if (!_items.TryGetValue(key, out var item)) _items.Add(item = new NewItem { Key = key });
         _index.Remove((key, item.Value));
         (item.Value, item.Note) = (value + _offset.Value, _variation.Random.Chance(0.3) ? "new" : item.Note);
         _badges?.Write(value, Entry.Time);
-        if (MachineVersion == 3) _index.Add((key, item.Value), true);
+        _index.Add((key, item.Value), true);
         return true;
     }
 }

@@ -226,7 +226,7 @@ public sealed class ChangedKeyTests
         public Wallet(TKey key, string name = "amounts", Action<Wallet<TKey>>? step = null)
         {
             var (amounts, ballast) = (Table<TKey, int>(name), Table<int, byte[]>("ballast"));
-            if (step is not null) Version(2, () => step(this));
+            if (step is not null) Migration(2, () => step(this));
             Command((Deposit _) => amounts[key] = amounts.GetValueOrDefault(key) + 100);
             Command((AddBallast add) => ballast.TryAdd(ballast.Count, new byte[add.Bytes]));
         }

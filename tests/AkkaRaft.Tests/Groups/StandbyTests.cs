@@ -91,23 +91,6 @@ public sealed class StandbyTests
         status.Machine.Standby.ShouldNotBeNull().ShouldContain("the row with the key 5000 is unreadable");
     }
 
-    [Fact, Slow]
-    public async Task A_step_whose_build_has_served_without_running_it_is_late_after_a_higher_one()
-    {
-        await using var group = new DeployedGroup(1);
-        await Serve(() => new Till(Build.Euros));
-        await Serve(() => new SteppingTill(second: () => throw new FormatException("Broken.")));
-        await Serve(() => new SteppingTill(third: () => { }));
-
-        var till = await group.Deploy(1, () => new SteppingTill(second: () => { }, third: () => { }));
-
-        var refused = await Should.ThrowAsync<RaftException>(till.Propose(new Pay(1), Patience));
-        refused.Message.ShouldContain("would never run");
-
-        async Task Serve(Func<RaftStateMachine> build) =>
-            await (await group.Deploy(1, build)).Propose(new Pay(1), Patience);
-    }
-
     static Task<string> TakingsOf(RaftGroup till) => till.Query(new Takings(), timeout: Patience);
 
     static RaftGroup StartTill(ActorSystem system, Build build, string group = "default") => Raft.Get(system)
@@ -135,17 +118,6 @@ public sealed class StandbyTests
                 Migration(2, () => total.Value *= build != Build.Throwing ? 100 : throw new FormatException("Broken."));
             Command((Pay pay) => total.Value += pay.Euros * (build == Build.Euros ? 1 : 100));
             Query((Takings _) => $"{total.Value} {(build == Build.Euros ? "euros" : "cents")}");
-        }
-    }
-
-    public sealed class SteppingTill : TransactionalStateMachine
-    {
-        public SteppingTill(Action? second = null, Action? third = null)
-        {
-            var total = Cell<int>("total");
-            if (second is not null) Version(2, second);
-            if (third is not null) Migration(3, third);
-            Command((Pay pay) => total.Value += pay.Euros);
         }
     }
 

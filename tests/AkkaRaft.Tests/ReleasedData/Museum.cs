@@ -48,7 +48,8 @@ internal sealed class Museum : TransactionalStateMachine
             [.. byTag["tag 0"].Values.Select(one => one.Id)], prices.Values.Sum(), [.. passes.Keys]));
 
         if (curator is null) return;
-        Version(2, upgrade: () =>
+        // The builds that wrote the data declared this step with Version.
+        Migration(2, () =>
         {
             RenameTable("costs", "prices");
             foreach (var exhibit in exhibits.Values) exhibit.Label = Label(curator, exhibit.Id);

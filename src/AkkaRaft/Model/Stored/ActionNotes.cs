@@ -78,10 +78,7 @@ internal sealed record FeedTrimmed(string Feed, ActionOrdinal Through) : Machine
 /// <summary>An operator resumes or drops timers or outbox messages.</summary>
 internal sealed record ActionOrder(bool OfOutbox, bool Drops, RaftSelection Selection) : MachineNote
 {
-    /// <summary>
-    /// Asks the leader for another attempt at a migration. It is a resume, because a resume makes all nodes forget the
-    /// deaths for which a migration may be withheld, and because nodes of release 0.4 can apply it.
-    /// </summary>
+    /// <summary>What a client of release 0.6 sends to repeat a migration. It has the effect of a release.</summary>
     public static readonly ActionOrder RetryMigration = new(false, false, RaftSelection.Named("~migration"));
 
     /// <summary>The order that also resumes the expiry of rows.</summary>
@@ -94,7 +91,7 @@ internal sealed record ActionOrder(bool OfOutbox, bool Drops, RaftSelection Sele
         && name.StartsWith(ReleasePrefix, StringComparison.Ordinal)
         && Enum.TryParse<RaftHoldKind>(name[ReleasePrefix.Length..], out var kind) ? kind : null;
 
-    /// <summary>For a release of timers or of the outbox: the order that changes their rows on every release.</summary>
+    /// <summary>For a release of timers or of the outbox: the order that changes their rows.</summary>
     public ActionOrder? Releasing => ReleasedKind switch
     {
         RaftHoldKind.Timers => ResumeHeldTimers,
@@ -104,7 +101,7 @@ internal sealed record ActionOrder(bool OfOutbox, bool Drops, RaftSelection Sele
 
     public override int Size => Encoding.UTF8.GetByteCount(Selection.Name ?? "") + 24;
 
-    /// <summary>It resumes a timer that does not exist, so release 0.5 can apply it.</summary>
+    /// <summary>It is stored as the resume of a timer that does not exist.</summary>
     public static ActionOrder Release(RaftHoldKind kind) =>
         new(false, false, RaftSelection.Named($"{ReleasePrefix}{kind}"));
 }

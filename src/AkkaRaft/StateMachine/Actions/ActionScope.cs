@@ -134,7 +134,7 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
 
     EntryContext Running(string what) => scope.IsRunning ? scope.Entry!.Value : throw Misuse.Error(
         $"{what} outside a command handler: in a query, a constructor, OnMessage, or after an await. Nothing was "
-        + "changed. Do it in a command handler or a Version step.");
+        + "changed. Do it in a command handler or a step of a migration.");
 
     // The outbox and feeds need a format version that supports them. Timers just wait until the group has it.
     EntryContext RunningInFormat(string what) =>

@@ -49,7 +49,7 @@ public abstract partial class RaftStateMachine
     /// <param name="name">The timer's name. An existing timer of that name is replaced.</param>
     /// <param name="command">A command with a handler in this machine. It is serialized at once.</param>
     /// <param name="holdAfterRestore">Whether it waits for an operator after a restore or a recovery.</param>
-    /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
+    /// <exception cref="InvalidOperationException">No command handler or migration step is running.</exception>
     /// <exception cref="ArgumentException">The command has no handler, or more than 64 KiB.</exception>
     protected void After(TimeSpan delay, string name, object command, bool holdAfterRestore = true)
     {
@@ -91,6 +91,6 @@ public abstract partial class RaftStateMachine
 
     /// <summary>Cancels a timer, if there is one. It does not fire after the running command.</summary>
     /// <param name="name">Its name.</param>
-    /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
+    /// <exception cref="InvalidOperationException">No command handler or migration step is running.</exception>
     protected void CancelTimer(string name) => Actions.CancelTimer(name);
 }

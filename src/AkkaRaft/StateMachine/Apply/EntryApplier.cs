@@ -128,7 +128,6 @@ internal sealed class EntryApplier(
         return null;
     }
 
-    // Deaths in handlers are not replicated state, so it does no harm that release 0.5 forgets them at every order.
     void Resume(ActionOrder order, LogIndex index, ApplyOutput output)
     {
         var only = order.ReleasedKind;

@@ -208,7 +208,7 @@ internal sealed class HandlerMarker : IDisposable
                 + "build that completes it"
                 + (work == MachineWork.Command ? ", or refuses the command by its result" : "")
                 + $". akkaraft log DIR --from {number} --to {number} prints the entry.",
-            MachineWork.Transaction when number is HandlerRunId.Migration or HandlerRunId.RenameTrial =>
+            MachineWork.Transaction when number == HandlerRunId.Migration =>
                 "That run changed nothing. Once two leaders have ended in the steps, the group stays in its version.",
             MachineWork.Transaction => "That run changed nothing. Once two leaders have ended in it, its command "
                 + "fails or its timer is held, and the group continues.",

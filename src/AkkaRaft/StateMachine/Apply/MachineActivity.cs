@@ -33,7 +33,6 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 {
     volatile int _steps;
     volatile int _taken;
-    volatile bool _isRenameTrialWithheld = marker?.Deaths.Any(death => death.Run == HandlerRunId.RenameTrial) == true;
     volatile HandlerRun? _run;
     RunningHandler? _tooDeep;
     object? _type;
@@ -71,16 +70,11 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
 
     public bool IsMigrating => Work == MachineWork.Transaction && Number == HandlerRunId.Migration;
 
-    /// <summary>Set by the node, while any node reports a death in <see cref="HandlerRunId.RenameTrial"/>.</summary>
-    public bool IsRenameTrialWithheld { get => _isRenameTrialWithheld; set => _isRenameTrialWithheld = value; }
-
     public static string Describe(MachineWork work, long number, string? type, string? timer) => work switch
     {
         MachineWork.Entry => $"the deserialization, version step or state check at index {number}",
         MachineWork.Command => $"the handler of command {type} at index {number}",
         MachineWork.Transaction when number == HandlerRunId.Migration => "the steps or the trial of a migration",
-        MachineWork.Transaction when number == HandlerRunId.RenameTrial =>
-            "a trial of the pending Version steps on empty tables",
         MachineWork.Transaction when type is not null && StoredTable.IsHidden(type) =>
             $"the decoding or the index selectors of a row, for {type}",
         MachineWork.Transaction when string.IsNullOrEmpty(timer) => $"the handler of command {type}",
@@ -124,12 +118,12 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
         _steps++;
     }
 
-    /// <summary>Begins a run of <c>Version</c> steps. A death in it counts like one in a handler.</summary>
-    public void BeginSteps(long run, LogIndex applied)
+    /// <summary>Begins a migration or a trial. A death in it counts like one in a handler.</summary>
+    public void BeginSteps(LogIndex applied)
     {
         // Steps have no command, so their build takes the place of its type.
         Prepare(marker?.Build ?? 0, applied);
-        Begin(MachineWork.Transaction, run);
+        Begin(MachineWork.Transaction, HandlerRunId.Migration);
     }
 
     public void End() => Begin(MachineWork.None, 0);

@@ -18,7 +18,7 @@ public sealed class ChangeFeed<T> where T : notnull
     public string Name { get; }
 
     /// <summary>Appends a change unless the running command fails; serialized at once, to at most 64 KiB.</summary>
-    /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
+    /// <exception cref="InvalidOperationException">No command handler or migration step is running.</exception>
     public void Publish(T change) => _scope.Publish(Name, change);
 }
 

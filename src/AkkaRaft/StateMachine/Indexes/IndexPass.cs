@@ -77,7 +77,7 @@ internal sealed class IndexPass(TableStore store, IndexSet indexes)
         var second = indexes.Keys.Of(table.Begun.AsSpan(), row.Key, store.TryRead(table.Declared.Table, row).Value);
         return second.SequenceEqual(first) ? null
             : $"The row with the key {KeyText.Of(row.Key)} has other index keys each time it is read. A selector must "
-            + "not read a clock. If it uses a new member with a random default, store that in a Version step.";
+            + "not read a clock. If it uses a new member with a random default, store that in a Migration.";
     }
 
     string? Visit(IndexState table, Row row, Proto.IndexedTable record, SliceBudget? budget)

@@ -11,8 +11,7 @@ namespace AkkaRaft.StateMachine;
 /// repeats those scans before it records its schema. And a pending <c>Migration</c> may remove unreadable rows, so the
 /// leader's attempt repeats the trial on the rows that it leaves.
 /// </remarks>
-internal sealed class BuildTrial(
-    MachineDefinition machine, ReplicatedState state, StepRunner steps, PendingRenames renames, StartMachine start)
+internal sealed class BuildTrial(MachineDefinition machine, ReplicatedState state, StepRunner steps, StartMachine start)
 {
     /// <summary>The value of <c>accept-schema</c> in the Development environment.</summary>
     public const string AnySchema = "(any)";
@@ -33,10 +32,7 @@ internal sealed class BuildTrial(
         set => (start.Activity.Fitness, machine.Tables!.WhyInStandby) = (value, value.IsStandby ? value.Why : null);
     }
 
-    bool NeedsMigration => machine.Versions.LastMigration > state.Version;
-
-    // Before that format, steps run on each node, and the record would not follow their drops and renames.
-    bool Records => start.IsOfNode && state.Format >= Formats.Migrations;
+    bool NeedsMigration => machine.Versions.Newest > state.Version;
 
     SchemaRecord Record => machine.Tables!.Record;
 
@@ -68,15 +64,12 @@ internal sealed class BuildTrial(
         }
         else if (NeedsMigration)
         {
-            Fitness = start.MaxFormat < Formats.Migrations
-                ? Unfit($"a Migration needs format {Formats.Migrations}. Remove {SettingKeys.MaxFormat} on all nodes")
-                : new(FitnessKind.Untried, $"the migration to version {machine.Versions.Newest} has not run, and no "
-                    + "rehearsal of it has finished on this node yet") { NeedsMigration = true };
+            Fitness = new(FitnessKind.Untried, $"the migration to version {machine.Versions.Newest} has not run, and "
+                + "no rehearsal of it has finished on this node yet") { NeedsMigration = true };
         }
         else
         {
-            using var aliases = renames.Use();
-            var suspicions = Records ? Review(state.Version, isAfterSteps: false) : [];
+            var suspicions = start.IsOfNode ? Review(state.Version, isAfterSteps: false) : [];
             Fitness = suspicions.Count > 0 && suspicions.TrueForAll(one => one.Scan is not null)
                 ? new(FitnessKind.Untried, "its build has changed what it stores, and has not checked the rows yet")
                 : VerdictOf(FindingAmong(suspicions));
@@ -87,14 +80,14 @@ internal sealed class BuildTrial(
     public void Run(RunTrial request)
     {
         if (Fitness.Kind != FitnessKind.Untried) return;
-        var (mayRename, began) = (renames.Prepare(), start.Time.GetTimestamp());
+        var began = start.Time.GetTimestamp();
         start.Observer?.EvaluationBegins();
         start.Observer?.Reads("the trial");
         if (NeedsMigration)
         {
-            start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
-            var failure = steps.Try(steps.NextEntry(request.Build), MigrationWrites.ToDiscard(),
-                renames: mayRename ? renames : null, review: ReviewOfSteps());
+            start.Activity.BeginSteps(state.Applied);
+            var failure = steps.Try(steps.NextEntry(request.Build), MigrationWrites.ToDiscard(), observer: null,
+                ReviewOfSteps());
             if (failure is not null) OnFailed(failure);
             else
                 Fitness = Fitness with
@@ -106,8 +99,6 @@ internal sealed class BuildTrial(
         }
         else
         {
-            using var aliases = renames.Use();
-            // After Use, which may try the renames again, and would then end the steps' activity.
             Scan();
         }
 
@@ -128,12 +119,12 @@ internal sealed class BuildTrial(
     }
 
     /// <summary>
-    /// What must run after the steps of a <c>Migration</c>, on their fork; null if none is pending. It records the
+    /// What must run after the steps of a <c>Migration</c>, on their fork; null outside a node. It records the
     /// schema with their writes. Otherwise a finding could arise after the migration, when no rollback is possible.
     /// </summary>
     public Func<string?>? ReviewOfSteps()
     {
-        if (!NeedsMigration || !Records) return null;
+        if (!start.IsOfNode) return null;
         var before = state.Version;
         List<Suspicion> proven =
         [
@@ -153,13 +144,9 @@ internal sealed class BuildTrial(
         };
     }
 
-    /// <summary>A rehearsal or a leader's attempt has failed. After <c>Version</c> steps, the build goes on.</summary>
-    public void OnFailed(FailedStep failure)
-    {
-        if (!NeedsMigration) return;
-        Fitness = failure.IsFinding ? Unfit($"{failure}")
-            : Unfit($"{failure}. Correct the step or the data") with { Cause = failure.Cause };
-    }
+    /// <summary>A rehearsal or a leader's attempt has failed.</summary>
+    public void OnFailed(FailedStep failure) => Fitness = failure.IsFinding ? Unfit($"{failure}")
+        : Unfit($"{failure}. Correct the step or the data") with { Cause = failure.Cause };
 
     void Forget()
     {
@@ -169,7 +156,7 @@ internal sealed class BuildTrial(
 
     void Scan()
     {
-        start.Activity.BeginSteps(HandlerRunId.Migration, state.Applied);
+        start.Activity.BeginSteps(state.Applied);
         var suspicions = Review(state.Version, isAfterSteps: false);
         Fitness = VerdictOf(FindingAmong(suspicions));
         if (Fitness.IsStandby) return;
@@ -191,7 +178,7 @@ internal sealed class BuildTrial(
     List<Suspicion> Review(int version, bool isAfterSteps) =>
     [
         .. new SchemaReview(machine, Schema, Record.Read(), start.Time)
-            { Version = version, IsAfterSteps = isAfterSteps, MayEnd = table => !isAfterSteps && renames.MayEnd(table) }
+            { Version = version, IsAfterSteps = isAfterSteps }
             .Run().Where(one => isAfterSteps || !_passed.Contains(one.Why)),
     ];
 
@@ -211,7 +198,7 @@ internal sealed class BuildTrial(
     }
 
     Fitness VerdictOf(string? finding) => finding is not null && !IsAccepted ? Unfit(WithOverride(finding))
-        : Records && Record.ChangesFor(Schema).Any() ? new(FitnessKind.Unrecorded) { Accepted = finding }
+        : start.IsOfNode && Record.ChangesFor(Schema).Any() ? new(FitnessKind.Unrecorded) { Accepted = finding }
         : Fitness.Serving;
 
     Fitness Unfit(string why) => new(FitnessKind.Unfit, why) { NeedsMigration = NeedsMigration };

@@ -3,8 +3,7 @@ using Akka.Actor;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// Leader to machine: run the pending <c>Version</c> steps, and keep no change. Answered by
-/// <see cref="MigrationEvaluated"/>.
+/// Leader to machine: run the pending steps, and keep no change. Answered by <see cref="MigrationEvaluated"/>.
 /// </summary>
 /// <param name="Basis">The entry after the last applied one, whose index and clocks the steps see.</param>
 /// <param name="Gained">The agreement that will end the migration. It has the new version.</param>
@@ -26,6 +25,10 @@ internal sealed record FailedStep(int Version, Exception Cause)
     /// <summary>Whether the steps have returned, and the state that they leave does not fit the build.</summary>
     public bool IsFinding { get; init; }
 
-    public override string ToString() => IsFinding ? Cause.Message : $"the step of version {Version} has failed with "
-        + $"{UserErrors.TypeOf(Cause).Name}: {QuotedError.Short(Cause.Message).TrimEnd('.')}";
+    /// <summary>Whether it has failed in the run that finds the renames for <see cref="PendingRenames"/>.</summary>
+    public bool IsOnEmptyTables { get; init; }
+
+    public override string ToString() => IsFinding ? Cause.Message
+        : $"{(IsOnEmptyTables ? "on empty tables, as in a new group, " : "")}the step of version {Version} has failed "
+            + $"with {UserErrors.TypeOf(Cause).Name}: {QuotedError.Short(Cause.Message).TrimEnd('.')}";
 }

@@ -2,13 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Runs the <c>Version</c> steps that lead to the version of an agreement.</summary>
+/// <summary>Runs the steps that lead to the version of an agreement.</summary>
 internal sealed class StepRunner(
     MachineDefinition machine, ApplyScope scope, ReplicatedState state, ActionScope actions)
 {
     /// <summary>
     /// Runs the steps on the real state, as each replica does in a deterministic group, at its switch to transactions,
-    /// and in format 6. After a failure the state is unusable.
+    /// and for an entry of format 6. After a failure the state is unusable.
     /// </summary>
     public FailedStep? Apply(AgreementEntry entry, int from)
     {
@@ -27,12 +27,23 @@ internal sealed class StepRunner(
     /// <summary>Runs the steps on a fork of the tables, and keeps nothing but a record of their writes.</summary>
     /// <param name="entry">What the steps see as their entry.</param>
     /// <param name="writes">The record. It is incomplete after a failure.</param>
-    /// <param name="onEmptyTables">Whether the fork begins without rows.</param>
     /// <param name="observer">Sees the fork if the steps have succeeded.</param>
-    /// <param name="renames">Lets a step use the tables that later steps rename.</param>
     /// <param name="review">Runs on the fork after the steps, and returns a finding or null. It may write.</param>
-    public FailedStep? Try(AgreementEntry entry, MigrationWrites writes, bool onEmptyTables = false,
-        INodeObserver? observer = null, PendingRenames? renames = null, Func<string?>? review = null)
+    public FailedStep? Try(AgreementEntry entry, MigrationWrites writes, INodeObserver? observer, Func<string?>? review)
+    {
+        var tables = machine.Tables!;
+        if (machine.Versions.StepsBetween(state.Version, entry.Gained.Version).Count() < 2
+            || !tables.Schema.Undeclared.Any()) return RunOnFork(entry, writes, onEmptyTables: false, observer, review);
+
+        // A later step may rename a table that an earlier one uses. Only a run can tell, and it needs no rows.
+        var trial = MigrationWrites.ToDiscard();
+        return RunOnFork(entry, trial, onEmptyTables: true) is { } failure
+            ? failure with { IsOnEmptyTables = true }
+            : RunOnFork(entry, writes, onEmptyTables: false, observer, review, new PendingRenames(tables, trial.Moves));
+    }
+
+    FailedStep? RunOnFork(AgreementEntry entry, MigrationWrites writes, bool onEmptyTables,
+        INodeObserver? observer = null, Func<string?>? review = null, PendingRenames? renames = null)
     {
         var (agreed, from, discardFork) = (state.Agreed, state.Version, machine.Tables!.Schema.Fork(onEmptyTables));
         state.Agree(entry.Gained);
@@ -56,18 +67,8 @@ internal sealed class StepRunner(
             foreach (var (number, step) in machine.Versions.StepsBetween(from, state.Version))
             {
                 scope.Step = number;
-                using var aliases = renames?.UseThoseAfter(number);
-                step();
-                if (scope.Transaction is not null) machine.Tables!.StoreChanges();
-                machine.Tables?.Indexes.Writer.RequireUnique();
-                scope.Transaction?.LostChanges.RequireNone(machine.Tables!, actions.Staged);
-                machine.Tables?.ReplicaObjects.RequireNoLostChange();
-                machine.Tables?.ReplicaObjects.Clear();
-                // The step may have caught one of these, and gone on without a row.
-                if ((scope.Fault ?? scope.Transaction?.Unreadable ?? scope.TornWrite ?? machine.Tables?.Disk?.Fault)
-                    is { } fault) throw fault;
-                // While the tables have the names under which they were written.
-                scope.Migration?.Flush();
+                if (renames is null) RunStep(step);
+                else renames.Run(number, () => RunStep(step));
             }
 
             if (review?.Invoke() is { } finding)
@@ -84,5 +85,20 @@ internal sealed class StepRunner(
             scope.End();
             (scope.Transaction, scope.Migration) = (null, null);
         }
+    }
+
+    void RunStep(Action step)
+    {
+        step();
+        if (scope.Transaction is not null) machine.Tables!.StoreChanges();
+        machine.Tables?.Indexes.Writer.RequireUnique();
+        scope.Transaction?.LostChanges.RequireNone(machine.Tables!, actions.Staged);
+        machine.Tables?.ReplicaObjects.RequireNoLostChange();
+        machine.Tables?.ReplicaObjects.Clear();
+        // The step may have caught one of these, and gone on without a row.
+        if ((scope.Fault ?? scope.Transaction?.Unreadable ?? scope.TornWrite ?? machine.Tables?.Disk?.Fault)
+            is { } fault) throw fault;
+        // While the tables have the names under which they were written.
+        scope.Migration?.Flush();
     }
 }

@@ -18,7 +18,7 @@ public sealed class Outbox<T> where T : notnull
     /// <param name="key">Messages with the same key are delivered one after another, in order. Others run
     /// concurrently.</param>
     /// <returns>Its idempotency key.</returns>
-    /// <exception cref="InvalidOperationException">No command handler or <c>Version</c> step is running.</exception>
+    /// <exception cref="InvalidOperationException">No command handler or migration step is running.</exception>
     public string Send(T message, string? key = null) => _scope.Send(message, key);
 }
 

@@ -75,7 +75,6 @@ internal sealed class MachineDefinition(Type type)
             TablesSince = _states.Where(state => state.Value.Form == Proto.SnapshotForm.Tables)
                 .Select(state => (int?)state.Key).FirstOrDefault(),
             TransactionsSince = TransactionsSince,
-            HasTrackedTables = Tables is { HasTrackedTables: true },
             LongQueries = Queries.LongTypes,
             HasChecksum = Checksum is not null,
             HasValueState = _states.Values.Any(state => state.Form == Proto.SnapshotForm.Value),
@@ -85,7 +84,7 @@ internal sealed class MachineDefinition(Type type)
             Since = Commands.Since,
             Retired = Commands.Retired,
             Version = Versions.Newest,
-            LastMigration = Versions.LastMigration,
+            WhyInvalid = MachineKinds.WhyInvalid(this),
         };
         List<string?> errors = [.. _states.Values.Select(state => state.Open(codec, started.Types)), WhyInvalidForm()];
         return started with

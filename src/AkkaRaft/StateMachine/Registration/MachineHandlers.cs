@@ -23,8 +23,21 @@ internal sealed class MachineHandlers(string kind)
 
     /// <summary>For each type without a handler in version 1, the first version that has one.</summary>
     public IReadOnlyDictionary<Type, int> Since =>
-        _types.Select(type => (type, First: FirstVersion(_handlers[type]))).Where(found => found.First > 1)
-        .ToDictionary(found => found.type, found => found.First);
+        Versions.GroupBy(one => one.Type, one => one.Since).Where(versions => versions.Min() > 1)
+        .ToDictionary(versions => versions.Key, versions => versions.Min());
+
+    /// <summary>The type and the first version of each handler.</summary>
+    public IEnumerable<(Type Type, int Since)> Versions
+    {
+        get
+        {
+            foreach (var type in _types)
+            {
+                for (var handler = _handlers[type]; handler is not null; handler = handler.Older)
+                    yield return (type, handler.Since);
+            }
+        }
+    }
 
     public void Add(Type type, Type? resultType, Delegate handler, Func<object, object?> call, int since = 1,
         bool isLong = false)
@@ -111,8 +124,6 @@ internal sealed class MachineHandlers(string kind)
 
         return known with { Older = Insert(known.Older, type, since, call) };
     }
-
-    static int FirstVersion(Handler handler) => handler.Older is { } older ? FirstVersion(older) : handler.Since;
 
     static bool IsAsync(Delegate handler, Type? resultType) =>
         handler.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false)

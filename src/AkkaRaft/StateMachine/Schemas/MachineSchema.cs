@@ -27,7 +27,6 @@ internal sealed class MachineSchema
             .Prepend(TextOf(StepsTitle, Versions)));
     }
 
-    /// <summary>A table has its old name while a rename is pending (<see cref="PendingRenames"/>).</summary>
     public IReadOnlyList<(StoredTable Table, SchemaSection Section)> Tables { get; }
 
     public SchemaSection Versions { get; }

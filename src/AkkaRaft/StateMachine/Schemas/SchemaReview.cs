@@ -19,7 +19,7 @@ internal sealed record Suspicion(string Why, Func<string?>? Scan = null)
 /// <summary>Compares a build's schema with the recorded ones, so that only the suspect tables must be read.</summary>
 /// <remarks>
 /// A recorded section is never suspect. So a restart or a rollback is never refused, and one bad row cannot stop all
-/// builds. A table without any record is trusted, because it is new, or was written by release 0.5.
+/// builds. A table without any record is trusted, because it is new, or older than the record.
 /// </remarks>
 internal sealed class SchemaReview(
     MachineDefinition machine, MachineSchema schema, IEnumerable<RecordedSection> record, TimeProvider time)
@@ -39,10 +39,7 @@ internal sealed class SchemaReview(
     /// <summary>Whether the tables have the group's rows. Otherwise no suspicion can be cleared by a scan.</summary>
     public bool HasRows { get; init; } = true;
 
-    /// <summary>Whether a <c>Version</c> step that has yet to run may drop or rename a table.</summary>
-    public Func<string, bool> MayEnd { get; init; } = _ => false;
-
-    public IEnumerable<Suspicion> Run() => OfSteps().Concat(OfAbandonedTables())
+    public IEnumerable<Suspicion> Run() => OfSteps().Concat(OfUnfinishedVersion()).Concat(OfAbandonedTables())
         .Concat(schema.Tables.SelectMany(one => OfTable(one.Table, one.Section)));
 
     static string CannotRead(StoredTable table, List<string> reasons) =>
@@ -64,6 +61,18 @@ internal sealed class SchemaReview(
                 + $"already, so that step would never run. Give it a number above {machine.Versions.Newest}");
     }
 
+    // A migration records its schema with its writes. So only a build of release 0.6 can have served ahead of its
+    // version. The record does not say whether that version has a step, which this build might skip, or run over the
+    // writes of that build's handlers.
+    IEnumerable<Suspicion> OfUnfinishedVersion() =>
+        from recorded in _recorded[MachineSchema.Steps]
+        let served = recorded.Section.Steps.DefaultIfEmpty().Max()
+        where recorded.State == SectionState.Latest && served > Version && machine.Versions.Newest > Version
+        select new Suspicion($"a build of release 0.6 has served with Version({served}), but the group is still in "
+            + $"version {Version}, so that step is pending. Run that build on all nodes until akkaraft status shows "
+            + $"version {served}, and then deploy this one. Override this only if the Migration of this build does all "
+            + "that the step did, and keeps what that build's handlers have written");
+
     IEnumerable<Suspicion> OfAbandonedTables()
     {
         var added = schema.Tables.Select(one => one.Table)
@@ -72,7 +81,7 @@ internal sealed class SchemaReview(
             let table = _tables.Schema.Find(old.Key)
             where old.Key != MachineSchema.Steps && table?.Keys is null && (!HasRows || table?.Rows.Count > 0)
             let latest = old.FirstOrDefault(one => one.State == SectionState.Latest)
-            where latest is not null && added.Count > 0 && !MayEnd(old.Key)
+            where latest is not null && added.Count > 0
             let next = added.Find(one => one.Keys!.WhyNot(latest.Section.Keys) is null) ?? added[0]
             select new Suspicion($"\"{old.Key}\" is no longer declared, and \"{next.Name}\" is new and empty. If the "
                 + $"table was renamed, call RenameTable(\"{old.Key}\", \"{next.Name}\") in a Migration. If its rows "

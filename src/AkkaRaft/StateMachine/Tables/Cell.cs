@@ -16,7 +16,7 @@ public sealed class Cell<T>
 
     /// <summary>
     /// The value. As in a <see cref="Table{TKey, TValue}"/>, a change is stored only when it is written back, and only
-    /// command handlers and <c>Version</c> steps may write.
+    /// command handlers and migration steps may write.
     /// </summary>
     public T Value
     {

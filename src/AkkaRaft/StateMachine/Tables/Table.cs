@@ -6,7 +6,7 @@ namespace AkkaRaft;
 
 /// <summary>
 /// Replicated state like a sorted dictionary, of a <see cref="TableStateMachine"/>. Only command handlers and
-/// <c>Version</c> steps may write it.
+/// migration steps may write it.
 /// </summary>
 /// <remarks>
 /// Rows are held serialized. So unless this is a <see cref="TrackedTable{TKey, TValue}"/>, a change is stored only when

@@ -4,10 +4,7 @@ namespace AkkaRaft.StateMachine;
 internal sealed class TableSchema(
     SortedDictionary<string, StoredTable> tables, KeyCatalog keys, ReplicatedState state, KeptWrites kept)
 {
-    /// <summary>
-    /// The group's tables that this build does not declare, except the library's own. An empty one counts too, because
-    /// a leader of the old build may still write to it.
-    /// </summary>
+    /// <summary>The group's tables that this build does not declare, except the library's own.</summary>
     public IEnumerable<string> Undeclared => tables.Values.Where(table => table.Rows.Count > 0)
         .Select(table => table.Name).Union((state.Agreed ?? Capabilities.None).TableKeys.Keys)
         .Where(name => Find(name)?.Keys is null && !StoredTable.IsHidden(name));

@@ -62,13 +62,13 @@ public abstract class TableStateMachine : RaftStateMachine
 
     /// <summary>Deletes a table or cell, declared or not. Removing its declaration does not delete it.</summary>
     /// <param name="name">Its name.</param>
-    /// <exception cref="InvalidOperationException">No <c>Version</c> step is running.</exception>
+    /// <exception cref="InvalidOperationException">No migration step is running.</exception>
     protected void DropTable(string name) => _store.Drop(name);
 
     /// <summary>Moves all rows of a table or cell to another one, without copying them.</summary>
     /// <param name="from">The old name, declared or not.</param>
     /// <param name="to">A declared, empty one with the same type of keys.</param>
-    /// <exception cref="InvalidOperationException">No <c>Version</c> step is running, or the target does not
+    /// <exception cref="InvalidOperationException">No migration step is running, or the target does not
     /// fit.</exception>
     protected void RenameTable(string from, string to) => _store.Rename(from, to);
 

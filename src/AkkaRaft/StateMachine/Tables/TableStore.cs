@@ -101,7 +101,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         _codec is null ? null
         : WhyInStandby is { } why && scope is not ({ Migration: not null } or { IsRunning: true, IsUpgrade: true })
             ? why
-        : table.WhyUnusable ?? Keys.ConflictOf(table);
+        : Keys.ConflictOf(table);
 
     /// <summary>Finds the tables whose values need one object per key. The codec must know their types.</summary>
     public void FindMutableValues()

@@ -7,7 +7,7 @@ namespace AkkaRaft;
 /// <c>DbSet</c> of EF Core: <c>users[id].Name = "Ann"</c> needs no write-back. Each value contains its own key.
 /// </summary>
 /// <remarks>
-/// When a command handler or a <c>Version</c> step returns, each object that it has read or added is stored if it has
+/// When a command handler or a <c>Migration</c> returns, each object that it has read or added is stored if it has
 /// changed. Only an exception that leaves the handler discards the changes; returning an error does not. An object is
 /// no longer tracked once its row is removed or replaced, and a command that changes a replaced object fails. Queries
 /// get copies, and store nothing.

@@ -11,11 +11,8 @@ namespace AkkaRaft.StateMachine;
 /// </summary>
 internal static class HandlerRunId
 {
-    /// <summary>The pending <c>Version</c> steps of this build.</summary>
+    /// <summary>The pending steps of this build, or its trial.</summary>
     public const long Migration = (1L << 55) - 1;
-
-    /// <summary>Their trial on empty tables (<see cref="StateMachine.RenameTrial"/>).</summary>
-    public const long RenameTrial = Migration - 2;
 
     public static long Of(Proposal proposal) => proposal switch
     {

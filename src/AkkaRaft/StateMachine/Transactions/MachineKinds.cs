@@ -21,9 +21,27 @@ internal static class MachineKinds
             + "is from before: start this node once with the build that switched (docs/deterministic-machines.md)";
     }
 
-    /// <returns>Why a group could never switch to this build's transactions; null if it can.</returns>
-    public static string? WhyInvalid(MachineStarted machine) =>
-        machine.TransactionsSince is { } since && since > machine.Version
-            ? $"is transactional since version {since}, which is not declared. Add Version({since}) to its constructor."
-            : null;
+    /// <summary>What is wrong with a transactional machine's versions, as a predicate; null if nothing is.</summary>
+    public static string? WhyInvalid(MachineDefinition machine)
+    {
+        if (machine.TransactionsSince is not { } since) return null;
+        if (since > machine.Versions.Newest)
+            return $"is transactional since version {since}, which is not declared. Add Version({since}) to its "
+                + "constructor.";
+
+        List<string> edits =
+        [
+            .. from version in machine.Versions.WithVersionStep
+               where version > since
+               select $"Write Migration({version}, step) instead of Version({version}, step). A group that has run "
+                   + "the step does not run it again.",
+            .. from handler in machine.Commands.Versions.Concat(machine.Queries.Versions)
+               where handler.Since > since
+               select $"Remove \"since: {handler.Since}\" from the handler of {handler.Type}, and delete the type's "
+                   + "older handler, if it has one.",
+        ];
+        return edits.Count == 0 ? null
+            : $"is transactional, so its handlers run only after all its steps. {string.Join(' ', edits)} Nothing was "
+                + "changed. If a step is still pending on release 0.6, let it finish there first (RELEASE_NOTES.md).";
+    }
 }

@@ -22,7 +22,7 @@ internal sealed class TransactionScope
     bool _hasForgottenWrites;
 
     /// <summary>
-    /// Whether it runs <c>Version</c> steps. They have no size limits, get a new object from each read of an untracked
+    /// Whether it runs a migration's steps. They have no size limits, get a new object from each read of an untracked
     /// table, and drop the members that the build lacks from the rows that they rewrite.
     /// </summary>
     public bool IsMigration { get; init; }
@@ -172,7 +172,7 @@ internal sealed class TransactionScope
             (Bytes > MaxBytes ? $"The command's writes and result exceed {MaxBytes >> 20} MiB"
                 : $"The rows that the command replaces or removes exceed {MaxReplacedBytes >> 20} MiB")
             + ", the limit of a transaction. Split it into several commands, or let it do a part and set a timer for "
-            + "the rest. Clear() counts as one small write, and a Version step has no limit."));
+            + "the rest. Clear() counts as one small write, and a Migration has no limit."));
     }
 
     /// <summary>Fails the run for <see cref="MaxKeptBytes"/>, and returns the error to be thrown.</summary>

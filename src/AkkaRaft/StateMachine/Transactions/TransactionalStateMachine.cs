@@ -10,7 +10,7 @@ namespace AkkaRaft;
 /// </summary>
 /// <remarks>
 /// <para>A handler may read the clock, random numbers, configuration and injected services, and you can edit and deploy
-/// it like any other code: what was acknowledged never changes. <c>Version</c> steps run on the leader too.</para>
+/// it like any other code: what was acknowledged never changes. Each <see cref="Migration"/> runs there too.</para>
 /// <para>A handler may run more than once for one command, and only one run takes effect. So side effects belong in an
 /// <c>Outbox</c>, and state in tables, not in fields. It is synchronous, and holds up the group while it runs. If it
 /// throws, or writes more than 16 MiB, the command fails and changes nothing.</para>
@@ -48,8 +48,8 @@ public abstract class TransactionalStateMachine : TableStateMachine
     /// A node with a pending step stays in standby, and rehearses the step. The group runs it as one transaction when a
     /// majority of its voters has this build. After that, older builds refuse to start (docs/upgrades.md).
     /// </summary>
-    /// <param name="number">2 for the first step, then 3, and so on. <c>Version</c> uses the same numbers. Keep a
-    /// declaration as long as a group or a backup may have an older version.</param>
+    /// <param name="number">2 for the first step, then 3, and so on. Keep the step as long as a group or a backup may
+    /// have an older version. After that, <c>Version(number)</c> takes its place.</param>
     /// <param name="step">Changes the tables. It runs several times, and only one run takes effect. If it throws,
     /// nothing is changed, and the previous build keeps serving.</param>
     /// <exception cref="ArgumentException">The number is declared already, or is not above the version from which the
@@ -75,7 +75,7 @@ public abstract class TransactionalStateMachine : TableStateMachine
     /// <typeparam name="TQuery">The exact, concrete type of the query.</typeparam>
     /// <typeparam name="TResult">The type of the answer.</typeparam>
     /// <param name="handler">Answers from the state. If it throws, only the query fails.</param>
-    /// <param name="since">The <c>Version</c> from which this handler is used.</param>
+    /// <param name="since">In a machine that switches to transactions, the version from which it is used.</param>
     /// <exception cref="ArgumentException">The type is registered already or not concrete, or the handler is
     /// asynchronous.</exception>
     /// <exception cref="InvalidOperationException">The state machine has started.</exception>

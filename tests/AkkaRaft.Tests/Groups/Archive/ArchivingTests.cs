@@ -16,7 +16,7 @@ public class Notes : TransactionalStateMachine
 
 public sealed class NotesWithStep : Notes
 {
-    public NotesWithStep() => Version(2, () => Texts["step"] = 2);
+    public NotesWithStep() => Migration(2, () => Texts["step"] = 2);
 }
 
 /// <summary>The build after it, which has dropped the step's code.</summary>
@@ -347,7 +347,7 @@ public sealed class ArchivingTests
     }
 
     [Fact]
-    public async Task A_version_step_gets_a_base_after_it_so_that_a_later_build_can_fold()
+    public async Task A_migration_gets_a_base_after_it_so_that_a_later_build_can_fold()
     {
         await using var group = new ArchivedCluster();
         await group.Start<Notes>(1);

@@ -36,9 +36,6 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, Proposal
     /// <inheritdoc cref="IndexReport.Problem" />
     public string? Problem => _report.Problem;
 
-    /// <summary>On a leader: whether an index is being built; null until its machine has reported.</summary>
-    public bool? IsBuilding => !_isOn ? false : _report.Leadership == Leadership ? _report.IsBuilding : null;
-
     long Leadership =>
         node.State.Leadership is { } leader && node.State.Applied >= leader.FirstIndex ? node.State.Term.Value : 0;
 

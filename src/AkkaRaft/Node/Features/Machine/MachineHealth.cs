@@ -75,15 +75,14 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
     /// <summary>Reports a new condition to the core, and starts a leadership transfer if one is due.</summary>
     public void Update()
     {
-        context.Machine.Activity.IsRenameTrialWithheld = fatal.IsRenameTrialFatal;
         // A deposed leader does not wait for the stall timeout, because its successor is about to get the same command.
         if (_stalledFor > TimeSpan.Zero && node.State.Role != RaftRole.Leader) CountDeath();
         // A replay that has failed before will probably fail again. If its node passed for healthy meanwhile, it would
         // take the leadership after every replay, and hold all output as soon as it got to that command.
         var condition = Condition;
-        // A migration begins only while all members announce that they are healthy.
+        // Nor may the leadership go to a node whose machine may never return from the steps of a migration.
         var announced = condition == RaftMachineCondition.Healthy
-            && (deterministic.RepeatsReplay || migration.BlocksOtherLeaders || standby.AvoidsLeading)
+            && (deterministic.RepeatsReplay || migration.IsEvaluating || standby.AvoidsLeading)
             ? RaftMachineCondition.Stalled
             : condition;
         if (announced != node.State.Machine)
@@ -155,11 +154,10 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
                 + "meanwhile. If that code never returns, fix it and restart the process.",
             // The replay has yet to show whether the cause is gone.
             _ when deterministic.IsReplaying => before.Trouble,
-            _ => standby.Problem ?? deterministic.Problem ?? snapshots.Problem ?? migration.Problem
-                ?? fatal.Problem ?? unreadable.Problem ?? reads.Problem ?? checks.Problem ?? indexes.Problem
-                ?? stops.Problem,
+            _ => standby.Problem ?? deterministic.Problem ?? snapshots.Problem ?? fatal.Problem
+                ?? unreadable.Problem ?? reads.Problem ?? checks.Problem ?? indexes.Problem ?? stops.Problem,
         };
-        var (fitness, build) = (context.Machine.Fitness, standby.Finding ?? migration.Finding);
+        var (fitness, build) = (context.Machine.Fitness, standby.Finding);
         if ((condition, problem, fitness.Why, build, fatal.HeldTypes)
             == (before.Condition, before.Trouble, before.Standby, before.HeldBuild, before.HeldHandlers)) return;
         context.Machine.Status = new RaftMachineStatus(condition, problem)

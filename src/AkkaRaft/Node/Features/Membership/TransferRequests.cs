@@ -21,9 +21,6 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
     /// <summary>Set while a leader whose journal has failed transfers leadership, before it restarts.</summary>
     public NodeFault? JournalFault { get; private set; }
 
-    /// <summary>Whether this leader was asked to stop. Its host may still take a while to do so.</summary>
-    public bool HasTransferredToStop { get; private set; }
-
     bool TransfersBeforeStop => _transfersAwaited.Count > 0 || _stopsAfterTransfer || JournalFault is not null;
 
     /// <summary>
@@ -90,7 +87,6 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
     /// <summary>Transfers leadership, then completes <paramref name="done"/>, or stops if that is null.</summary>
     void OnTransferBeforeStop(TaskCompletionSource? done)
     {
-        HasTransferredToStop = true;
         var began = !TransfersBeforeStop;
         if (done is null) _stopsAfterTransfer = true;
         else _transfersAwaited.Add(done);

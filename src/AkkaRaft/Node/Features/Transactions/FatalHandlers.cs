@@ -50,9 +50,6 @@ internal sealed class FatalHandlers
 
     public WithheldRuns Withheld { get; private set; } = WithheldRuns.None;
 
-    /// <summary>Whether a node has died or hangs in <see cref="HandlerRunId.RenameTrial"/>.</summary>
-    public bool IsRenameTrialFatal { get; private set; }
-
     /// <summary>
     /// Whether the steps of this build have been fatal twice. Only a resume ends that. The reports vanish while a
     /// corrected build is deployed, and a node that still has this build must not try again then.
@@ -135,8 +132,7 @@ internal sealed class FatalHandlers
     }
 
     bool Counts(HandlerDeath death) => death.MayReturn || death.Applied == 0 || death.Applied
-        >= (death.Run is HandlerRunId.Migration or HandlerRunId.RenameTrial ? _resumedAt.Steps : _resumedAt.Handlers)
-        .Value;
+        >= (death.Run == HandlerRunId.Migration ? _resumedAt.Steps : _resumedAt.Handlers).Value;
 
     void Store(IReadOnlyList<HandlerDeath> own)
     {
@@ -176,7 +172,6 @@ internal sealed class FatalHandlers
             : hanging.Count > 0 ? $"two nodes hang in {HandlersOf(hanging)}. Until one of them returns or is "
                 + "restarted, such commands fail, and their timers wait."
             : null;
-        IsRenameTrialFatal = all.Exists(each => each.Death.Run == HandlerRunId.RenameTrial);
         IsMigrationFatal |= FatalDeaths <= all.Count(each =>
             each.Death is { Run: HandlerRunId.Migration, MayReturn: false } death
             && death.CommandType == (_marker?.Build ?? 0));

@@ -33,7 +33,7 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <inheritdoc cref="StateMachine.MachineDefinition.TransactionsSince" />
     public int? TransactionsSince => mine.Machine.TransactionsSince;
 
-    public bool HasMigration => mine.Machine.LastMigration > 0;
+    public bool HasMigration => mine.Machine.HasMigration;
 
     /// <summary>The agreement as of the last applied entry.</summary>
     public Capabilities? Agreed
@@ -116,16 +116,8 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     }
 
     /// <summary>What all members have announced; null while a handshake is missing.</summary>
-    public Capabilities? SharedBy(Configuration members) => members.Members.Aggregate((Capabilities?)Mine,
+    Capabilities? SharedBy(Configuration members) => members.Members.Aggregate((Capabilities?)Mine,
         (all, member) => AnnouncedBy(member.Id) is { } known ? all?.Intersect(known) : null);
-
-    /// <summary>The version of <see cref="SharedBy"/>, or 0. It is cheap enough to ask after each message.</summary>
-    public int VersionSharedBy(Configuration members)
-    {
-        var version = Mine.Version;
-        foreach (var member in members.Members) version = Math.Min(version, AnnouncedBy(member.Id)?.Version ?? 0);
-        return version;
-    }
 
     /// <summary>What all members can read. Without a member's handshake, the agreement counts.</summary>
     public Capabilities ReadersIn(Configuration members)
@@ -134,12 +126,6 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         return _readers ??= members.Members.Select(member => AnnouncedBy(member.Id) ?? _agreed).OfType<Capabilities>()
             .Aggregate(Mine, (all, one) => all.Intersect(one));
     }
-
-    /// <inheritdoc cref="MachineTypes.VersionOf" />
-    public int VersionOf(Type type) => mine.VersionOf(type);
-
-    /// <summary>Whether the type has no handler in the version that the group runs.</summary>
-    public bool NeedsNewerVersion(Type type) => mine.VersionOf(type) > Version;
 
     public bool Accepts(Type type, Configuration members)
     {

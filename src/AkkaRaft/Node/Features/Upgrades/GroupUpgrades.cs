@@ -84,16 +84,12 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
             return (null, "The group is not transactional yet: it switches when all members are up. This command was "
                 + "definitely not applied. Start the other members, or remove them.");
         // Only the leader runs a transactional group's commands, and no other member ever reads them.
-        if (proposals.Evaluates ? agreement.NeedsNewerVersion(type) : !agreement.Accepts(type, members))
+        if (!proposals.Evaluates && !agreement.Accepts(type, members))
         {
             var whyNot = Agrees ? agreement.WhyNot(type, members) : agreement.WhyNotYet(type, members);
             if (whyNot is null && Agrees && AwaitsFormat)
                 whyNot = $"The group does not take commands of type {type} yet: {FormatSwitch.HeldUp(node.State)
                     ?? "it is switching to a newer format"}. This one was definitely not applied. Try again.";
-            // Up to that version, a command may follow its agreement into the queue, because that one cannot fail.
-            if (whyNot is null && agreement.VersionOf(type) > MaxVersion)
-                whyNot = $"The group does not take commands of type {type} yet: {migration.HeldUp
-                    ?? "it is about to migrate"}. This one was definitely not applied.";
             if (whyNot is not null) return (null, whyNot);
         }
 

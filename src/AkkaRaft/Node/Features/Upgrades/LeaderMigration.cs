@@ -17,7 +17,8 @@ namespace AkkaRaft.Node;
 /// and the old build can still start.
 /// </remarks>
 internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agreement agreement,
-    WaitingProposals waiting, ProposalBudget budget, TransferRequests transfers, MigrationGate gate) : INodeFeature
+    WaitingProposals waiting, ProposalBudget budget, TransferRequests transfers, MigrationMajority majority,
+    FatalHandlers fatal, TrialTurn trial) : INodeFeature
 {
     /// <summary>The most bytes of pieces that are appended and not yet applied, so that followers keep up.</summary>
     const int WindowBytes = 4 * 1024 * 1024;
@@ -31,33 +32,24 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
 
     /// <summary>
     /// Whether no batch may be evaluated. An agreement that is proposed already goes first, because its record of keys
-    /// describes the tables as they are before the steps. So does the record of the schema: a build that is not on
-    /// record could have a finding after the steps, when no rollback is possible.
+    /// describes the tables as they are before the steps.
     /// </summary>
-    public bool BlocksBatches => _attempt is not null || (_isAboutToBegin && !HasRecordToAppend);
-
-    bool HasRecordToAppend => waiting.HasAgreement || context.Machine.Fitness.Kind == FitnessKind.Unrecorded;
+    public bool BlocksBatches => _attempt is not null || (_isAboutToBegin && !waiting.HasAgreement);
 
     /// <summary>Whether this node's machine is running the steps, perhaps for a leadership that has ended.</summary>
     public bool IsEvaluating => _evaluator?.Equals(context.Children.Machine) == true;
 
-    /// <summary>
-    /// Whether no other leader may begin an attempt because of this node: its machine may never return from the steps,
-    /// or it has handed over in order to stop, and may come back with the old build.
-    /// </summary>
-    public bool BlocksOtherLeaders => IsEvaluating || (transfers.HasTransferredToStop && agreement.IsTransactional
-        && agreement.Mine.Version > agreement.Version);
+    /// <summary>For the leader's status.</summary>
+    public string? HeldUp => _attempt is { } running ? $"the migration to version {running.Version} is running" : null;
 
-    /// <inheritdoc cref="MigrationGate.Problem" />
-    public string? Problem => _attempt is null ? gate.Problem : null;
+    // The attempt itself serves as the rehearsal, unless several groups of the process wait for each other's.
+    bool IsRehearsed => context.Machine.Fitness is { NeedsMigration: true, Kind: var kind }
+        && (kind == FitnessKind.Rehearsed
+            || (kind == FitnessKind.Untried && !context.Options.Rehearsals.HasOthers(context.Settings.GroupId)));
 
-    /// <inheritdoc cref="MigrationGate.Finding" />
-    public string? Finding => _attempt is null ? gate.Finding : null;
-
-    /// <summary>For the leader's status: what a version that all members have is waiting for.</summary>
-    public string? HeldUp => _attempt is { } running
-        ? $"the migration to version {running.Version} is running"
-        : gate.HeldUp;
+    bool IsDue => IsRehearsed && node.State is { Leadership: { } leader, IsStateSuspect: false } state
+        && state.Applied >= leader.FirstIndex && agreement.Version < agreement.Mine.Version && !fatal.IsMigrationFatal
+        && !trial.IsClaimed && majority.WaitsFor is null;
 
     public void AfterMessage()
     {
@@ -71,38 +63,23 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
         if (sender.Equals(_evaluator)) _evaluator = null;
         if (_attempt is not { } attempt || !ReferenceEquals(attempt.Request, evaluated.Request)) return true;
 
-        attempt.Pieces = evaluated.Pieces;
-        if (evaluated.Failure is not { } failure) return true;
-        _attempt = null;
-        // After a Migration, Standby reports the finding.
-        if (context.Machine.Fitness.NeedsMigration) return true;
-        gate.OnFailed(attempt.Request, failure);
-        context.Log.Error(failure.Cause, "node {0}: the migration to version {1} has changed nothing, because {2}.",
-            context.Id, attempt.Version, failure);
+        // Standby reports a failure.
+        if (evaluated.Failure is null) attempt.Pieces = evaluated.Pieces;
+        else _attempt = null;
         return true;
     }
 
-    public void OnApplied(EntriesApplied applied)
-    {
-        if (applied.Output is { RetriesMigration: true }) gate.ForgetFailure();
-    }
-
-    public void OnLeadershipLost(string why)
-    {
-        (_attempt, _isAboutToBegin) = (null, false);
-        gate.ForgetFailure();
-    }
+    public void OnLeadershipLost(string why) => (_attempt, _isAboutToBegin) = (null, false);
 
     void BeginIfDue()
     {
-        var verdict = gate.Judge();
-        _isAboutToBegin = verdict != MigrationVerdict.NotNow;
-        if (verdict != MigrationVerdict.Due || IsEvaluating || HasRecordToAppend || transfers.HoldsRequests
+        _isAboutToBegin = IsDue;
+        if (!_isAboutToBegin || IsEvaluating || waiting.HasAgreement || transfers.HoldsRequests
             || node.State.Leadership is not { Evaluating: null } || node.State.Applied < node.State.Log.Last.Index)
             return;
 
         if (Append(_ => []) is not { } basis || basis.First.Index != node.State.Applied.Next) return;
-        var request = new EvaluateMigration(basis, gate.Gained, context.Settings.FragmentBytes);
+        var request = new EvaluateMigration(basis, majority.Shared, context.Settings.FragmentBytes);
         (_attempt, _evaluator) = (new Attempt(request, context.Now.Monotonic), context.Children.Machine);
         context.Log.Info("node {0}: migrating from version {1} to {2}. Requests wait meanwhile.", context.Id,
             agreement.Version, _attempt.Version);
@@ -129,9 +106,8 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     List<Proposal> NextEntries(Attempt attempt, Queue<Payload> pieces, BatchBasis basis, long room)
     {
         List<Proposal> entries = [];
-        // After a format switch, the agreement would apply pieces that a trial of format 6 has not made. And a suspect
-        // state may lack writes.
-        var isValid = gate.Allows(attempt.Version)
+        // The steps have followed the rules of their format. And a suspect state may lack writes.
+        var isValid = majority.IsReached
             && basis.Moment.Format == attempt.Request.Basis.Moment.Format && !node.State.IsStateSuspect;
         while (isValid && room > 0 && pieces.TryDequeue(out var piece))
         {

@@ -10,30 +10,19 @@ internal sealed class MigrationMajority(NodeContext context, ActiveNode node, Ag
 {
     TimeSpan? _askingSince;
 
-    public bool IsReached => node.State.Quorum.Holds(voter => voter == context.Id || (Answers(voter) && IsNew(voter)));
-
     /// <summary>Whether the migration is next, so that a deployment must not replace another node before it.</summary>
-    public bool IsDue => IsReached && !Others.Any(peer => Answers(peer) && WouldStop(peer))
-        && node.State.LastMoment.Format >= Formats.Migrations;
+    public bool IsReached => node.State.Quorum.Holds(voter => voter == context.Id || (Answers(voter) && IsNew(voter)));
 
     /// <summary>Whether every member has had the time to answer since the migration became pending here.</summary>
     public bool HasAskedAll => Now - _askingSince >= context.Settings.LongestSilence;
 
     /// <summary>What the migration waits for, other than for this node; null if a leader may begin it now.</summary>
     public string? WaitsFor => !IsReached ? $"a majority of the voters to have version {agreement.Mine.Version}"
-        : WaitsForRelease ?? (InSteps is [var busy, ..] ? $"node {busy} to finish the steps"
-            : context.Options.Rehearsals.Unfinished(except: context.Settings.GroupId) is { } group
-                ? $"the rehearsal of group {group} in this process"
-                : null);
-
-    /// <summary>What keeps the members from applying a migration's agreement; null if nothing does.</summary>
-    public string? WaitsForRelease =>
-        Others.Where(peer => (Answers(peer) || !HasAskedAll) && (agreement.StateOf(peer) is null || WouldStop(peer)))
-            .ToList() is [var old, ..]
-            ? agreement.StateOf(old) is null ? $"the handshake of node {old}"
-            : $"node {old} to stop, whose release of AkkaRaft cannot stand by"
-        : node.State.LastMoment.Format < Formats.Migrations ? $"format {Formats.Migrations}"
-        : null;
+        : Unreported is [var silent, ..] ? $"the handshake of node {silent}"
+        : InSteps is [var busy, ..] ? $"node {busy} to finish the steps"
+        : context.Options.Rehearsals.Unfinished(except: context.Settings.GroupId) is { } group
+            ? $"the rehearsal of group {group} in this process"
+            : null;
 
     /// <summary>The members that report running steps. One that has died in them stays here until it is back.</summary>
     public List<NodeId> InSteps => [.. Others.Where(peer => agreement.StateOf(peer) == BuildState.InSteps)];
@@ -44,6 +33,10 @@ internal sealed class MigrationMajority(NodeContext context, ActiveNode node, Ag
 
     IEnumerable<NodeId> Others =>
         node.State.Configuration.Members.Select(member => member.Id).Where(id => id != context.Id);
+
+    // Such a member may be running the steps.
+    List<NodeId> Unreported =>
+        [.. Others.Where(peer => agreement.StateOf(peer) is null && (Answers(peer) || !HasAskedAll))];
 
     TimeSpan Now => context.Now.Monotonic;
 
@@ -62,14 +55,11 @@ internal sealed class MigrationMajority(NodeContext context, ActiveNode node, Ag
         }
     }
 
-    /// <summary>Whether a member has the same <c>Migration</c> pending, and not just a step of that number.</summary>
+    /// <summary>Whether a member has this <c>Migration</c> pending. One of release 0.6 may serve before it.</summary>
     public bool WillMigrate(NodeId member) =>
         member == context.Id || (IsNew(member) && agreement.StateOf(member) > BuildState.Serves);
 
     public bool Answers(NodeId peer) => Now - peers.HeardAt(peer) <= context.Settings.LongestSilence;
 
     bool IsNew(NodeId peer) => agreement.AnnouncedBy(peer)?.Version == agreement.Mine.Version;
-
-    bool WouldStop(NodeId peer) => agreement.StateOf(peer) == BuildState.Unreported
-        && !(agreement.AnnouncedBy(peer)?.Version >= agreement.Mine.Version);
 }

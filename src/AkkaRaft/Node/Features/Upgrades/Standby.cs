@@ -65,8 +65,8 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
             ? "is in standby: its build serves nothing. Its log and akkaraft holds say why, and what to do."
         : agreement is { IsTransactional: false, HasMigration: true }
             ? "has a Migration, which cannot be rehearsed before the group has switched to transactions. The switch "
-                + "ends rollback, so deploy it first, in a build without the Migration."
-        : Fitness.Kind == FitnessKind.Untried || (Fitness.Kind == FitnessKind.Rehearsed && majority.IsDue)
+                + "ends rollback, so deploy it first, in a build without the Migration or any later Version."
+        : Fitness.Kind == FitnessKind.Untried || (Fitness.Kind == FitnessKind.Rehearsed && majority.IsReached)
             || (Fitness.Kind == FitnessKind.Outdated && !_wasUpToDate)
             ? "is in standby. Its log and akkaraft status say why."
         : null;
@@ -93,12 +93,12 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
         context.Machine.Status.Condition == RaftMachineCondition.Stalled && !context.Machine.Activity.IsMigrating;
 
     bool IsStuck => IsUnfit || (Fitness.NeedsMigration && majority.HasAskedAll
-        && (!majority.IsDue || majority.InSteps.Exists(peer => !majority.Answers(peer))));
+        && (!majority.IsReached || majority.InSteps.Exists(peer => !majority.Answers(peer))));
 
     // A leader that is about to migrate needs no rehearsal, unless several groups wait for each other's. A trial
     // without steps never waits for the leader's, because that leader may hang, and would then have no successor.
     bool WantsTrial => Fitness.Kind == FitnessKind.Untried && !IsUnfit && IsCurrent && !migration.IsUnderWay
-        && node.State.Leader is { } leader && (!Fitness.NeedsMigration || !majority.IsDue
+        && node.State.Leader is { } leader && (!Fitness.NeedsMigration || !majority.IsReached
             || !majority.WillMigrate(leader) || context.Options.Rehearsals.HasOthers(except: Group));
 
     // A member in standby may have another build of this version, or a process whose other groups have passed.

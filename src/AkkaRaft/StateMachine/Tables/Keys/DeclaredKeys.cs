@@ -42,7 +42,7 @@ internal sealed class DeclaredKeys
         if (shapes.Any() && !Description.Overlaps(shapes))
             return $"\"{Table}\" is stored with keys of {shapes.First()}, and declared with {Shape}. Declare it as "
                 + "before, or mark a renamed member with [Formerly]. To change its keys, even while it is empty, "
-                + "declare a table of another name too, and copy the rows in a Version step";
+                + "declare a table of another name too, and copy the rows in a migration";
         return KeyEnums.WhyRenumbered(Table, members, Enums);
     }
 

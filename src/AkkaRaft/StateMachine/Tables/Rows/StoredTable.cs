@@ -73,8 +73,8 @@ internal sealed class StoredTable(string name, string keyShape)
         set => (Name, KeyShape, _forms, Rows) = value;
     }
 
-    /// <summary>Set while its rows may be under another name (<see cref="PendingRenames"/>).</summary>
-    public string? WhyUnusable { get; set; }
+    /// <summary>In the copy of a long query: why this build would misread the table.</summary>
+    public string? WhyUnusable { get; private set; }
 
     /// <summary>Whether the name is that of a table which the library keeps for itself.</summary>
     public static bool IsHidden(string name) => name.StartsWith('~');
