@@ -27,6 +27,7 @@ public sealed class DeterminismTests
     [InlineData("[|File.AppendAllText(c.Text, c.Text)|]; Use([|new StreamReader(c.Text)|]);")]
     [InlineData("""Use([|Environment.MachineName|]); Use([|Environment.GetEnvironmentVariable("A")|]);""")]
     [InlineData("Use([|_http.GetStringAsync(c.Text)|]);", "readonly System.Net.Http.HttpClient _http = new();")]
+    [InlineData("Use([|_other.Propose(c)|]); Use([|_other.Query<int>(c)|]);", "readonly RaftGroup _other = null!;")]
     [InlineData("Use([|_sql.ExecuteScalar()|]);", "readonly System.Data.Common.DbCommand _sql = null!;")]
     [InlineData("[|c.Actor.Tell(1)|]; [|Sender.Tell(1, Self)|]; Use([|c.Actor.Ask<int>(1)|]);")]
     [InlineData("[|Context.System.EventStream.Publish(c)|];")]

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Tests.ReleasedData;
@@ -29,6 +30,7 @@ public sealed class ReleasedMuseumTests
         await museum.Run("folded", Machine(TodaysCurator), client => Holds(client, ReleasedCurator));
 
         // The backup and the other folder have half of the pieces. Version 1 ignores those, and version 2 starts over.
+        if (folder != Name) await AcceptPendingStep(museum);
         await museum.Run(Interrupted, Machine(TodaysCurator), client => Holds(client, TodaysCurator));
         await museum.Restore("restored", museum.Backup);
         await museum.Run("restored", Machine(null), async client =>
@@ -65,6 +67,16 @@ public sealed class ReleasedMuseumTests
         search.ShouldExitWith(0).ShouldHaveSingleItem().ShouldContain(nameof(Acquire));
         search.Errors.ShouldContain("The writes of a migration were not searched");
     }
+
+    // From release 0.6 on, the data shows that the build with the step has served before that step.
+    static Task AcceptPendingStep(ReleasedVenue museum) =>
+        museum.Run(Interrupted, Machine("Somebody else"), async client =>
+        {
+            var refused = await Should.ThrowAsync<RaftException>(Acquire(client, 99, 1m));
+            refused.Message.ShouldContain("has served with Version(2), but the group is still in version 1");
+            var finding = (await client.GetStatus(new NodeId("1"))).Machine.Standby!;
+            museum.AcceptedSchema = Regex.Match(finding, "accept-schema = (s[0-9a-f]+)").Groups[1].Value;
+        });
 
     static Props Machine(string? curator) => Props.Create(() => new Museum(curator));
 

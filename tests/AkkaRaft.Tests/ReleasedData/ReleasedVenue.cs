@@ -21,6 +21,9 @@ internal sealed class ReleasedVenue(string name, string store, string? folder = 
 
     public string Backup => Released("backup");
 
+    /// <summary>The node's <c>accept-schema</c>.</summary>
+    public string AcceptedSchema { get; set; } = "";
+
     IBackupStore Store => BackupStore.Open(PathOf(Archive));
 
     public static BookSeat Booking(int number) => new("A", number, number + 0.5m);
@@ -117,6 +120,7 @@ internal sealed class ReleasedVenue(string name, string store, string? folder = 
               cluster-id = {{cluster}}, node-id = "1", members = ["1=127.0.0.1:4731"]
               data-dir = "{{_folder.FullName}}/{{cluster}}"
               table-store = {{store}}
+              accept-schema = "{{AcceptedSchema}}"
               max-payload-size = 1MiB
               client.request-timeout = 60s
             }
