@@ -79,16 +79,18 @@ public static class AkkaRaftClientExtensions
     /// </param>
     public static Flow<TCommand, RaftResult<TResult>, NotUsed> ProposeFlow<TCommand, TResult>(this IRaftClient raft,
         int parallelism = GroupProxy.Window) where TCommand : notnull =>
-        ProposeFlows.OfResults<TCommand, TResult>(Required(raft), parallelism);
+        ProposeFlows.OfResults<TCommand, TResult>(ClientOf(Required(raft)), parallelism);
 
     /// <summary>Proposes a stream of commands in its order, with backpressure, and emits each once applied.</summary>
     /// <typeparam name="TCommand">The type of the commands.</typeparam>
     /// <inheritdoc cref="ProposeFlow{TCommand, TResult}" path="/param"/>
     public static Flow<TCommand, TCommand, NotUsed> ProposeFlow<TCommand>(this IRaftClient raft,
         int parallelism = GroupProxy.Window) where TCommand : notnull =>
-        ProposeFlows.OfCommands<TCommand>(Required(raft), parallelism);
+        ProposeFlows.OfCommands<TCommand>(ClientOf(Required(raft)), parallelism);
 
     static IRaftClient Required(IRaftClient raft) => raft ?? throw new ArgumentNullException(nameof(raft));
+
+    static Func<Task<RaftClient>> ClientOf(IRaftClient raft) => () => raft.GetClient();
 
     static ReadOptions OptionsOf(ReadConsistency consistency) => consistency == ReadConsistency.Linearizable
         ? ReadOptions.Default

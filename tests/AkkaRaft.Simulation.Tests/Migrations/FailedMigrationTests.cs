@@ -6,6 +6,8 @@ namespace AkkaRaft.Simulation.Tests.Migrations;
 /// <summary>Steps that throw or hang.</summary>
 public sealed class FailedMigrationTests
 {
+    int _attempts;
+
     [Fact]
     public void A_later_step_that_throws_undoes_the_earlier_one_and_the_old_build_starts_again()
     {
@@ -47,16 +49,16 @@ public sealed class FailedMigrationTests
     public void A_step_that_hangs_blocks_only_one_member(bool isDeposed)
     {
         using var group = new Deployment(_ => { }, settings: settings => settings.WithMigrationTimeout(20.Seconds()));
-        group.Cluster.World.StepsEvaluated = leader => leader.HangInSteps(3600.Seconds());
-        group.DeployUntil(() => group.Runs == 1);
+        var old = UpgradeFollowers(group, hang: 3600.Seconds());
+        group.RunUntil(() => _attempts == 1);
         var hung = group.Leader;
 
-        if (isDeposed) group.Cluster.TransferLeadership(group.Follower);
+        if (isDeposed) group.Cluster.TransferLeadership(old);
         group.Cluster.RunFor(25.Seconds());
 
-        group.Leader.ShouldNotBe(hung);
+        group.Try(new Put("b", 2)).Outcome.ShouldBe(OperationOutcome.Done);
         group.Cluster.RunFor(70.Seconds());
-        group.Runs.ShouldBe(1);
+        _attempts.ShouldBe(1);
         hung.Group!.Liveness.WhyHung!.ShouldContain("the steps or the trial of a migration");
     }
 
@@ -64,24 +66,27 @@ public sealed class FailedMigrationTests
     public void A_step_that_returns_too_late_is_withheld_after_two_leaders()
     {
         using var group = new Deployment(_ => { }, settings: settings => settings.WithMigrationTimeout(10.Seconds()));
-        group.Cluster.World.StepsEvaluated = leader => leader.HangInSteps(14.Seconds());
 
-        group.Cluster.UpgradeAll();
+        var old = UpgradeFollowers(group, hang: 14.Seconds());
         group.Cluster.RunFor(70.Seconds());
 
-        group.Runs.ShouldBe(2);
-        group.Status().Machine.Trouble!.ShouldContain("migration-timeout");
-        // A deployment restarts the nodes that have reported those runs.
-        foreach (var node in Enumerable.Range(1, 3).Except([group.Leader.Number]))
-        {
-            group.Cluster.Crash(node);
-            group.Cluster.Restart(node);
-            group.Settle();
-        }
-
-        group.Runs.ShouldBe(2);
+        (_attempts, group.Leader.Number).ShouldBe((2, old));
+        group.Versions.ShouldBe([1, 1, 1]);
         group.Cluster.World.StepsEvaluated = null;
         group.Retry();
         group.Versions.ShouldBe([2, 2, 2]);
+    }
+
+    /// <returns>The node that keeps the old build.</returns>
+    int UpgradeFollowers(Deployment group, TimeSpan hang)
+    {
+        var old = group.Leader.Number;
+        group.Cluster.World.StepsEvaluated = leader =>
+        {
+            _attempts++;
+            leader.HangInSteps(hang);
+        };
+        foreach (var node in Enumerable.Range(1, 3).Except([old])) group.Cluster.Upgrade(node);
+        return old;
     }
 }

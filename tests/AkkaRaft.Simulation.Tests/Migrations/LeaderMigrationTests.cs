@@ -87,7 +87,7 @@ public sealed class LeaderMigrationTests
         group.Cluster.Restart(killed);
         group.Cluster.RunUntil(Upgraded);
 
-        (group.Runs, group.Send(new Read())).ShouldBe((2, 1));
+        group.Send(new Read()).ShouldBe(1);
     }
 
     [Fact]

@@ -8,15 +8,15 @@ namespace AkkaRaft.Client;
 internal static class ProposeFlows
 {
     public static Flow<TCommand, RaftResult<TResult>, NotUsed> OfResults<TCommand, TResult>(
-        IRaftClient raft, int parallelism) where TCommand : notnull =>
-        Of<TCommand, RaftResult<TResult>>(raft, parallelism, async (to, command) =>
+        Func<Task<RaftClient>> client, int parallelism) where TCommand : notnull =>
+        Of<TCommand, RaftResult<TResult>>(client, parallelism, async (to, command) =>
         {
             var (value, index, answerer) = await Send(to, new WithIndex(command, typeof(TResult))).NoContext();
             return DataClient.Typed<TResult>(value, new StateAnswer(null, index, answerer));
         });
 
-    public static Flow<TCommand, TCommand, NotUsed> OfCommands<TCommand>(IRaftClient raft,
-        int parallelism) where TCommand : notnull => Of<TCommand, TCommand>(raft, parallelism, async (to, command) =>
+    public static Flow<TCommand, TCommand, NotUsed> OfCommands<TCommand>(Func<Task<RaftClient>> client,
+        int parallelism) where TCommand : notnull => Of<TCommand, TCommand>(client, parallelism, async (to, command) =>
         {
             try
             {
@@ -31,14 +31,14 @@ internal static class ProposeFlows
         });
 
     // Two stages, because commands that waited for the client side by side would go on in any order.
-    static Flow<TCommand, TOut, NotUsed> Of<TCommand, TOut>(IRaftClient raft, int parallelism,
+    static Flow<TCommand, TOut, NotUsed> Of<TCommand, TOut>(Func<Task<RaftClient>> client, int parallelism,
         Func<RaftClient, TCommand, Task<TOut>> send)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(parallelism);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(parallelism, GroupProxy.Window);
         return Flow.Create<TCommand>()
             .Via(new OrderedCalls<TCommand, (RaftClient Client, TCommand Command)>(1,
-                async command => (await raft.GetClient().NoContext(), command)))
+                async command => (await client().NoContext(), command)))
             .Via(new OrderedCalls<(RaftClient Client, TCommand Command), TOut>(parallelism,
                 next => send(next.Client, next.Command)));
     }
