@@ -20,7 +20,7 @@ public sealed record PlantedBug(string Name, string Problem, Action<Scenario> De
             .Check(history => Linearizability.Of(history, Forgetful.Model))),
         new("no answer", "history", cluster => cluster
             .StateMachine(() => new Journaled())
-            .Settings(settings => settings.WithMaxPendingReads(30))
+            .Settings(settings => settings.With("max-pending-reads = 30"))
             .Check(history => history.Operations.Any(operation => operation.Outcome == OperationOutcome.Unknown)
                 ? Verdict.Failed("An operation's outcome is unknown.")
                 : Verdict.Passed)),
