@@ -138,7 +138,7 @@ groups:
         annotations:
           summary: Outbox messages or timers are failed or held. Run akkaraft outbox and akkaraft timers.
 
-      # The alert above covers timers and outbox messages, also on nodes of release 0.5.
+      # The alert above covers timers and outbox messages.
       - alert: RaftHoldsWork
         expr: >
           max by (akkaraft_cluster, akkaraft_group, akkaraft_kind) (akkaraft_holds{akkaraft_kind!~"timers|outbox"}) > 0

@@ -270,8 +270,8 @@ public sealed class Raft : IExtension
                 FoundAtOpen = stores.FoundAtOpen,
                 // With journals in a database, another process may claim this node at any time. The node must keep
                 // polling for that, so it cannot be quiescent.
-                Heartbeats = stores.Claim.IsWatched || hooks.HighestFormat < Formats.OwnLog ? null : _heartbeats.Value,
-                Processes = hooks.HighestFormat < Formats.Transactions ? null : _processes.Value,
+                Heartbeats = stores.Claim.IsWatched ? null : _heartbeats.Value,
+                Processes = _processes.Value,
                 HighestFormat = hooks.HighestFormat,
                 ArchiveBytes = archiveBytes,
             });

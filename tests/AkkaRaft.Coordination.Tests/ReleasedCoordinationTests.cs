@@ -39,13 +39,23 @@ public sealed class ReleasedCoordinationTests
         }
     }
 
+    [Theory, InlineData("0.3"), InlineData("0.4"), InlineData("0.5"), InlineData("0.6"), Slow]
+    public async Task The_data_reaches_an_empty_node(string release)
+    {
+        await using var data = new ReleasedGroup(release, "coordination", isRestored: false);
+        var first = await data.Start(Raft.RemotingConfig());
+        var client = StartIn(first).Client;
+
+        await NewLeader.Serves(first, StartIn,
+            async () => (await CoordinationContent.Read(client, withChanges: true)).ShouldBe(data.Expected));
+    }
+
     [Fact]
     public void Every_released_setting_is_still_known() =>
         Release.SettingsMissingFrom(RaftLease.DefaultConfig(), RaftLease.ConfigPath).ShouldBeEmpty();
 
-    static async Task<RaftClient> Start(ReleasedGroup data)
-    {
-        var system = await data.Start(Raft.RemotingConfig());
-        return Raft.Get(system).Start(Props.Create<CoordinationMachine>(), RaftSettings.Create(system)).Client;
-    }
+    static async Task<RaftClient> Start(ReleasedGroup data) => StartIn(await data.Start(Raft.RemotingConfig())).Client;
+
+    static RaftGroup StartIn(ActorSystem system) =>
+        Raft.Get(system).Start(Props.Create<CoordinationMachine>(), RaftSettings.Create(system));
 }

@@ -20,6 +20,18 @@ public sealed class ReleasedJournalTests
         (await system.Queries().CurrentAllEvents(last).Events(system)).ShouldBe(["new"]);
     }
 
+    [Theory, InlineData("0.3"), InlineData("0.4"), InlineData("0.5"), InlineData("0.6"), Slow]
+    public async Task The_data_reaches_an_empty_node(string release)
+    {
+        await using var data = new ReleasedGroup(release, "persistence", isRestored: false);
+        var first = await data.Start(RaftPersistence.DefaultConfig());
+        await JournalContent.Read(first);
+
+        await NewLeader.Serves(first,
+            system => Raft.Get(system).Start(Props.Create<PersistenceMachine>(), RaftSettings.Create(system)),
+            async () => (await JournalContent.Read(first)).ShouldBe(data.Expected));
+    }
+
     [Fact]
     public void Every_released_setting_is_still_known() =>
         Release.SettingsMissingFrom(RaftPersistence.DefaultConfig(), "akka.persistence").ShouldBeEmpty();

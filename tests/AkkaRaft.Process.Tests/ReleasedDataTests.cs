@@ -6,6 +6,8 @@ namespace AkkaRaft.Process.Tests;
 
 public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    const string Written = "written now";
+
     // As in the released data.
     static readonly string[] Members = ["1=127.0.0.1:4701", "2=127.0.0.1:4702", "3=127.0.0.1:4703"];
 
@@ -20,6 +22,8 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
 
     /// <summary>Data of the commits that introduced a format, which their release has written again.</summary>
     public static TheoryData<string> Previews => [.. Folders.Where(IsPreview)];
+
+    public static TheoryData<string> All => [.. Folders];
 
     [TheoryWith(Needs.Shell), MemberData(nameof(Previews)), Slow]
     public async Task Data_from_before_a_release_opens_intact_too(string format)
@@ -56,6 +60,36 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             File.ReadAllText(Path.Combine(folder, $"node{node}", "default", "log.group")).ShouldContain("state=There");
     });
 
+    [TheoryWith(Needs.Shell), MemberData(nameof(All)), Slow]
+    public Task Each_folder_is_shown_takes_a_write_and_reaches_an_empty_node(string format) =>
+        WithFolder(async folder =>
+    {
+        const string Joining = "4=127.0.0.1:4704";
+        await Succeeds("tar", "-xzf", Released(format, "nodes.tar.gz"), "-C", folder);
+        var shown = await ToolProgram.Run("state", Path.Combine(folder, "node1"));
+        shown.ExitCode.ShouldBe(0, $"{shown}");
+        shown.Output.ShouldNotBeEmpty();
+        await using var client = ClusterClient.Connect(string.Join(',', Members), "released");
+        await WhileServing(() => Patiently.Put(client, Written, "1"));
+
+        await WhileServing(async () =>
+        {
+            await using var empty = Serve(folder, 4, "released", Joining, "--join");
+            await Patiently.Do("the new member", () => client.Raft.AddMember(RaftMember.Parse(Joining)));
+            await Patiently.Do("a transfer", () => client.Raft.TransferLeadership(new NodeId("4")));
+
+            await HoldsAll(format, client, withWritten: true);
+        });
+
+        async Task WhileServing(Func<Task> work)
+        {
+            await using var first = Serve(folder, 1, "released", Members);
+            await using var second = Serve(folder, 2, "released", Members);
+            await using var third = Serve(folder, 3, "released", Members);
+            await work();
+        }
+    });
+
     [Theory, MemberData(nameof(Formats))]
     public Task A_backup_of_each_format_is_restored_intact(string format) => WithFolder(async folder =>
     {
@@ -83,9 +117,10 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
         (await node.Exited.WaitAsync(Patience)).ShouldBe(0, string.Join('\n', node.Errors.Lines));
     }
 
-    static async Task HoldsAll(string format, ClusterClient client)
+    static async Task HoldsAll(string format, ClusterClient client, bool withWritten = false)
     {
         var expected = JsonNode.Parse(await File.ReadAllTextAsync(Released(format, "expected.json")))!.AsObject();
+        if (withWritten) expected[Written] = 1;
         var keys = await Patiently.Do("the keys", () => client.Raft.Query<KeyPage>(new ListKeys(After: null)));
         keys.Last.ShouldBeNull("they fit on one page");
         JsonNode.Parse(keys.Keys)!.AsArray().Select(key => (string)key!)

@@ -49,6 +49,28 @@ public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output
         }
     });
 
+    /// <summary>The first leader of this build leaves that format, and release 0.6 reads what follows.</summary>
+    [FactWith(Needs.Shell | Needs.History), Slow]
+    public Task A_group_that_was_held_in_format_1_upgrades_and_rolls_back() => WithCluster(3, async cluster =>
+    {
+        var released = await ReleasedPrograms.Of("Hashmap");
+        var held = new FileInfo(Path.Combine(Directory.CreateDirectory(cluster.DataFolder).FullName, "held.conf"));
+        await File.WriteAllTextAsync(held.FullName, "akka.raft.max-format = 1");
+        foreach (var node in cluster.Nodes) (node.Program, node.ConfigFile) = (released, held);
+        await cluster.Start(Patience);
+        await using var load = JudgedLoad.Start(cluster);
+        await load.MakesProgress();
+        await StoresFormat(1, cluster, cluster.Nodes[0].Id);
+
+        cluster.Nodes[0].ConfigFile = null;
+        await Become(cluster, cluster.Nodes[0], null, load);
+        await StoresFormat(LastRelease.Format, cluster, cluster.Nodes[1].Id);
+        await Become(cluster, cluster.Nodes[1], released, load);
+        await Become(cluster, cluster.Nodes[0], released, load);
+
+        await load.Judge(Report.WriteLine);
+    });
+
     /// <summary>Release 0.6 holds a group's first election with a majority of its initial members.</summary>
     [FactWith(Needs.Shell | Needs.History), Slow]
     public Task A_group_whose_third_member_has_never_started_upgrades_and_then_admits_it() =>

@@ -93,9 +93,7 @@ public static class Hunts
     static Action<Scenario> InMemory(string machine, Faults faults) =>
         Define(machine, faults) + (cluster =>
         {
-            cluster.HasOldFormats = machine is "map" or "register" or "counter";
             cluster.HasPreviousFormat = true;
-            if (machine is "switch" or "switch-actions") cluster.OlderFormat = Consensus.Formats.Tables;
             if (faults == Joins || faults == LongJoins) cluster.AutoJoin();
         });
 

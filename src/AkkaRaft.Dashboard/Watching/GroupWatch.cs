@@ -57,8 +57,6 @@ internal sealed class GroupWatch(RaftClient client, TimeProvider time, IEnumerab
         try
         {
             report = await client.Status.Explain(node.Id, node.Address, PollTimeout, default).NoContext();
-            // A node of release 0.1 reports no release, and would log the request as unreadable.
-            if (report.Status.Release is null) return (report, null);
             var left = TimeSpan.FromTicks(Math.Max((PollTimeout - time.GetElapsedTime(began)).Ticks, MinTimeout.Ticks));
             return (report, await client.Status.GetActivity(node.Id, node.Address, left, default).NoContext());
         }

@@ -13,7 +13,7 @@ internal sealed class SliceCopy(GroupLink source, GroupLink target, Cancellation
     public const ulong Moved = ulong.MaxValue;
 
     /// <summary>
-    /// The snapshot of an id that has left its group. Release 0.5 knows neither ranges nor <see cref="Moved"/>, and
+    /// The snapshot of an id that has left its group. A reader without ranges and <see cref="Moved"/>
     /// would start the actor as empty. It fails to load this snapshot instead, and logs the manifest.
     /// </summary>
     public static readonly Payload Tombstone =

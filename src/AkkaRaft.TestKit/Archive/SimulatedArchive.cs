@@ -68,8 +68,7 @@ internal sealed class SimulatedArchive
     /// <summary>After the faults: the archive must catch up, and what it restores must be what the group had.</summary>
     public void Verify(bool isHealed)
     {
-        var hasArchive = _world.Settings.MaxFormat >= Formats.Archive;
-        if (isHealed && hasArchive)
+        if (isHealed)
         {
             var health = new HealthyArchiveRestores(_world, this);
             health.Verify();
@@ -77,7 +76,7 @@ internal sealed class SimulatedArchive
             health.Verify();
         }
 
-        if (hasArchive && Catalog() is { } catalog)
+        if (Catalog() is { } catalog)
             Folds.Verify(Open(), catalog.Ranges.Where(one => !HasEntriesOfCopy(one, 0)).Select(one => one.Range));
         _world.ThrowIfFailed();
     }

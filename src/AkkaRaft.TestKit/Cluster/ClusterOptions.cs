@@ -43,13 +43,10 @@ public sealed record ClusterOptions
     public Func<RaftSettings, RaftSettings> Settings { get; init; } = settings => settings;
 
     /// <summary>
-    /// Whether the first release of <see cref="NextStateMachine"/> also has an older AkkaRaft, so that the group has an
-    /// old format until all nodes are upgraded. Default false.
+    /// Whether the first release of <see cref="NextStateMachine"/> also has the previous AkkaRaft, so that the group
+    /// has its format until all nodes are upgraded. Default false.
     /// </summary>
     public bool UpgradesLibrary { get; init; }
-
-    /// <summary>The newest format of the older AkkaRaft of <see cref="UpgradesLibrary"/>.</summary>
-    internal int OlderFormat { get; init; } = Formats.Upgrades;
 
     /// <inheritdoc cref="Scenario.HasArchive" />
     internal bool HasArchive { get; init; }

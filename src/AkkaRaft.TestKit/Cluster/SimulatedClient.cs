@@ -223,10 +223,8 @@ internal sealed class SimulatedClient
             var command = RepeatedKeys.CommandOf(input);
             codec.Admit([command.GetType()]);
             var json = codec.Encode(command, Formats.Newest);
-            var sent = input is IdempotentCommand keyed ? json = keyed.Wrap(json)
-                : LegacyPayloads.TryHyperion(codec, () => command) ?? json;
-            foreach (var form in (Payload[])[json, PayloadReference.To(json), PayloadReference.To(sent)])
-                Book.CountAs(form, sent);
+            var sent = input is IdempotentCommand keyed ? keyed.Wrap(json) : json;
+            Book.CountAs(PayloadReference.To(sent), sent);
             return sent;
         }
         catch (Exception refused) when (refused is not OutOfMemoryException)

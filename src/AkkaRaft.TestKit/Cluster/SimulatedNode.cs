@@ -161,12 +161,11 @@ internal sealed class SimulatedNode : INodeObserver
     {
         View.Incarnation++;
         var hasOldLibrary = _world.HasNextRelease && _world.Options.UpgradesLibrary && !RunsNext;
-        var archive = hasOldLibrary && _world.Options.OlderFormat < Formats.Archive ? null : _world.Archive;
         var host = Host = _world.NewHost(Address, Clock, OnTrace);
         var system = Boot(Host, new NodeSetup
         {
             Observer = NodeObservers.Of(_trace, this),
-            HighestFormat = hasOldLibrary ? _world.Options.OlderFormat : Formats.Newest,
+            HighestFormat = hasOldLibrary ? Formats.Oldest : Formats.Newest,
             IsRefused = remote => _world.Network.IsRefused(host, remote),
             Resources = () => Resources,
         });
@@ -175,8 +174,8 @@ internal sealed class SimulatedNode : INodeObserver
         _world.Kernel.RunAs(Host,
             () => Group = Raft.Get(system).StartWith(
                 Props.CreateBy(new MachineProducer(() => Made(machine()))), settings, outbox,
-                archive?.Plan.ArchiveBytes ?? 0, _world.Options.Services));
-        archive?.StartOn(this);
+                _world.Archive?.Plan.ArchiveBytes ?? 0, _world.Options.Services));
+        _world.Archive?.StartOn(this);
         LocalCalls = new LocalCalls(Host, Group!.Client);
         StartNeighbor();
     }
@@ -499,8 +498,6 @@ internal sealed class SimulatedNode : INodeObserver
             return;
         // In its own term an only voter decides alone, so the failure would be the group's and not one replica's.
         if (View.State is not { } state || (state.IsOnlyVoter && entry.Term >= state.Term)) return;
-        // Nodes of an older release are no witnesses, so until the upgrade a leader decides alone as well.
-        if (_world.Options.UpgradesLibrary && entry.Moment.Format < Formats.Containment) return;
         // Each entry fails at most once, on one replica.
         if (!_world.InjectedFailures.Add(entry.Id)) return;
         _world.Note(Name, $"the handler of entry {entry.Id} throws");

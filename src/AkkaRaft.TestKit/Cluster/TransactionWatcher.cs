@@ -31,7 +31,7 @@ internal sealed class TransactionWatcher(SimulatedWorld world, SimulatedNode nod
     {
         var (versions, state) = (node.Machine!.Definition.Versions, node.Machine.Replicated);
         // Once for each batch, and not from a disk that may be corrupt.
-        var readsRecord = isCommand && !_hasReadRecord && _before is not null && state.Format >= Formats.Migrations;
+        var readsRecord = isCommand && !_hasReadRecord && _before is not null;
         _hasReadRecord |= readsRecord;
         var setting = new HandlerSetting(state.Version, versions.Newest, readsRecord ? Unrecorded(node.Machine) : null);
         foreach (var invariant in node.History.Invariants) invariant.OnRunBegins(node.View, setting, node.History.View);

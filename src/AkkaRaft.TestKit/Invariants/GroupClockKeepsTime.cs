@@ -31,7 +31,7 @@ internal sealed class GroupClockKeepsTime : ClusterInvariant
                 var (previous, before) = (append.Previous, node.State!.MomentOf(append.Previous.Index));
                 foreach (var entry in append.Entries)
                 {
-                    if (entry.Moment.Format >= Formats.GroupClock) Check(leadership, entry, previous, before, cluster);
+                    Check(leadership, entry, previous, before, cluster);
                     (previous, before) = (entry.Id, entry.Moment);
                 }
 

@@ -26,7 +26,7 @@ internal sealed class KeysApplyOnce(CommittedLog committed) : ClusterInvariant
 
     void Check(LogEntry entry, UInt128 key, EvaluatedTransaction transaction, ClusterView cluster)
     {
-        var owner = entry.Moment.Format >= Formats.SafeDefaults ? transaction.KeyOwner : KeyOwners.Unknown;
+        var owner = entry.Moment.Rules.KeysHaveOwners ? transaction.KeyOwner : KeyOwners.Unknown;
         var isKnown = _applied.TryGetValue((key, owner), out var first)
             || _applied.TryGetValue((key, KeyOwners.Unknown), out first);
         if (transaction.Repeats is { } index)

@@ -29,7 +29,7 @@ internal sealed class MigrationsAreAtomic(CommittedLog committed) : ClusterInvar
             if (entry is AgreementEntry { Gained.Version: var version } && version > _version)
             {
                 _version = version;
-                if (_isTransactional && entry.Moment.Format >= Formats.Migrations) OnRaised(entry.Id, cluster);
+                if (_isTransactional) OnRaised(entry.Id, cluster);
             }
 
             _isTransactional |= entry

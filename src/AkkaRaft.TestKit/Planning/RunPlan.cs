@@ -33,8 +33,8 @@ internal sealed record RunPlan
     /// <summary>Whether other processes could open the journals.</summary>
     public bool SharedDatabase { get; init; }
 
-    /// <summary>The format of the older AkkaRaft from which the run upgrades; null if it has none.</summary>
-    public int? OlderFormat { get; init; }
+    /// <inheritdoc cref="ClusterOptions.UpgradesLibrary" />
+    public bool UpgradesLibrary { get; init; }
 
     /// <inheritdoc cref="ClusterOptions.AutoJoin" />
     public bool AutoJoin { get; init; }

@@ -21,7 +21,6 @@ internal static class RunPlanner
         if (scenario.HasAutoJoin) kinds &= ~(FaultKinds.Membership | FaultKinds.WipedDisk);
         var faults = new FaultPlanner(seed, scenario.FaultProfile.With(kinds), nodes + spares, scenario.ClientCount,
             duration).Plan().Concat(joins).Select(fault => fault with { At = InMicroseconds(fault.At) });
-        var hasOldFormats = scenario.HasOldFormats && !scenario.HasAutoJoin;
         List<PlannedAction> actions = [.. faults.Concat(PlanOperations(scenario, seed, nodes + spares, duration))
             .OrderBy(action => action.At)];
         var plan = new RunPlan
@@ -32,15 +31,12 @@ internal static class RunPlanner
             Clients = scenario.ClientCount,
             Actions = actions,
             LastOperations = PlanLastOperations(scenario, seed),
-            Settings = [.. SettingsPlanner.Plan(seed, mayHoldFormat: hasOldFormats && !upgrades),
+            Settings = [.. SettingsPlanner.Plan(seed, mayHoldFormat: scenario.HasPreviousFormat && !upgrades),
                 .. scenario.HasAutoJoin ? JoinPlanner.Settings(seed) : [],
                 .. scenario.FaultProfile.Added.Where(fault => random.For($"setting of {fault}").Chance(0.7))
                     .Select(fault => fault.Setting).OfType<PlannedSetting>()],
             AutoJoin = scenario.HasAutoJoin,
-            OlderFormat = !upgrades ? null
-                : scenario.HasPreviousFormat && random.For("previous format").Chance(0.4) ? Formats.Newest - 1
-                : hasOldFormats ? Formats.Upgrades
-                : random.For("library").Chance(0.5) ? scenario.OlderFormat : null,
+            UpgradesLibrary = upgrades && scenario.HasPreviousFormat && random.For("previous format").Chance(0.4),
             Upgrades = upgrades,
             SharedDatabase = new SimulationRandom(seed, "database").Chance(0.3) && !scenario.HasTablesOnDisk,
             // The last fault may end later.

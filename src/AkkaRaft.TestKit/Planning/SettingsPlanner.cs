@@ -3,9 +3,7 @@ namespace AkkaRaft.TestKit.Planning;
 /// <summary>Picks a run's settings at random, with small limits, so that runs reach them often.</summary>
 internal static class SettingsPlanner
 {
-    /// <summary>
-    /// <paramref name="mayHoldFormat"/> lets a group stay at an old storage and wire format, without newer features.
-    /// </summary>
+    /// <summary><paramref name="mayHoldFormat"/> lets a group stay in the previous release's format.</summary>
     public static IReadOnlyList<PlannedSetting> Plan(ulong seed, bool mayHoldFormat = true)
     {
         var random = new SimulationRandom(seed, "settings");
@@ -27,7 +25,7 @@ internal static class SettingsPlanner
         if (random.Chance(0.3)) Set($"append-max-entries = {random.Pick(1, 2, 5, 50)}");
         if (random.Chance(0.3)) Set($"max-inflight-appends = {random.Pick(1, 2, 4)}");
         // An operator may pin the format.
-        if (random.Chance(0.2) && mayHoldFormat) Set("max-format = 7");
+        if (random.Chance(0.2) && mayHoldFormat) Set($"max-format = {Formats.Oldest}");
         if (random.Chance(0.2)) Set($"max-deferred-messages = {random.Pick(1, 3, 16)}");
         if (random.Chance(0.2)) Set($"max-pending-proposals = {random.Pick(2, 5, 50)}");
         if (random.Chance(0.2)) Set($"max-pending-reads = {random.Pick(1, 3, 20)}");

@@ -41,16 +41,7 @@ public sealed class Scenario
 
     internal bool ComparesSnapshots { get; private set; }
 
-    /// <summary>
-    /// For the library's own random tests: some runs keep the group in an old format, and upgrades start from an
-    /// older AkkaRaft. Tables, <c>Entry.Random</c> and large commands do not work there.
-    /// </summary>
-    internal bool HasOldFormats { get; set; }
-
-    /// <summary>For the library's own tests: half of the upgrades start from an AkkaRaft with this format.</summary>
-    internal int? OlderFormat { get; set; }
-
-    /// <summary>For the library's own tests: some upgrades start from the format before the newest instead.</summary>
+    /// <summary>For the library's own tests: some runs have the previous format, or upgrade from it.</summary>
     internal bool HasPreviousFormat { get; set; }
 
     internal Func<SimulatedCluster, Cluster.ISimulatedApplication>? Application { get; set; }

@@ -72,8 +72,7 @@ internal static class ScriptText
         Option("Outbox", scenario.Code.Outbox);
         Option("Services", scenario.Code.Services);
         Option("CompareSnapshots", scenario.ComparesSnapshots ? "true" : null);
-        Option("UpgradesLibrary", plan.OlderFormat is null ? null : "true");
-        Option("OlderFormat", plan.OlderFormat is { } format and not Formats.Upgrades ? CodeText.Of(format) : null);
+        Option("UpgradesLibrary", plan.UpgradesLibrary ? "true" : null);
         Option("HasArchive", scenario.HasArchive ? "true" : null);
         Option("RestartStoppedNodes", plan.RestartStoppedNodes ? "true" : null);
         Option("SharedDatabase", plan.SharedDatabase ? "true" : null);

@@ -521,12 +521,11 @@ public sealed class MachineTester<T> : IDisposable where T : RaftStateMachine
     Payload Encode(bool isCommand, object body)
     {
         var client = RaftClientSettings.Default with { Nodes = Limits, MaxPayloadSize = Limits.MaxPayloadSize };
-        var encoded = new RequestEncoder(_codec, client).Encode(isCommand, body, Formats.Newest);
-        return encoded.Large ?? encoded.Newest;
+        return new RequestEncoder(_codec, client).Encode(isCommand, body).Whole;
     }
 
     object? Decode(Payload? value, string? error, LogIndex index, bool isQuery) =>
-        (error ?? ResultLimit.WhyNotSent(ref value, Formats.Newest, Limits, _codec)) is { } why
+        (error ?? ResultLimit.WhyNotSent(ref value, Limits, _codec)) is { } why
             ? throw new ResultUnavailableException(why, index) { IsQuery = isQuery }
             : value is null ? null : _codec.Decode(value);
 

@@ -109,7 +109,7 @@ public static class StatusText
     }
 
     static string Of(RaftReleaseStatus release) =>
-        $"{release.Number ?? "0.1"} (format {release.NewestFormat}"
+        $"{release.Number ?? "unknown"} (format {release.NewestFormat}"
         + (release.MachineVersion > 0 ? $", state machine version {release.MachineVersion})" : ")");
 
     static string Since(RaftJournalStatus journal) =>

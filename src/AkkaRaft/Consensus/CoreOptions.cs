@@ -4,7 +4,7 @@ namespace AkkaRaft.Consensus;
 internal sealed record CoreOptions
 {
     /// <summary>The newest log format to which a leader may switch (<see cref="FormatSwitch"/>).</summary>
-    public int MaxFormat { get; init; } = Formats.First;
+    public int MaxFormat { get; init; } = Formats.Oldest;
 
     /// <summary>The hash of the cluster id; see <see cref="NoOpEntry.Origin"/>.</summary>
     public ulong ClusterHash { get; init; }
@@ -68,9 +68,6 @@ internal sealed record CoreOptions
 
     /// <summary>Whether a group that this node begins runs its handlers on the leader.</summary>
     public bool BeginsTransactional { get; init; }
-
-    /// <summary>Whether this node's build serves only after a migration, which waits for no late member.</summary>
-    public bool HasMigration { get; init; }
 
     public bool TakesSnapshots { get; init; }
 

@@ -16,7 +16,7 @@ internal abstract record LogEntry(EntryId Id, DateTimeOffset Time)
     public LogMoment Moment { get; init; } = LogMoment.First;
 
     /// <summary>An upper bound of its bytes on the wire; every limit in bytes counts this.</summary>
-    public int Size => Overhead + OwnSize + (Moment.Format > Formats.First ? LogMoment.Size : 0);
+    public int Size => Overhead + OwnSize + (Moment.Rules.HasGroupClock ? LogMoment.Size : 0);
 
     protected abstract int OwnSize { get; }
 }
@@ -46,8 +46,8 @@ internal sealed record NoOpEntry(EntryId Id, DateTimeOffset Time) : LogEntry(Id,
 
     /// <summary>
     /// Whether <see cref="IsTransactional"/> says which kind of state machine began the group. After a forced recovery
-    /// of an empty log, the first no-op has a later index. There only true counts, because release 0.4 wrote false for
-    /// both kinds.
+    /// of an empty log, the first no-op has a later index. There only true counts, because format 6 has false for both
+    /// kinds.
     /// </summary>
     public bool StatesMachineKind => Index.Value == 1 || IsTransactional;
 

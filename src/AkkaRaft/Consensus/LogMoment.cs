@@ -34,7 +34,7 @@ internal static class Formats
     /// <summary>The same format, for bundles of messages between two processes.</summary>
     public const int Bundles = SelfRepair;
 
-    /// <summary>Release 0.4: rules that keep the fault of one value or handler from spreading.</summary>
+    /// <summary>Rules that keep the fault of one value or handler from spreading.</summary>
     public const int Containment = 6;
 
     /// <summary>The same format, for handlers that run on the leader.</summary>
@@ -43,7 +43,7 @@ internal static class Formats
     /// <summary>The same format, for the log archive.</summary>
     public const int Archive = Containment;
 
-    /// <summary>Release 0.5: rules that keep stored data from changing its meaning without an error.</summary>
+    /// <summary>Rules that keep stored data from changing its meaning without an error.</summary>
     public const int Integrity = 7;
 
     /// <summary>The same format, for <c>Version</c> steps that run on the leader.</summary>
@@ -54,6 +54,9 @@ internal static class Formats
 
     /// <summary>Release 0.7: rules by which default settings neither lose nor change data.</summary>
     public const int SafeDefaults = 8;
+
+    /// <summary>The oldest format in which a group runs. Older data is only read (<see cref="ReplayRules"/>).</summary>
+    public const int Oldest = Integrity;
 
     /// <summary>What this version of the library reads.</summary>
     public const int Newest = SafeDefaults;
@@ -69,4 +72,7 @@ internal readonly record struct LogMoment(int Format, TimeSpan Clock)
     public const int Size = 12;
 
     public static readonly LogMoment First = new(Formats.First, TimeSpan.Zero);
+
+    // Not public, or ToString would print every rule.
+    internal ReplayRules Rules => new(Format);
 }

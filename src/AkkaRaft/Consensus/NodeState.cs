@@ -238,7 +238,7 @@ internal sealed class NodeState
     /// <summary>The last <c>GroupClock</c> value that a leader reported. It outlives that leader's term.</summary>
     public (Term Term, TimeSpan Clock) ClockReading { get; set; }
 
-    /// <summary>The newest log format that each peer has said it reads, in any term; 1 if it has not.</summary>
+    /// <summary>The newest log format that each peer has said it reads, in any term.</summary>
     public SortedDictionary<NodeId, int> PeerFormats { get; } = [];
 
     public LogIndex LeaderCommit { get; set; }

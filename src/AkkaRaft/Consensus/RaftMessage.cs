@@ -125,7 +125,7 @@ internal sealed record AppendEntriesReply(
     /// <inheritdoc cref="ApplyBacklog.IsFull" />
     public bool IsFull { get; init; }
 
-    /// <summary>How many entries up to <see cref="Match"/> are not applied yet. Release 0.5 sends 0.</summary>
+    /// <summary>How many entries up to <see cref="Match"/> are not applied yet.</summary>
     public long Unapplied { get; init; }
 
     public static AppendEntriesReply Accepted(NodeId from, Term term, long round, LogIndex match, LogIndex verified) =>
@@ -167,7 +167,7 @@ internal sealed record ReadIndexRequest(NodeId From, Term Term, long Request, bo
 {
     /// <summary>
     /// The leader's last round that the sender has seen, so that the request can count as its confirmation. It is 0 if
-    /// the sender needs heartbeats, as a node of release 0.4 does to learn the commit index.
+    /// the sender needs heartbeats.
     /// </summary>
     public long Round { get; init; }
 }

@@ -91,15 +91,6 @@ internal sealed class MachineDriver(NodeContext context)
                 + $"WithRaftOutbox<{unhandled.Name}, TActorKey>().");
         if (machine.WhyNoServices is { } missing) throw Refusal($"{missing} Nothing was changed.");
         if (machine.WhyInvalid is { } invalid) throw Refusal($"its state machine {invalid}");
-        if (machine.TransactionsSince is not null && context.Settings.MaxFormat < Formats.Transactions)
-            throw Refusal($"its state machine is transactional, which needs format {Formats.Transactions}, and "
-                + $"{context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is {context.Settings.MaxFormat}. Nothing "
-                + "was changed. Remove that setting on all nodes.");
-        if ((machine.TablesSince is not null || machine.Actions.Types.Any())
-            && context.Settings.MaxFormat < Formats.Tables)
-            throw Refusal($"its state machine has tables, an outbox or a feed, which "
-                + $"need format {Formats.Tables}, and {context.Settings.PathOf(Settings.SettingKeys.MaxFormat)} is "
-                + $"{context.Settings.MaxFormat}. Nothing was changed. Remove that setting on all nodes.");
         if (machine.TablesSince is not null && context.Settings.TableStore == RaftTableStore.Disk
             && !context.Options.HasSnapshotFiles)
             throw Refusal($"{context.Settings.PathOf(Settings.SettingKeys.TableStore)} = "

@@ -155,7 +155,6 @@ internal sealed class NodeFeatures
             {
                 TakesSnapshots = ready.TakesSnapshots, Obsolete = ready.Obsolete,
                 BeginsTransactional = ready.Admitted.Machine.TransactionsSince == 1,
-                HasMigration = ready.Admitted.Machine.HasMigration,
                 TablesOnDisk = settings.TableStore == RaftTableStore.Disk && ready.Admitted.Machine.TablesSince > 0,
                 QuiesceAfter = options.Heartbeats is null ? null : settings.RestAfter,
                 ElectsEarly = options.Processes is not null,

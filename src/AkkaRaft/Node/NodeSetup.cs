@@ -4,7 +4,7 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Lets the simulation and tests observe an ActorSystem's nodes, and imitate an older release.</summary>
+/// <summary>Lets the simulation and tests observe an ActorSystem's nodes, and imitate the previous release.</summary>
 internal sealed class NodeSetup : Setup
 {
     public INodeObserver? Observer { get; init; }

@@ -8,7 +8,7 @@ namespace AkkaRaft.Serialization;
 /// <para>Commands and all that is stored are still copied once, so a caller may reuse its buffer. A query's answer is
 /// sent from the memory that its handler returns. So replace such values in the state; never change them in place.
 /// </para>
-/// <para>Both pairs of methods must use the same bytes, since older releases call only Akka's.</para>
+/// <para>Both pairs of methods must use the same bytes, since either may read what the other has written.</para>
 /// </remarks>
 public interface IZeroCopySerializer
 {

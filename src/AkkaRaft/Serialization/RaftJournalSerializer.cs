@@ -102,8 +102,7 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
                 if (changed.VotedFor is { } votedFor) written.VotedFor = WireChecks.Node(votedFor.Value).Value;
                 written.Attempts.Add((changed.Attempts ?? []).Select(EntryFormat.Write));
                 if (changed.Basis is not { } basis) return written;
-                // Release 0.2 must reject this event: it would ignore the vote floor (the last entry that the node may
-                // have acknowledged before it lost data), and not update the second copy of term and vote.
+                // The version says that the event has a basis.
                 written.Version = Formats.SelfRepair;
                 written.Revision = changed.Revision;
                 (written.History, written.IsOnlyVoter) = basis;

@@ -18,9 +18,9 @@ public readonly record struct EntryContext(LogIndex Index, Term Term, DateTimeOf
 {
     /// <summary>
     /// The time that has passed under the group's leaders, by their monotonic clocks. It never decreases along the log,
-    /// and is paused while there is no leader. Between two entries at least their difference has passed, once no member
-    /// runs release 0.2. A restart of all nodes loses the time since the last entry: at most a minute while a client
-    /// session is open. 0 as long as a member runs a release before 0.2 (docs/formats.md).
+    /// and is paused while there is no leader. Between two entries at least their difference has passed. A restart of
+    /// all nodes loses the time since the last entry: at most a minute while a client session is open. 0 in an entry of
+    /// format 1 (docs/formats.md).
     /// </summary>
     public TimeSpan GroupClock { get; init; }
 

@@ -107,7 +107,7 @@ internal sealed class Replica
         var header = await SnapshotLayout.ReadHeader(reader);
         await SnapshotLayout.Restore(reader, _state);
         if ((MachineKinds.WhyNot(_machine.TransactionsSince, _state.IsTransactional, _state.Version)
-            ?? (mayStandBy && _state is { IsTransactional: true, Format: >= Formats.Migrations } ? null
+            ?? (mayStandBy && _state is { IsTransactional: true, Rules.StepsRunOnLeader: true } ? null
                 : _machine.Versions.WhyTooOld(_state.Agreed))) is { } why)
             throw new IncompatibleStateException(why);
         var lacking = WhyActionsLackHandlers();

@@ -57,6 +57,8 @@ internal sealed class ReplicatedState
 
     public int Format { get; set; } = Formats.First;
 
+    public ReplayRules Rules => new(Format);
+
     /// <summary>The capabilities of all members (<see cref="AgreementEntry"/>); they only grow.</summary>
     public Capabilities? Agreed { get; set; }
 
@@ -94,7 +96,7 @@ internal sealed class ReplicatedState
     /// and then be evicted itself.
     /// </summary>
     public void RecordResult(SessionStamp stamp, SessionResult result) => Sessions.Record(stamp,
-        Format < Formats.Tables || !Sessions.IsTooLarge(stamp, result) ? result : result.Forgotten());
+        Rules.ForgetsLargeResults && Sessions.IsTooLarge(stamp, result) ? result.Forgotten() : result);
 
     /// <summary>
     /// The <see cref="Clock"/> of an entry from format 2 on. It is truncated to milliseconds, as in a snapshot: a node
@@ -109,7 +111,7 @@ internal sealed class ReplicatedState
     {
         var (time, moment) = (entry.Time, entry.Moment);
         if (time > WallClock) WallClock = time;
-        if (Format < Formats.GroupClock && moment.Format >= Formats.GroupClock)
+        if (!Rules.HasGroupClock && moment.Rules.HasGroupClock)
         {
             // A wrong wall clock may have put the clock far ahead.
             Clock = DateTimeOffset.UnixEpoch;
@@ -120,7 +122,7 @@ internal sealed class ReplicatedState
         if (entry is NoOpEntry { Seed: var seed } && seed != 0) Seed = seed;
         if (entry is NoOpEntry { Origin: var origin } && origin != 0 && origin != Origin) BeginHistory(origin, entry);
         IsTransactional |= entry is NoOpEntry { IsTransactional: true };
-        var now = Format < Formats.GroupClock ? time : ClockAt(moment);
+        var now = Rules.HasGroupClock ? ClockAt(moment) : time;
         if (now > Clock) Clock = now;
         foreach (var section in _sections) section.Advance(entry, this);
     }

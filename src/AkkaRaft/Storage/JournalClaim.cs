@@ -109,7 +109,7 @@ internal sealed class JournalClaim(ulong start, TimeSpan validity, TimeProvider 
     public JournalRefusedException? WhyNot(JournalKind kind, long number, ulong lastStart)
     {
         var journal = Of(kind);
-        // Release 0.1 writes no start ids, so any event beyond our own attempts is another process's.
+        // Events of format 1 have no start ids, so any event beyond our own attempts is another process's.
         if (number == 0 || (lastStart == Start && number <= journal.Tried)) return null;
         // If the database lost our start id, an older one is no sign of a takeover.
         if (journal is { HasBegun: true, HasLost: false }) return TakenOver;

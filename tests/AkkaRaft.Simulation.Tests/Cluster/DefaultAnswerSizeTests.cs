@@ -26,10 +26,10 @@ public sealed class DefaultAnswerSizeTests
         }
     }
 
-    [Theory, InlineData(6), InlineData(7), Slow]
-    public void They_reach_a_remote_client_and_one_in_any_node(int format)
+    [Fact, Slow]
+    public void They_reach_a_remote_client_and_one_in_any_node()
     {
-        using var cluster = Start(settings => settings.WithMaxFormat(format));
+        using var cluster = Start(settings => settings);
         for (var node = 0; node <= 3; node++)
         {
             if (node > 0) cluster.MoveClient(1, node);

@@ -121,31 +121,6 @@ public sealed class EarlyElectionTests
         read.Result!.Output.ShouldNotBe(1);
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public void With_an_older_leader_or_voter_the_timeout_applies(bool leaderIsOlder)
-    {
-        using var cluster = new SimulatedCluster(1, new ClusterOptions
-        {
-            StateMachine = () => new RegisterMachine(), NextStateMachine = () => new RegisterMachine(),
-            UpgradesLibrary = true, OlderFormat = Formats.SelfRepair,
-        });
-        cluster.Start();
-        cluster.RunUntil(LeaderElected);
-        cluster.Upgrade(2);
-        cluster.Upgrade(3);
-        var leader = leaderIsOlder ? 1 : 2;
-        cluster.RunFor(3.Seconds());
-        cluster.TransferLeadership(leader);
-        cluster.RunFor(1.Seconds());
-        cluster.Leader.ShouldBe(leader);
-        var crashed = cluster.Now;
-
-        cluster.Crash(leader);
-        cluster.SendUntilDone(new Set(1));
-
-        (cluster.Now - crashed).ShouldBeInRange(Promise - Heartbeat, 2 * Promise);
-    }
-
     static Condition Elections(long count) => new($"{count} elections", of => of.Counters.Elections >= count);
 
     static SimulatedCluster Started(ulong seed, int nodes = 3, bool hasLeases = false, int spares = 0)

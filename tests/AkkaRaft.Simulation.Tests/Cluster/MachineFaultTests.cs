@@ -42,29 +42,6 @@ public sealed class MachineFaultTests
     }
 
     [Fact]
-    public void A_failure_is_injected_only_when_no_node_of_an_older_release_is_left()
-    {
-        using var cluster = new SimulatedCluster(1, new ClusterOptions
-        {
-            StateMachine = () => new Ledger(), NextStateMachine = () => new Ledger(),
-            UpgradesLibrary = true, OlderFormat = Consensus.Formats.Tables,
-        });
-        cluster.Start();
-        cluster.RunUntil(LeaderElected);
-        cluster.FailNextHandler(1);
-
-        cluster.SendUntilDone(new Put("ann", 1));
-        cluster.RunUntil(Converged);
-        cluster.Counters.InjectedHandlerFailures.ShouldBe(0);
-
-        cluster.UpgradeAll();
-        cluster.RunFor(5.Seconds());
-        cluster.SendUntilDone(new Put("ann", 2));
-        cluster.RunUntil(Converged);
-        cluster.Counters.InjectedHandlerFailures.ShouldBe(1);
-    }
-
-    [Fact]
     public void A_command_that_writes_nothing_may_fail_on_the_leader_alone_and_costs_no_replay()
     {
         using var cluster = Serving();

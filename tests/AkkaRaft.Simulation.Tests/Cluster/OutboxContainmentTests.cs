@@ -106,22 +106,6 @@ public sealed class OutboxContainmentTests : IDisposable
     }
 
     [Fact]
-    public void A_group_of_format_5_records_no_attempts()
-    {
-        Start(1, settings => settings.WithMaxFormat(Formats.Actions));
-        _cluster.SendUntilDone(new Post([Hangs]));
-
-        for (var starts = 1; starts <= 7; starts++)
-        {
-            _cluster.RunUntil(new Condition("an attempt", _ => _attempts.Count == starts));
-            _cluster.Crash(1);
-            _cluster.Restart(1);
-        }
-
-        _attempts.ShouldAllBe(attempt => attempt.Attempt == 1);
-    }
-
-    [Fact]
     public void No_concurrency_pauses_delivery()
     {
         Start(1, settings => settings.WithOutboxMaxConcurrent(0));

@@ -65,7 +65,6 @@ public sealed class RebalancingTests
         {
             NextStateMachine = () => difference == "code" ? new FixedBoard() : new Board(difference == "types"),
             UpgradesLibrary = difference == "library",
-            OlderFormat = Formats.Transactions,
         });
         FailOver(cluster);
         cluster.Restart(1);

@@ -3,16 +3,14 @@ namespace AkkaRaft.Simulation.Tests.Cluster;
 /// <summary>A recovered log uses indexes again, so a session's name must not be an index.</summary>
 public sealed class SessionsAfterRecoveryTests
 {
-    /// <summary>With members of format 1 the name is still an index.</summary>
-    [Theory, InlineData(1), InlineData(2)]
-    public void After_a_recovery_no_client_is_in_the_session_of_another(int maxFormat)
+    [Fact]
+    public void After_a_recovery_no_client_is_in_the_session_of_another()
     {
         using var cluster = new SimulatedCluster(1, new ClusterOptions
         {
             Nodes = 3,
             Clients = 3,
             StateMachine = () => new Journaled(),
-            Settings = settings => settings.WithMaxFormat(maxFormat),
         });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);

@@ -108,10 +108,9 @@ public sealed class SnapshotTests
 
     /// <summary>It must not begin with an empty state.</summary>
     [Fact, Trait("RaftBug", "B60")]
-    public void A_node_whose_snapshot_cannot_be_read_does_not_start_and_the_others_go_on()
+    public void A_node_whose_snapshot_cannot_be_read_gets_the_state_from_the_others()
     {
-        // Before format 5 it cannot repair itself.
-        using var cluster = Elected(seed: 1, Formats.OwnLog);
+        using var cluster = Elected(seed: 1);
         Write(cluster, 60);
         cluster.RunUntil(Conditions.Converged);
         var corrupt = Follower(cluster);
@@ -120,18 +119,17 @@ public sealed class SnapshotTests
 
         cluster.Restart(corrupt);
         Write(cluster, 20);
-        cluster.RunFor(10.Seconds());
+        cluster.RunUntil(Conditions.Converged);
 
-        cluster.StatusOf(corrupt).ShouldBeNull("it is stopped");
-        var read = cluster.Query(new ReadLines());
+        var read = cluster.Query(new ReadLines(), read: new(ReadConsistency.Linearizable, corrupt));
         cluster.RunUntil(read.Ended);
         ((string)read.Result!.Output!).Split(' ').Length.ShouldBe(80);
     }
 
-    [Theory, InlineData(Formats.OwnLog), InlineData(Formats.Newest), Trait("RaftBug", "B60")]
-    public void A_leader_that_cannot_read_the_snapshot_that_a_follower_needs_takes_a_new_one(int format)
+    [Fact, Trait("RaftBug", "B60")]
+    public void A_leader_that_cannot_read_the_snapshot_that_a_follower_needs_takes_a_new_one()
     {
-        using var cluster = Elected(seed: 1, format);
+        using var cluster = Elected(seed: 1);
         var away = Follower(cluster);
         cluster.Crash(away);
         WriteUntilCompacted(cluster);
@@ -147,7 +145,7 @@ public sealed class SnapshotTests
         cluster.Counters.SnapshotsInstalled.ShouldBeGreaterThan(0);
     }
 
-    static SimulatedCluster Elected(ulong seed, int format = Formats.Newest)
+    static SimulatedCluster Elected(ulong seed)
     {
         var cluster = new SimulatedCluster(seed, new ClusterOptions
         {
@@ -155,8 +153,7 @@ public sealed class SnapshotTests
             StateMachine = () => new Journaled(),
             Fingerprint = machine => ((Journaled)machine).State,
             Settings = settings => settings.WithSnapshotEntries(10).WithSnapshotTrailingEntries(2)
-                .WithSnapshotChunkBytes(20).WithSnapshotWindowBytes(40).WithSnapshotStoreChunkBytes(50)
-                .WithMaxFormat(format),
+                .WithSnapshotChunkBytes(20).WithSnapshotWindowBytes(40).WithSnapshotStoreChunkBytes(50),
         });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);

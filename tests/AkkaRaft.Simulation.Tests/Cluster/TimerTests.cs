@@ -41,27 +41,6 @@ public sealed class TimerTests
         Rung(cluster).ShouldBe(1);
     }
 
-    [Fact]
-    public void A_timer_that_was_set_in_format_4_fires_after_the_upgrade()
-    {
-        using var cluster = new SimulatedCluster(1, new ClusterOptions
-        {
-            StateMachine = () => new Alarms(),
-            NextStateMachine = () => new Alarms(),
-            UpgradesLibrary = true,
-        });
-        cluster.Start();
-        cluster.RunUntil(Conditions.LeaderElected);
-        cluster.SendUntilDone(new Alarm(TimeSpan.FromSeconds(1), IsTimeOfDay: false));
-        cluster.RunFor(TimeSpan.FromSeconds(5));
-        Rung(cluster).ShouldBe(0);
-
-        cluster.UpgradeAll();
-        cluster.RunFor(TimeSpan.FromSeconds(10));
-
-        Rung(cluster).ShouldBe(1);
-    }
-
     [Theory, InlineData(1), InlineData(-1)]
     public void The_leaders_wrong_wall_clock_neither_hastens_nor_delays_a_time_of_day(int hoursAhead)
     {

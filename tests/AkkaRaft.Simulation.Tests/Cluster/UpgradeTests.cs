@@ -61,25 +61,11 @@ public sealed class UpgradeTests
         cluster.RunUntil(Converged);
     }
 
-    /// <summary>It would stop every node, and again at each start.</summary>
-    [Fact]
-    public void What_a_later_version_does_is_refused_while_the_log_cannot_say_that_the_group_has_it()
-    {
-        using var cluster = Started(settings => settings.WithMaxFormat(1));
-        cluster.UpgradeAll();
-        cluster.SendUntilDone(new Put("a", 5));
-
-        Refused(cluster, new Raise("a", 1)).ShouldContain("version 2");
-
-        cluster.SendUntilDone(new Take("a")).Result!.Output.ShouldBe(5);
-        cluster.RunUntil(Converged);
-    }
-
     /// <summary>Handshakes carry a node's capabilities.</summary>
     [Fact]
-    public void What_a_member_is_known_to_lack_is_refused_in_every_format()
+    public void What_a_member_is_known_to_lack_is_refused()
     {
-        using var cluster = Started(settings => settings.WithMaxFormat(1));
+        using var cluster = Started();
         foreach (var node in new[] { 1, 2 }) cluster.Upgrade(node);
         cluster.RunFor(2.Seconds());
         if (cluster.Leader == 3) cluster.TransferLeadership(to: 1);

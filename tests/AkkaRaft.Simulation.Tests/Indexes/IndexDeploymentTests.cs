@@ -188,15 +188,15 @@ public sealed class IndexDeploymentTests
         group.Read(people => (people.ByMail[$"M{Rows}"].Id, people.ByMail.Count())).ShouldBe($"({Rows}, {Rows})");
     }
 
-    [Theory, InlineData(6, false), InlineData(7, true)]
-    public void Before_format_7_an_index_is_void_in_the_next_term(int format, bool staysReady)
+    [Fact]
+    public void An_index_outlasts_its_leader()
     {
-        using var group = new PeopleCluster(WithMail, rows: Rows, settings: all => all.WithMaxFormat(format));
+        using var group = new PeopleCluster(WithMail, rows: Rows);
 
         group.Lead((group.Leader.Number % 3) + 1);
         group.RunUntil(() => group.Leader.Machine!.Replicated.Term == group.Leader.View.State!.Term);
 
-        IsReady(group).ShouldBe(staysReady);
+        IsReady(group).ShouldBeTrue();
         group.Read(FindsLastRow).ShouldBe("True");
     }
 

@@ -175,22 +175,11 @@ public sealed class RefusalTests
     }
 
     [Fact]
-    public void In_format_6_a_command_has_only_its_message_and_a_query_has_all()
+    public void A_deterministic_command_has_its_status()
     {
-        using var cluster = Start(() => new Thrower(() => new TooShortException()), all => all.WithMaxFormat(6));
-        var command = cluster.Propose(new Write());
+        using var cluster = Start(() => new Deterministic());
 
-        RefusalOf(cluster, command).ShouldBe((422, null));
-        command.Refusal!.Message.ShouldBe("That is invalid.");
-        RefusalOf(cluster, cluster.Query(new Read())).ShouldBe((400, OfMail));
-    }
-
-    [Theory, InlineData(Formats.Transactions, 422), InlineData(Formats.Integrity, 410)]
-    public void A_deterministic_command_has_its_status_from_format_7_on(int format, int status)
-    {
-        using var cluster = Start(() => new Deterministic(), settings => settings.WithMaxFormat(format));
-
-        RefusalOf(cluster, cluster.Propose(new WriteLater())).ShouldBe((status, null));
+        RefusalOf(cluster, cluster.Propose(new WriteLater())).ShouldBe((410, null));
     }
 
     static SimulatedCluster Start(Func<RaftStateMachine> make, Func<RaftSettings, RaftSettings>? settings = null)

@@ -150,7 +150,7 @@ public sealed class HuntTests(ITestOutputHelper output)
         var hasSwitched = false;
         new SeedRunner(Simulate.Defined(Hunts.Of(machine, Hunts.Profiles[nameof(Faults.Upgrades)])), "hunt")
         {
-            Ended = run => hasSwitched |= run.Plan.OlderFormat == Formats.Newest - 1
+            Ended = run => hasSwitched |= run.Plan.UpgradesLibrary
                 && run.Counters.FormatsUnderFaults == ((1 << (Formats.Newest - 1)) | (1 << Formats.Newest)),
             MustStop = () => hasSwitched,
             ReplayCommand = seed => Hunt.ReplayCommand(machine, nameof(Faults.Upgrades), seed),

@@ -28,29 +28,6 @@ public sealed class RegressionTests
         LeadersCommands(cluster).ShouldHaveSingleItem().Stamp.ShouldBeNull("it was sent without a session");
     }
 
-    [Fact]
-    public async Task A_node_that_is_rolled_back_to_a_release_without_a_handler_for_its_log_counts_as_too_old()
-    {
-        // Format 1 records no agreement, so only the command itself shows that the release is too old.
-        using var cluster = Started(new ClusterOptions
-        {
-            StateMachine = () => new MapMachine(),
-            NextStateMachine = () => new MapInCents(),
-            PayloadTypes = [typeof(Take)],
-            Settings = settings => settings.WithMaxFormat(1),
-        });
-        cluster.UpgradeAll();
-        cluster.SendUntilDone(new Put("a", 5));
-        cluster.SendUntilDone(new Take("a")).Result!.Output.ShouldBe(5);
-        cluster.RunUntil(Converged);
-
-        cluster.RollBack(1);
-        var stopped = cluster.AllNodes[0].Group!.WhenStopped;
-        cluster.RunUntil(new Condition("node 1 has stopped", _ => cluster.Counters.TooOld == 1));
-
-        (await stopped).Cause!.ToString().ShouldContain("has no handler");
-    }
-
     /// <summary>The state exists only in the leader's memory, and may lack a write, so it must not spread.</summary>
     [Fact]
     public void A_group_waits_if_all_snapshots_are_corrupt_and_the_leader_has_an_unconfirmed_failure()

@@ -53,7 +53,7 @@ internal sealed partial class CoreCluster
     void MeetPeers(ClusterNode node)
     {
         foreach (var peer in Nodes.Where(other => other != node && IsQuiescent(node) && IsQuiescent(other)))
-            Handle(node, new PeerFormatSeen(peer.Id, Formats.OwnLog));
+            Handle(node, new PeerFormatSeen(peer.Id, Formats.Oldest));
     }
 
     static bool IsQuiescent(ClusterNode node) => node.Options.QuiesceAfter is not null;

@@ -35,20 +35,6 @@ public sealed class IdempotentCommandTests(ITestOutputHelper output) : ClientTes
             .ShouldBeUnique();
     }
 
-    /// <summary>Like the nodes of releases 0.1 to 0.3, this one passes the request's body to its codec.</summary>
-    [Fact]
-    public void A_node_that_knows_no_keys_cannot_read_the_command_and_the_caller_learns_why()
-    {
-        var client = NewClientOf(leader: 1, term: 7);
-        var proposal = client.Propose<long>(new Add(1).WithIdempotencyKey("k"));
-        var request = ExpectProposals(1).Requests.Single();
-
-        var error = Should.Throw<PayloadUnreadableException>(() => PayloadCodec.Get(Sys).Inspect(request.Body));
-        Reply(1, 1, 7, Ended(request, ClientOutcome.Rejected, error.Message));
-
-        FailureOf<CommandNotAgreedException>(proposal).Message.ShouldContain("without idempotency keys");
-    }
-
     [Theory, InlineData("k", "again with the same idempotency key"), InlineData(null, "WithIdempotencyKey(key)")]
     public void An_unknown_outcome_says_how_to_retry(string? key, string advice)
     {

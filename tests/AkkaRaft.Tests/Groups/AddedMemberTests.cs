@@ -1,5 +1,6 @@
 using AkkaRaft.Serialization;
 using AkkaRaft.Tests.Serialization;
+using AkkaRaft.Tests.StateMachine.Values;
 
 namespace AkkaRaft.Tests.Groups;
 
@@ -43,26 +44,6 @@ public sealed class AddedMemberTests : CodecTest
         public string Locale { get; init; } = "en";
     }
 
-    public sealed record Touch : IRaftCommand<int>;
-
-    public sealed class OldShop : TableStateMachine
-    {
-        public OldShop()
-        {
-            var orders = Table<int, OldOrder>("orders");
-            Command((Touch _) => (orders[1] = new OldOrder(5)).Amount);
-        }
-    }
-
-    public sealed class NewShop : TableStateMachine
-    {
-        public NewShop()
-        {
-            var (orders, charges) = (Table<int, Order>("orders"), Cell("charges", 0));
-            Command((Touch _) => charges.Value += orders[1].Charges);
-        }
-    }
-
     [Theory, InlineData(5, "business"), InlineData(-5, "parameterless")]
     public void The_fitting_constructor_gives_new_members_unless_it_throws_and_leaves_no_event(int amount, string by)
     {
@@ -85,21 +66,18 @@ public sealed class AddedMemberTests : CodecTest
         ComparedRow.OfTransactional(Stored(5), Codec).Bytes.ToArray().ShouldBe(Stored(5).Bytes.ToArray());
     }
 
-    [Fact]
-    public async Task Entries_of_format_6_replay_with_the_fields_that_the_constructor_set_and_later_ones_without()
+    [Theory, InlineData(Formats.Containment, 1), InlineData(Formats.Oldest, 0)]
+    public async Task Only_entries_of_format_6_replay_with_the_fields_that_the_constructor_set(int format, int charges)
     {
-        await using var cluster = new LocalCluster(1,
-            more: "akka.raft { max-format = 6, client.request-timeout = 60s }");
-        await cluster.Start<OldShop>(1).Propose(new Touch());
-        await cluster.Groups[1].Client.Backup(cluster.FileNamed("backup"));   // takes a snapshot
-        await cluster.Stop(1);
-        (await cluster.Start<NewShop>(1).Propose(new Touch())).ShouldBe(1);
-        await cluster.Stop(1);
+        var old = new BareMachine<OldOrder>(new PayloadTypes(ActorSystem)) { Format = Formats.Containment };
+        old.Run(() => old.Table[1] = new OldOrder(5));
+        var machine = new BareMachine<Order>(Types) { Format = format };
+        await machine.RestoreFrom(old);
+        int? seen = null;
 
-        var group = cluster.Start<NewShop>(1, settings => settings.WithMaxFormat(Formats.Newest));
-        await cluster.UsesNewestFormat(1);
+        machine.Run(() => seen = machine.Table[1].Charges);
 
-        (await group.Propose(new Touch())).ShouldBe(1);
+        seen.ShouldBe(charges);
     }
 
     Payload Stored(int amount) =>

@@ -4,7 +4,6 @@ namespace AkkaRaft.Tests.Groups;
 public sealed class ChangedKeyTests
 {
     const string OnDisk = "akka.raft.table-store = disk";
-    const string Format6 = "akka.raft.max-format = 6";
 
     enum Currency { Eur, Usd }
 
@@ -59,20 +58,11 @@ public sealed class ChangedKeyTests
             .ShouldContain("keys of Int32");
     }
 
-    [Fact]
-    public async Task A_changed_key_is_refused_by_a_log_of_format_6()
-    {
-        await using var group = new DeployedGroup(1, Format6);
-        await DepositWithoutSnapshot(await group.Deploy(1, Build(1)));
-
-        (await Refusal(group, Build("1"))).ShouldContain("keys of Int32");
-    }
-
     /// <summary>Node 2 starts without data, so nothing can refuse it. Every commit needs both nodes.</summary>
-    [Theory, InlineData(""), InlineData(Format6), Slow]
-    public async Task A_running_node_with_other_keys_stores_the_rows_and_never_uses_them(string settings)
+    [Fact, Slow]
+    public async Task A_running_node_with_other_keys_stores_the_rows_and_never_uses_them()
     {
-        await using var group = new DeployedGroup(2, settings);
+        await using var group = new DeployedGroup(2);
         var first = await group.Deploy(1, Build(1));
         // Node 2 does not campaign by itself, but votes at once if node 1 has to be elected again.
         var second = await group.Deploy(2, Build("1"), change: own => own
@@ -88,7 +78,7 @@ public sealed class ChangedKeyTests
         (await first.Propose(new Deposit())).ShouldBe(200);
     }
 
-    [Theory, InlineData(""), InlineData(OnDisk), InlineData(Format6), Slow]
+    [Theory, InlineData(""), InlineData(OnDisk), Slow]
     public async Task A_renamed_member_of_a_key_works_in_both_builds(string settings)
     {
         await using var group = new DeployedGroup(2, settings);

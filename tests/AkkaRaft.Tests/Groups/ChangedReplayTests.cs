@@ -134,10 +134,10 @@ public sealed class ChangedReplayTests
         (await cluster.Start<TransactionalWallet>(1).Query(new Funds(), timeout: Patience)).ShouldBe(100);
     }
 
-    [Theory, InlineData("max-format = 5"), InlineData("state-check = off")]
-    public async Task The_log_has_no_digest_with(string setting)
+    [Fact]
+    public async Task Without_state_checks_the_log_has_no_digest()
     {
-        await using var cluster = new LocalCluster(1, more: $"{Crashes}akka.raft.{setting}");
+        await using var cluster = new LocalCluster(1, more: $"{Crashes}akka.raft.state-check = off");
         var group = cluster.Start<Wallet>(1);
         await Pay(group.Client);
         await group.Client.Verify(Patience);

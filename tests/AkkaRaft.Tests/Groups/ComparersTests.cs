@@ -19,30 +19,6 @@ public sealed class ComparersTests
         (await cluster.Groups[1].Propose<int>(new CountName("ANN"), Patience)).ShouldBe(11);
     }
 
-    /// <summary>Format 1 stores no comparers, so a restored node would differ.</summary>
-    [Fact, Slow]
-    public async Task Where_comparers_cannot_be_stored_there_are_no_snapshots_and_the_status_says_so()
-    {
-        await using var cluster = new LocalCluster(2, more: "akka.raft { max-format = 1, snapshot.entries = 2 }");
-        foreach (var node in new[] { 1, 2 }) cluster.Start<NamesWithoutCase>(node);
-        for (var i = 0; i < 10; i++) await cluster.Groups[1].Propose<int>(new CountName("Ann"), Patience);
-
-        await Eventually.Holds("the reason", async () =>
-            (await cluster.Groups[1].GetStatus(Patience)).Snapshot is { Last: null, Trouble: { } why }
-                && why.Contains("format 1 stores none", StringComparison.Ordinal), Patience);
-    }
-
-    [Fact]
-    public async Task Texts_that_are_only_looked_up_need_no_comparer()
-    {
-        await using var cluster = new LocalCluster(1, more: "akka.raft { max-format = 1, snapshot.entries = 2 }");
-        cluster.Start<NamesAsTheyAre>(1);
-        for (var i = 0; i < 10; i++) await cluster.Groups[1].Propose<int>(new CountName("Ann"), Patience);
-
-        await Eventually.Holds("a snapshot",
-            async () => (await cluster.Groups[1].GetStatus(Patience)).Snapshot.Last is not null, Patience);
-    }
-
     [Fact]
     public async Task A_comparer_that_other_nodes_lack_is_refused_at_the_start()
     {
@@ -66,8 +42,6 @@ public sealed class ComparersTests
     }
 
     public sealed class NamesWithoutCase() : Names(StringComparer.OrdinalIgnoreCase);
-
-    public sealed class NamesAsTheyAre() : Names(StringComparer.Ordinal);
 
     public sealed class NamesByLength() : Names(new ByLength());
 

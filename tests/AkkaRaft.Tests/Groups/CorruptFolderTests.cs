@@ -9,11 +9,12 @@ public sealed class CorruptFolderTests
 
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Without format 5 there is no second copy of it; release 0.2 writes it without a checksum.</summary>
+    /// <summary>A folder of format 4 has no second copy of it, and perhaps no checksum.</summary>
     [Theory, InlineData(true), InlineData(false)]
     public async Task A_flipped_bit_in_the_groups_number_deletes_nothing(bool hasChecksum)
     {
-        await using var cluster = await Written("akka.raft.max-format = 4");
+        await using var cluster = await Written();
+        File.Delete(Path.Combine(cluster.FolderOf(1), VoteFile.FileName));
         var mark = Path.Combine(cluster.FolderOf(1), WalMarker.FileName);
         var intact = string.Concat(File.ReadLines(mark).Where(line => hasChecksum || line[0] != '#')
             .Select(line => line + '\n'));
@@ -151,14 +152,13 @@ public sealed class CorruptFolderTests
     }
 
     /// <summary>Stopped nodes that have stored 1, <see cref="Marker"/> and 1.</summary>
-    static async Task<LocalCluster> Written(string settings = "", int nodes = 1)
+    static async Task<LocalCluster> Written(int nodes = 1)
     {
-        var cluster = new LocalCluster(nodes, more: settings);
+        var cluster = new LocalCluster(nodes);
         var all = Enumerable.Range(1, nodes).ToList();
         all.ForEach(node => cluster.Start(node));
-        await Eventually.Holds("the group has its last format", async () => settings.Length > 0
-            ? (await cluster.Groups[1].GetStatus(Patience)).Upgrade?.Format == Formats.OwnLog
-            : all.TrueForAll(node => File.Exists(Path.Combine(cluster.FolderOf(node), VoteFile.FileName))), Patience);
+        await Eventually.Holds("the second copies",
+            () => all.TrueForAll(node => File.Exists(Path.Combine(cluster.FolderOf(node), VoteFile.FileName))));
         foreach (var by in (long[])[1, Marker, 1]) await cluster.Groups[1].Propose<long>(new Increase(by), Patience);
         var last = (await cluster.Groups[1].GetStatus(Patience)).LastEntry.Index;
         foreach (var node in all)

@@ -25,19 +25,6 @@ public sealed class EverydayTypesTests
         (await group.Query<IEnumerable<char>>("a1", timeout: Patience)).ShouldBe(['1']);
     }
 
-    [Fact]
-    public async Task A_group_of_an_older_format_refuses_them_and_keeps_serving()
-    {
-        await using var cluster = new LocalCluster(1, more: "akka.raft.max-format = 4");
-        var group = cluster.Start<Echo>(1);
-
-        var refused = await Should.ThrowAsync<CommandNotAgreedException>(
-            () => group.Propose<string>(new Uri("https://example.org"), Patience));
-
-        refused.Message.ShouldContain("needs format 5");
-        (await group.Propose<int>(new EncodedRequestTests.Sum([1], [2]), Patience)).ShouldBe(3);
-    }
-
     public sealed class Echo : RaftStateMachine
     {
         public Echo()

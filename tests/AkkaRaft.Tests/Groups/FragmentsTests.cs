@@ -23,17 +23,6 @@ public sealed class FragmentsTests
         (await client.Query(new Attachment("a"), timeout: Patience)).AsSpan().SequenceEqual(content).ShouldBeTrue();
     }
 
-    [Fact]
-    public async Task The_setting_changes_nothing_for_a_command_that_an_older_format_takes()
-    {
-        await using var cluster = new LocalCluster(1, more: "akka.raft { max-payload-size = 1MiB, max-format = 4 }");
-        var group = cluster.Start<EverydayTypesTests.Echo>(1);
-
-        await group.Propose<bool>(Serialization.EncodedRequestTests.Upload.Of(52_000), Patience);
-
-        (await group.Client.Verify(Patience)).Skipped.Single().Reason.ShouldContain("checks need format 5");
-    }
-
     [Theory, InlineData("0", 1), InlineData("1MiB", 2), InlineData("16MiB", 17)]
     public async Task Beyond_the_limit_it_is_refused_with_the_setting_to_change(string limit, int size)
     {

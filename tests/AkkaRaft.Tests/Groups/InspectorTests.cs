@@ -140,16 +140,4 @@ public sealed class InspectorTests
         (await client.Inspector.Entries(new LogIndex(long.MaxValue)).ToListAsync()).ShouldBeEmpty();
         (await client.Inspector.ListTables()).ShouldBeEmpty();
     }
-
-    [Fact]
-    public async Task A_leader_of_an_older_release_is_named()
-    {
-        await using var cluster = new LocalCluster(1, more: Patient);
-        var system = cluster.NewSystem(1,
-            Akka.Actor.Setup.ActorSystemSetup.Create(new NodeSetup { HighestFormat = Formats.Tables }));
-        var group = Raft.Get(system).Start(Props.Create<Bank>(), RaftSettings.Create(system));
-
-        (await Should.ThrowAsync<QueryFailedException>(group.Client.Inspector.ListTables()))
-            .Message.ShouldContain("a release before 0.4");
-    }
 }

@@ -54,22 +54,6 @@ public sealed class KeyedRetryTests
     }
 
     [Fact]
-    public async Task Keys_of_format_6_match_after_the_switch()
-    {
-        await using var cluster = new LocalCluster(1, more: Patient);
-        var group = cluster.Start<Bank>(1, settings => settings.WithMaxFormat(Formats.Containment));
-        await group.Propose(new Transfer(10.00m).WithIdempotencyKey("a"));
-        await group.Propose(new Transfer(10m, Day: DateTime.UnixEpoch).WithIdempotencyKey("b"));
-        await cluster.Stop(1);
-
-        group = cluster.Start<Bank>(1);
-        await cluster.UsesNewestFormat(1);
-
-        (await group.Propose(new Transfer(10.00m).WithIdempotencyKey("a"))).ShouldBe(1);
-        (await group.Propose(new Transfer(10.00m, Day: DateTime.UnixEpoch).WithIdempotencyKey("b"))).ShouldBe(2);
-    }
-
-    [Fact]
     public async Task A_rate_that_would_fill_the_space_within_the_retention_is_reported_long_before()
     {
         await using var cluster = new LocalCluster(1, more: Patient + "akka.raft.idempotency.max-bytes = 1MiB");

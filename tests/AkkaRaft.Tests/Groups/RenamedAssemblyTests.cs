@@ -51,10 +51,10 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
         }
     }
 
-    [Theory, InlineData(Formats.Containment), InlineData(Formats.Newest)]
-    public async Task Rows_cells_actions_and_keys_survive_the_renaming_and_its_rollback(int format)
+    [Fact]
+    public async Task Rows_cells_actions_and_keys_survive_the_renaming_and_its_rollback()
     {
-        await using var cluster = new LocalCluster(1, more: $"{Patient}akka.raft.max-format = {format}");
+        await using var cluster = new LocalCluster(1, more: Patient);
         cluster.Configure("akka.raft.outbox.max-concurrent = 0");
         var group = Start(cluster, 1, typeof(Depot<>), Before);
         (await Add(Before, 3, "a")).ShouldBe(3);
@@ -65,7 +65,7 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
         group = Start(cluster, 1, typeof(Depot<>), After);
 
         (await Add(After, 3, "a"), await Add(After, 4, "b")).ShouldBe((3, 7));
-        if (format >= Formats.Integrity) await Should.ThrowAsync<CommandRejectedException>(() => Add(After, 9, "a"));
+        await Should.ThrowAsync<CommandRejectedException>(() => Add(After, 9, "a"));
         (await group.Query<int>(new HowMany())).ShouldBe(7);
         (await group.Changes<Article>("feed").FirstAsync()).Value.ShouldBeOfType(After);
         (await group.GetStatus()).Machine.Trouble.ShouldBeNull();
@@ -100,28 +100,6 @@ public sealed class RenamedAssemblyTests() : CodecTest("""
 
         foreach (var node in new[] { old, renamed })
             (await node.Query<int>(new HowMany(), new ReadOptions { From = ReadFrom.LocalNode })).ShouldBe(222);
-    }
-
-    [Fact, Slow]
-    public async Task A_group_of_both_builds_serves_after_its_switch_to_format_7()
-    {
-        await using var cluster = new LocalCluster(3, more: Patient);
-        var old = Start(cluster, 1, typeof(FieldDepot<>), Before);
-        Start(cluster, 2, typeof(FieldDepot<>), Before);
-        cluster.Configure("akka.raft.max-format = 6");
-        await Start(cluster, 3, typeof(FieldDepot<>), Before).WhenReady;
-        await cluster.Lead(1);
-        await old.Propose(New(Before, 1));
-        await cluster.Stop(3);
-
-        cluster.Configure($"akka.raft.max-format = {Formats.Newest}");
-        Start(cluster, 3, typeof(FieldDepot<>), After);
-        foreach (var group in cluster.Groups.Values)
-            await Eventually.Holds("the switch is applied", () => group.GetStatus(),
-                status => status.Upgrade?.Format == Formats.Newest && status.AppliedIndex == status.LastEntry.Index);
-
-        await old.Propose(New(Before, 10));
-        (await old.Query<int>(new HowMany())).ShouldBe(11);
     }
 
     [Fact]

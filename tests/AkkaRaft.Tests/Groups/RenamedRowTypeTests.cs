@@ -35,25 +35,25 @@ public sealed class RenamedRowTypeTests
         }
     }
 
-    [Theory, InlineData(Formats.Containment), InlineData(Formats.Newest)]
-    public async Task A_row_of_the_tables_own_type_is_read_under_any_name(int format) =>
-        (await Read<Client, Customer>(format)).ShouldBe("Customer { Visits = 3, Locale = en } True");
+    [Fact]
+    public async Task A_row_of_the_tables_own_type_is_read_under_any_name() =>
+        (await Read<Client, Customer>()).ShouldBe("Customer { Visits = 3, Locale = en } True");
 
     [Fact]
     public async Task A_row_of_an_unknown_subclass_never_becomes_the_base_class() =>
-        (await Should.ThrowAsync<CommandFailedException>(Read<Vip, Customer>(Formats.Newest)))
+        (await Should.ThrowAsync<CommandFailedException>(Read<Vip, Customer>()))
         .Message.ShouldContain("Vip");
 
     [Fact]
     public async Task A_row_with_members_that_the_type_lacks_is_refused() =>
-        (await Should.ThrowAsync<CommandFailedException>(Read<Client, Unrelated>(Formats.Newest)))
+        (await Should.ThrowAsync<CommandFailedException>(Read<Client, Unrelated>()))
         .Message.ShouldContain("not registered");
 
-    static async Task<object?> Read<TStored, TDeclared>(int format)
+    static async Task<object?> Read<TStored, TDeclared>()
         where TStored : Client, new() where TDeclared : class
     {
         await using var cluster = new LocalCluster(1,
-            more: $"akka.raft {{ max-format = {format}, client.request-timeout = 60s }}\n{DeployedGroup.AnySchema}");
+            more: $"akka.raft.client.request-timeout = 60s\n{DeployedGroup.AnySchema}");
         await cluster.Start<Writer<TStored>>(1).Propose(new Increase(1));
         await cluster.Groups[1].Client.Backup(cluster.FileNamed("backup"));   // takes a snapshot
         await cluster.Stop(1);

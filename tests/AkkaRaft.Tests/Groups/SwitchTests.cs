@@ -158,21 +158,6 @@ public sealed class SwitchTests
         (await (await group.Deploy(1, () => new TallyInTables())).Propose<long>(new Increase(1))).ShouldBe(7);
     }
 
-    [Fact]
-    public async Task A_group_that_is_held_in_format_5_switches_once_the_setting_is_removed()
-    {
-        await using var group = new DeployedGroup(1, "akka.raft.max-format = 5");
-        await Deploy(group, 1, () => new Deterministic());
-        await group.Client.Propose(new Pay(1));
-
-        (await Refusal(await Deploy(group, 1, () => new Switching()))).ShouldContain("max-format is 5");
-
-        group.Cluster.Configure($"akka.raft.max-format = {Formats.Newest}");
-        await Deploy(group, 1, () => new Switching());
-        await HasSwitched(group, 1);
-        (await group.Client.Propose(new Pay(1))).ShouldBe(2);
-    }
-
     static async Task<string> Refusal(RaftGroup node) =>
         (await Should.ThrowAsync<RaftNodeException>(node.WhenReady.WaitAsync(Patience))).Message;
 

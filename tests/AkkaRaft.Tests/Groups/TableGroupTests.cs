@@ -5,15 +5,6 @@ public sealed class TableGroupTests
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task Tables_refuse_to_start_where_a_setting_forbids_their_format()
-    {
-        await using var cluster = new LocalCluster(1, more: "akka.raft.max-format = 4");
-
-        (await Should.ThrowAsync<RaftNodeException>(() => cluster.Start<Bank>(1).WhenReady.WaitAsync(Patience)))
-            .Message.ShouldContain("max-format");
-    }
-
-    [Fact]
     public async Task A_stopped_nodes_entries_and_tables_are_read_without_their_types()
     {
         await using var cluster = new LocalCluster(1);

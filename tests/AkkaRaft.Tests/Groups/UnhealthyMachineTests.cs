@@ -98,21 +98,6 @@ public sealed class UnhealthyMachineTests
         (await client.Query(new Balances(), timeout: Patience)).ShouldBe(keepsWrite ? "[ann, 100]" : "");
     }
 
-    [Fact]
-    public async Task Under_a_leader_of_format_5_only_its_record_confirms_a_failure()
-    {
-        await using var cluster = new LocalCluster(3, more: "akka.raft.stall-timeout = 1s");
-        var client = await Start(cluster, node => ArgumentOutOfRangeException.ThrowIfEqual(node, 3), Formats.Tables);
-        await cluster.Lead(1);
-
-        await Should.ThrowAsync<CommandFailedException>(() => client.Propose(new Transfer("no", "one", 1), Patience));
-        (await cluster.Groups[3].Query(new Balances(), Here, Patience)).ShouldBe("");
-        await client.Propose(new Deposit("ann", 100), Patience);
-
-        await Eventually.Holds("doubt after a replay", () => cluster.Groups[3].GetStatus(),
-            status => status is { StateCheck.Divergence: not null, Machine.Condition: RaftMachineCondition.InDoubt });
-    }
-
     static async Task RequireQuarantine(LocalCluster cluster)
     {
         var (client, soon) = (cluster.Groups[1].Client, TimeSpan.FromMilliseconds(500));
@@ -120,20 +105,16 @@ public sealed class UnhealthyMachineTests
         (await client.Backup(cluster.FileNamed("backup"))).Node.Value.ShouldNotBe("3");
     }
 
-    static async Task<RaftClient> Start(LocalCluster cluster, Action<int> log, int formatOfFirst = Formats.Newest)
+    static async Task<RaftClient> Start(LocalCluster cluster, Action<int> log)
     {
         foreach (var node in Enumerable.Range(1, 3))
         {
-            var system = cluster.NewSystem(node,
-                ActorSystemSetup.Create(
-                    new NodeSetup { HighestFormat = node == 1 ? formatOfFirst : Formats.Newest }));
+            var system = cluster.NewSystem(node);
             cluster.Groups[node] = Raft.Get(system)
-                .Start(Props.Create<LoggingBank>(new Action(() => log(node))),
-                    RaftSettings.Create(system).WithMaxFormat(formatOfFirst));
+                .Start(Props.Create<LoggingBank>(new Action(() => log(node))), RaftSettings.Create(system));
         }
 
-        foreach (var group in cluster.Groups.Values)
-            await Eventually.Holds("the format", () => group.GetStatus(), one => one.Upgrade?.Format == formatOfFirst);
+        foreach (var node in cluster.Groups.Keys) await cluster.UsesNewestFormat(node);
         await cluster.Groups[1].Propose(new Draw(), Patience);
         return cluster.Groups[1].Client;
     }

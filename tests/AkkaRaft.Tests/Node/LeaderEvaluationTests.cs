@@ -22,7 +22,8 @@ public sealed class LeaderEvaluationTests : NodeTestKit
         Finish(batch);
 
         var write = ExpectAppend();
-        write.Entries.ShouldBe([new CommandEntry(batch.Basis.First, batch.Basis.Time, Transaction)]);
+        write.Entries.ShouldBe(
+            [new CommandEntry(batch.Basis.First, batch.Basis.Time, Transaction) { Moment = batch.Basis.Moment }]);
         Client.HasMessages.ShouldBeFalse();
         Commit(write);
         Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem().Index.ShouldBe(batch.Basis.First.Index);

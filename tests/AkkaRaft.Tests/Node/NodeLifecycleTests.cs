@@ -205,9 +205,9 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
     public void A_journal_failure_silences_the_node_until_its_journals_are_open_again()
     {
         var node = StartLeader(Settings(1));
-        var noop = ExpectAppend();
+        CommitNoOp();
         Client.Send(node, Proposals((1, "a")));
-        ExpectAppend();
+        var write = ExpectAppend();
         var oldLog = Child("log-journal");
 
         LogJournal.Send(oldLog, new StorageFailed(JournalKind.Log, "a write", new IOException("disk full")));
@@ -220,7 +220,7 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output) : NodeTestKit(o
         Client.ExpectMsg<StatusReply>().Status.Role.ShouldBe(RaftRole.Recovering);
 
         // Messages of the old journal no longer count.
-        node.Tell(new Written(new EntriesPersisted(noop.WriteId, noop.Entries[^1].Id)), oldLog);
+        node.Tell(new Written(new EntriesPersisted(write.WriteId, write.Entries[^1].Id)), oldLog);
         AwaitCondition(() => oldLog.IsNobody() || !TermJournal.HasMessages);
         Advance(200);
         LogJournal.FishForMessage(message => message is Opened opened && Remember(opened.Relay));

@@ -9,19 +9,16 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     public void A_write_goes_from_client_to_journal_to_machine_and_back()
     {
         var node = StartLeader(Settings(1));
-        var noop = ExpectAppend();
+        CommitNoOp();
         Client.Send(node, Proposals((17, "a")));
         var write = ExpectAppend();
         var entry = write.Entries.ShouldHaveSingleItem().ShouldBeOfType<CommandEntry>();
         Machine.HasMessages.ShouldBeFalse();   // nothing is committed before the journal says so
 
-        LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(noop.WriteId, noop.Entries[^1].Id)));
-        Machine.ExpectMsg<ApplyEntries>().Entries.ShouldAllBe(first => !first.WantsResult);
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, entry.Id)));
         (Machine.ExpectMsg<ApplyEntries>().Entries.ShouldHaveSingleItem() with { Timed = null })
             .ShouldBe(new CommittedEntry(entry, WantsResult: true) { Decoded = "a" });
         Client.HasMessages.ShouldBeFalse();
-        Machine.Send(Child("machine"), new EntriesApplied(noop.Entries[^1].Index, []));
         Machine.Send(Child("machine"),
             new EntriesApplied(entry.Index, [new EntryResult(entry.Id, TextCodec.Of("done"), null)]));
 
@@ -29,12 +26,28 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         reply.ShouldBe(new ClientReply(17, ClientOutcome.Ok, entry.Index, TextCodec.Of("done"), null));
     }
 
+    /// <summary>The entries before it may have a format in which no group runs any more.</summary>
+    [Fact]
+    public void A_write_waits_until_the_leaders_first_entry_is_applied()
+    {
+        var node = StartLeader(Settings(1));
+        var noop = ExpectAppend();
+        Client.Send(node, Proposals((17, "a")));
+        LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(noop.WriteId, noop.Entries[^1].Id)));
+        Machine.ExpectMsg<ApplyEntries>();
+        LogJournal.HasMessages.ShouldBeFalse();
+
+        Machine.Send(Child("machine"), new EntriesApplied(noop.Entries[^1].Index, []));
+
+        ExpectAppend().Entries.ShouldHaveSingleItem().Moment.Format.ShouldBe(Formats.Oldest);
+    }
+
     /// <summary>A client in the node's own process retries with the same payload instance.</summary>
     [Fact]
     public void Each_copy_of_a_command_is_decoded_to_an_object_of_its_own()
     {
         var node = StartLeader(Settings(1));
-        ExpectAppend();
+        CommitNoOp();
         var request = Proposals((1, "again")).Requests[0];
 
         Client.Send(node, new ProposeBatch(Cluster, GroupName, [request, request]));
@@ -60,9 +73,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
             blocked.Set();
             release.Wait(TimeSpan.FromSeconds(10)).ShouldBeTrue();
         }));
-        ExpectAppend();
-        // from now on it is sent everything at once
-        node.Tell(FromPeer(2, AppendEntriesReply.Accepted(Node(2), new Term(5), 0, LogIndex.Zero, new LogIndex(1))));
+        CommitNoOpWithPeer(node);
         Volatile.Write(ref armed, true);
         var first = Task.Run(() => Client.Send(node, Proposals((1, "a"))));
         blocked.Wait(TimeSpan.FromSeconds(10)).ShouldBeTrue();
@@ -100,23 +111,23 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
         Client.Send(node, new QueryBatch(Cluster, GroupName, [new ClientRequest(5, query)]));
 
         var reply = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
-        reply.Outcome.ShouldBe(ClientOutcome.Rejected);
+        reply.Outcome.ShouldBe(ClientOutcome.NotAgreed);
         reply.Error.ShouldNotBeNull().ShouldContain(
             "\"AlsoSold\" of Shop.Find, Shop has a value that node 1 would drop");
     }
 
     [Fact]
-    public void A_result_that_exceeds_a_frame_is_reported_instead_of_lost()
+    public void A_result_that_exceeds_the_limit_is_reported_instead_of_lost()
     {
         var node = StartLeader(Settings(1));
-        var noop = ExpectAppend();
+        var noop = CommitNoOp();
         Client.Send(node, Proposals((1, "a")));
         var write = ExpectAppend();
         var entry = write.Entries[0].Id;
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(write.WriteId, entry)));
         Machine.ExpectMsg<ApplyEntries>();
         Machine.Send(Child("machine"),
-            new EntriesApplied(entry.Index, [new EntryResult(entry, TextCodec.Of(new string('x', 200_000)), null)]));
+            new EntriesApplied(entry.Index, [new EntryResult(entry, TextCodec.Of(new string('x', 3 << 20)), null)]));
 
         var reply = Client.ExpectMsg<ClientReplyBatch>().Replies.ShouldHaveSingleItem();
         reply.Outcome.ShouldBe(ClientOutcome.ResultUnavailable);
@@ -187,7 +198,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     public void A_deposed_leader_ends_writes_as_unknown_and_redirects_reads()
     {
         var node = StartLeader(Settings(3));
-        ExpectAppend();
+        CommitNoOpWithPeer(node);
         Client.Send(node, Proposals((1, "a")));
         Client.Send(node, new QueryBatch(Cluster, GroupName, [new ClientRequest(2, TextCodec.Of("how"))]));
 
@@ -470,7 +481,7 @@ public sealed class NodeRequestsTests(ITestOutputHelper output) : NodeTestKit(ou
     public void A_node_that_throws_answers_its_pending_requests()
     {
         var node = StartLeader(Settings(1));
-        ExpectAppend();
+        CommitNoOp();
         Client.Send(node, Proposals((1, "a")));
         ExpectAppend();
 

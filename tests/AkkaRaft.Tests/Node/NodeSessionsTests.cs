@@ -41,7 +41,7 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
         var entry = Committed().ShouldBeOfType<OpenSessionEntry>();
         entry.Limits.ShouldBe(new SessionLimits(TimeSpan.FromMilliseconds(90_001), 7, 8, 9));
         Answered(new EntryResult(entry.Id, null, null) { Opened = entry })
-            .ShouldBe(new ClientReply(17, ClientOutcome.Ok, entry.Index, null, null)
+            .ShouldBe(new ClientReply(17, ClientOutcome.Ok, entry.Session, null, null)
                 { Session = new SessionGrant(entry.Limits.Timeout, 8) });
     }
 
@@ -118,7 +118,7 @@ public sealed class NodeSessionsTests(ITestOutputHelper output) : NodeTestKit(ou
     public void A_deposed_leader_ends_session_requests_at_once()
     {
         var node = StartLeader(Settings(3));
-        ExpectAppend();
+        CommitNoOpWithPeer(node);
         Client.Send(node, InSession(17, 5, "a"));
         Client.Send(node, Calling(18, SessionAction.Open));
         Client.HasMessages.ShouldBeFalse();

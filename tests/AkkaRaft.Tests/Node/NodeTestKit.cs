@@ -13,6 +13,10 @@ public abstract class NodeTestKit : TestKit
     static readonly Akka.Configuration.Config Patient =
         Akka.Configuration.ConfigurationFactory.ParseString("akka.test.single-expect-default = 20s");
 
+    static readonly MachineStarted Started = new([typeof(string)], [typeof(string)], []);
+
+    static readonly Capabilities Agreed = new MachineTypes(Started, new TextCodec()).Capabilities;
+
     ulong _entropy;
 
     protected NodeTestKit(ITestOutputHelper output)
@@ -24,6 +28,7 @@ public abstract class NodeTestKit : TestKit
         Group = CreateTestProbe("group");
         Client = CreateTestProbe("client");
         Peers = Enumerable.Range(2, Voters - 1).ToDictionary(id => Address(id), id => CreateTestProbe($"peer-{id}"));
+        foreach (var peer in Peers.Values) peer.IgnoreMessages(message => message is ClockRequest);
     }
 
     protected TestProbe TermJournal { get; }
@@ -60,7 +65,7 @@ public abstract class NodeTestKit : TestKit
         node-id = "1"
         members = [{{string.Join(", ", Enumerable.Range(1, voters).Select(id => $"\"{id}={Address(id)}\""))}}]
         data-dir = unused
-        max-format = 1   # a switch would put an entry of its own between those that a test expects
+        max-format = 7   # a switch would put an entry of its own between those that a test expects
         journal { restart-backoff-min = 200ms, restart-backoff-max = 1s, max-restarts = 2 }
         """));
 
@@ -115,7 +120,7 @@ public abstract class NodeTestKit : TestKit
     private protected void MachineStarts()
     {
         Machine.ExpectMsg<StartMachine>();
-        Machine.Send(Child("machine"), new MachineStarted([typeof(string)], [typeof(string)], []));
+        Machine.Send(Child("machine"), Started);
     }
 
     private protected static NodeIdentity Identity(RaftSettings settings) => new(
@@ -131,6 +136,17 @@ public abstract class NodeTestKit : TestKit
         Machine.ExpectMsg<ApplyEntries>();
         Machine.Send(Child("machine"), new EntriesApplied(noop.Entries[^1].Index, []));
         return noop;
+    }
+
+    /// <summary>In a group of three, with node 2.</summary>
+    private protected void CommitNoOpWithPeer(IActorRef node)
+    {
+        var noop = ExpectAppend();
+        var last = noop.Entries[^1].Id;
+        LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(noop.WriteId, last)));
+        node.Tell(FromPeer(2, AppendEntriesReply.Accepted(Node(2), last.Term, 0, last.Index, last.Index)));
+        Machine.ExpectMsg<ApplyEntries>();
+        Machine.Send(Child("machine"), new EntriesApplied(last.Index, []));
     }
 
     private protected IActorRef Child(string kind) =>
@@ -215,6 +231,10 @@ public abstract class NodeTestKit : TestKit
             {
                 case Exception thrown when Sender.Equals(probe):
                     throw thrown;
+                // Or the leader would put an agreement between the entries that a test expects.
+                case EntriesApplied { Agreed: null } applied:
+                    Context.Parent.Tell(applied with { Agreed = Agreed }, Self);
+                    break;
                 case FinishJournal:
                     probe.Tell(message);
                     if (!lingers()) Context.Stop(Self);

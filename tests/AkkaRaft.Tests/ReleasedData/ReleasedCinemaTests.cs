@@ -45,6 +45,18 @@ public sealed class ReleasedCinemaTests
         }
     }
 
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
+    public async Task The_data_is_shown_takes_a_write_and_reaches_an_empty_node(string store)
+    {
+        using var cinema = new ReleasedVenue(Name, store);
+        await cinema.Unpack();
+        (await cinema.StateOf("seats")).ShouldContain($"{InSnapshot}.5");
+
+        await cinema.Run(Name, s_machine, client => Book(client, InAll + 1));
+
+        await cinema.RunWithNewLeader(s_machine, client => Holds(client, InAll + 1, poster: InAll));
+    }
+
     // Its transaction needs fragments.
     static string Poster(int number) => string.Concat(Enumerable.Repeat($"film {number} ", 12_000));
 

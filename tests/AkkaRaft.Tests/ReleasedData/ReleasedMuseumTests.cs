@@ -44,6 +44,24 @@ public sealed class ReleasedMuseumTests
         await museum.Run("restored", Machine(TodaysCurator), client => Holds(client, TodaysCurator));
     }
 
+    [Theory, InlineData("museum", "memory"), InlineData("museum", "disk"), Slow]
+    [InlineData("museum-0.6", "memory"), InlineData("museum-0.6", "disk")]
+    public async Task The_data_is_shown_takes_a_write_and_reaches_an_empty_node(string folder, string store)
+    {
+        using var museum = new ReleasedVenue(Name, store, folder);
+        await museum.Unpack();
+        (await museum.StateOf("exhibits")).ShouldContain("code 7");
+
+        await museum.Run(Name, Machine(TodaysCurator),
+            client => client.Propose(new IssuePass("guide", TimeSpan.FromDays(1))));
+
+        await museum.RunWithNewLeader(Machine(TodaysCurator), async client =>
+        {
+            await Holds(client, ReleasedCurator);
+            (await client.Query(new TakeInventory())).Holders.ShouldContain("guide");
+        });
+    }
+
     [Theory, InlineData("memory"), InlineData("disk")]
     public async Task The_backup_has_some_pieces_of_the_migration_but_not_all(string store)
     {

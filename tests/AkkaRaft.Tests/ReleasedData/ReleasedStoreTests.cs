@@ -28,8 +28,10 @@ public sealed class ReleasedStoreTests : IDisposable
             (await group.Propose<long>(new Pay(Fee: 2, Total: 5_000_000_000), Patience)).ShouldBe(5_000_002_800);
         });
 
-        await Run("store", async group =>
-            (await group.Query<string>(new Read(), timeout: Patience)).ShouldBe("5000002800 30 bolt 1.25 EUR"));
+        await Run("store", group => NewLeader.Serves(group.Client.Channel.System,
+            system => Raft.Get(system).Start(Props.Create(() => new Till()), RaftSettings.Create(system)),
+            async () =>
+                (await group.Query<string>(new Read(), timeout: Patience)).ShouldBe("5000002800 30 bolt 1.25 EUR")));
     }
 
     [Fact]

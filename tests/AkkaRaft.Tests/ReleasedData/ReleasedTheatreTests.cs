@@ -29,6 +29,18 @@ public sealed class ReleasedTheatreTests
         await theatre.Run("restored", s_machine, client => HoldsSeats(client, InSnapshot));
     }
 
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
+    public async Task The_data_is_shown_takes_a_write_and_reaches_an_empty_node(string store)
+    {
+        using var theatre = new ReleasedVenue(Name, store);
+        await theatre.Unpack();
+        (await theatre.StateOf("seats")).ShouldContain($"{InSnapshot}.5");
+
+        await theatre.Run(Name, s_machine, client => client.Propose<object>(Booking(InAll + 1)));
+
+        await theatre.RunWithNewLeader(s_machine, client => HoldsSeats(client, InAll + 1));
+    }
+
     [Theory, InlineData("memory"), InlineData("disk")]
     public async Task The_data_switches_to_a_transactional_machine(string store)
     {

@@ -77,6 +77,20 @@ internal sealed class ReleasedVenue(string name, string store, string? folder = 
             return work(group.Client);
         }, runsNode: true);
 
+    /// <summary>Runs the node, adds an empty one, and does the work while that one leads.</summary>
+    public Task RunWithNewLeader(Props machine, Func<RaftClient, Task> work) => WithSystem(name, system =>
+    {
+        var client = Start(system).Client;
+        return NewLeader.Serves(system, Start, () => work(client));
+
+        RaftGroup Start(ActorSystem node) => Raft.Get(node)
+            .StartWith(machine, RaftSettings.Create(node), new OutboxHandlers().Add(new Theatre.Post()), 0);
+    }, runsNode: true);
+
+    /// <summary>What <c>akkaraft state</c> prints for the stopped node.</summary>
+    public async Task<string> StateOf(string table) => string.Join('\n',
+        (await Backups.ToolRun.In(PathOf(""), $"state {name} --table {table}")).ShouldExitWith(0));
+
     /// <summary>Runs the node with a log archive, and begins the work once the archive has its first backup.</summary>
     public Task RunArchived(Props machine, Func<RaftClient, Task> work)
     {

@@ -35,7 +35,7 @@ public sealed class BundlerTests : TestKit
         var bundles = InPlaceOfReceiver();
         var other = CreateTestProbe();
 
-        WhileBusy(Formats.Bundles, (TestActor, Append(1)), (other, Append(2)), (TestActor, Append(3)));
+        WhileBusy((TestActor, Append(1)), (other, Append(2)), (TestActor, Append(3)));
 
         bundles.ExpectMsg<MessageBundle>().Messages.Select(one => RoundOf(one.Message)).ShouldBe([1, 2, 3]);
     }
@@ -51,7 +51,7 @@ public sealed class BundlerTests : TestKit
             _ => (object)Append(round, bytes: 10 * round),
         })];
 
-        WhileBusy(Formats.Bundles, [.. messages.Select(message => (TestActor, message))]);
+        WhileBusy([.. messages.Select(message => (TestActor, message))]);
 
         foreach (var message in messages)
         {
@@ -63,44 +63,29 @@ public sealed class BundlerTests : TestKit
     }
 
     [Fact]
-    public void A_process_of_an_older_release_gets_no_bundle()
-    {
-        WhileBusy(Formats.OwnLog, (TestActor, Append(1)), (TestActor, Append(2)));
-
-        ReceiveN(2).Select(RoundOf).ShouldBe([1, 2]);
-    }
-
-    /// <summary>Until its group switches, a peer can be rolled back to a release that would drop bundles.</summary>
-    [Theory]
-    [InlineData(Formats.OwnLog, Formats.Bundles, false)]
-    [InlineData(Formats.Bundles, Formats.OwnLog, false)]
-    [InlineData(Formats.Bundles, Formats.Bundles, true)]
-    public void A_node_bundles_only_if_group_and_peer_have_the_format(int group, int peer, bool isBundled)
+    public void A_busy_node_bundles_its_messages_to_a_peer()
     {
         var header = Messages.Header;
         var me = new NodeIdentity(header.Cluster, header.Group, header.From, Messages.Storage, Messages.Voters);
         var links = new PeerLinks(me, new PeerAdmission(me, "memory"), header.FromAddress, 1, RaftSettings.Create(Sys),
             _ => Remote(TestActor), _sending.Log, _ => { }) { Bundler = Bundler.Of(_sending) };
         links.Follow(Messages.Voters, TimeSpan.Zero);
-        links.UpdateHighestFormat(header with { From = header.To, HighestFormat = peer });
         var bundles = InPlaceOfReceiver();
 
         WhileBusy(() =>
         {
             foreach (var round in (int[])[1, 2])
-                links.Send(header.To, Append(round).Message, TimeSpan.Zero, _sender, group);
+                links.Send(header.To, Append(round).Message, TimeSpan.Zero, _sender);
         });
 
-        IEnumerable<object> arrived =
-            isBundled ? bundles.ExpectMsg<MessageBundle>().Messages.Select(one => one.Message) : ReceiveN(2);
-        arrived.Select(RoundOf).ShouldBe([1, 2]);
+        bundles.ExpectMsg<MessageBundle>().Messages.Select(one => RoundOf(one.Message)).ShouldBe([1, 2]);
     }
 
     [Fact]
     public void An_idle_process_sends_each_message_at_once()
     {
         foreach (var round in (int[])[1, 2])
-            Bundler.Of(_sending).Tell(Remote(TestActor), Append(round), _sender, Formats.Bundles);
+            Bundler.Of(_sending).Tell(Remote(TestActor), Append(round), _sender);
 
         ReceiveN(2).Select(RoundOf).ShouldBe([1, 2]);
     }
@@ -113,7 +98,7 @@ public sealed class BundlerTests : TestKit
         await ((Akka.Remote.IRemoteActorRefProvider)_sending.Provider).Transport.Shutdown();
         _sending.EventStream.Subscribe(TestActor, typeof(Akka.Event.Error));
 
-        bundler.Tell(peer, Append(1), _sender, Formats.Bundles);
+        bundler.Tell(peer, Append(1), _sender);
 
         TestActor.Tell("no error");
         await ExpectMsgAsync("no error");
@@ -128,7 +113,7 @@ public sealed class BundlerTests : TestKit
         Sys.Stop(gone);
         ExpectTerminated(gone);
 
-        WhileBusy(Formats.Bundles, (gone, Append(1)), (TestActor, Append(2)));
+        WhileBusy((gone, Append(1)), (TestActor, Append(2)));
 
         RoundOf(ExpectMsg<PeerMessage>()).ShouldBe(2);
     }
@@ -177,9 +162,9 @@ public sealed class BundlerTests : TestKit
         return probe;
     }
 
-    void WhileBusy(int reads, params (IActorRef To, object Message)[] messages) => WhileBusy(() =>
+    void WhileBusy(params (IActorRef To, object Message)[] messages) => WhileBusy(() =>
     {
-        foreach (var (to, message) in messages) Bundler.Of(_sending).Tell(Remote(to), message, _sender, reads);
+        foreach (var (to, message) in messages) Bundler.Of(_sending).Tell(Remote(to), message, _sender);
     });
 
     /// <summary>Sends from the only thread of a dispatcher, with other work queued behind.</summary>

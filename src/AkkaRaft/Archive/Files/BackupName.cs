@@ -34,7 +34,7 @@ internal sealed partial record BackupName(string Name, ClusterId Cluster, GroupI
         return [.. found.OrderBy(file => file.Time).ThenBy(file => file.Index)];
     }
 
-    // Release 0.3 wrote a backup as TIME.unverified first.
+    // A store may still hold a TIME.unverified, the former name of an incomplete backup.
     [GeneratedRegex(@"^(?<cluster>[\w.-]+)\+(?<group>[\w.-]+)\+(?<time>\w+)"
         + @"(\+(?<index>[0-9]{1,18})\.backup|\+[0-9]+\.backup(\.\w+)?\.partial|\.unverified(\.partial)?)$")]
     private static partial Regex Pattern();

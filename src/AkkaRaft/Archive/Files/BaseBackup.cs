@@ -37,7 +37,7 @@ internal sealed record BaseBackup(string Name, BackupHeader Header, ulong Histor
             var state = Parser<Proto.SavedSessions>.Read(
                 await SnapshotLayout.ReadMessage(reader, "its sessions").NoContext());
             return new BaseBackup(name, header, state.History,
-                EntryFormat.Time(state.Version < Formats.GroupClock ? state.ClockMs : state.WallMs));
+                EntryFormat.Time(new ReplayRules((int)state.Version).HasGroupClock ? state.WallMs : state.ClockMs));
         }
         catch (Exception cause) when (cause is SerializationException or InvalidProtocolBufferException)
         {

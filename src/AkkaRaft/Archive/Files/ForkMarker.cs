@@ -5,7 +5,7 @@ namespace AkkaRaft.Archive;
 /// can tell, by comparing entries that are later compacted. The names alone do not show it: the chain of an idle
 /// production cluster looks like one that has ended with a gap.
 /// </summary>
-/// <param name="Name">It sorts after the segments, because retention in release 0.4 stops at any other file.</param>
+/// <param name="Name">It sorts after the segments.</param>
 /// <param name="Time">When a leader has noticed the fork.</param>
 internal sealed record ForkMarker(string Name, DateTimeOffset Time)
 {

@@ -191,12 +191,6 @@ internal sealed class LogArchiver(IArchivedNode group, BackupPlan plan, RaftSetu
     async Task<ArchiveChain?> FindChain(CancellationToken stop)
     {
         if (await Linearizable(LogIndex.Zero, stop).NoContext() is not { } own) return null;
-        if (own.History == 0)
-        {
-            _obstacle = $"It needs format {Formats.Archive}, which the group gets when all members run release 0.4.";
-            return null;
-        }
-
         var (folder, isForked) = (FolderOf(own.History), _damage is { IsFork: true });
         ArchiveChain? continued = null;
         await foreach (var (id, last) in ChainEnds(folder, own.First.Value - 1, stop).NoContext())

@@ -67,9 +67,6 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
         var leader = await status.GetLeaderStatus(channel.StepDeadline(deadline), cancellation).NoContext();
         var address = AddressOf(node, leader);
         MembershipClient.Known(leader.Configuration!, from);
-        if (StatusClient.FormatOf(leader) is var format and < Formats.Tables)
-            throw new ResyncFailedException($"A resync needs format {Formats.Tables}, and the group has format "
-                + $"{format}. Nothing was changed. Upgrade all members first.");
         var saved = await Backup(saveTo, new() { From = node }, null, timeout, cancellation).NoContext();
         if (timeout is null) deadline = channel.DeadlineOf(RaftClient.DefaultBackupTimeout);
         // An unhealthy leader transfers its leadership by itself, if any node can take over.

@@ -3,9 +3,6 @@ namespace AkkaRaft.Client;
 /// <summary>Tells nodes of canceled queries, so that they stop them before their timeouts.</summary>
 internal sealed class CanceledQueries(RaftClientSettings settings, ClientRouter router)
 {
-    // Otherwise a follower of an earlier release would answer with a refusal.
-    static readonly QueryOptions AtAnyNode = QueryOptions.AtLeader with { AnyNode = true };
-
     readonly List<(long Id, NodeAddress To)> _unsent = [];
 
     /// <returns>Whether there is something to send.</returns>
@@ -22,7 +19,7 @@ internal sealed class CanceledQueries(RaftClientSettings settings, ClientRouter 
         foreach (var node in _unsent.GroupBy(copy => copy.To, copy => copy.Id))
         {
             foreach (var ids in node.Chunk(settings.MaxBatchRequests))
-                router.Send(node.Key, ClientBatch.Queries(settings, [], AtAnyNode) with { Canceled = ids });
+                router.Send(node.Key, ClientBatch.Queries(settings, [], QueryOptions.AtLeader) with { Canceled = ids });
         }
 
         _unsent.Clear();

@@ -9,7 +9,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
     /// request id.
     /// </summary>
     public static ClientBatch Take(IEnumerable<CommandOrQuery> candidates, bool commands, ClientSession? session,
-        OperationTable table, RaftClientSettings settings, int format, TimeSpan now)
+        OperationTable table, RaftClientSettings settings, TimeSpan now)
     {
         var most = candidates.TryGetNonEnumeratedCount(out var count) ? Math.Min(count, settings.MaxBatchRequests) : 0;
         var operations = new List<(CommandOrQuery Operation, long RequestId)>(most);
@@ -24,7 +24,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
 
             var id = operation.Attempt is null ? table.NextRequestId() : operation.RequestId;
             operations.Add((operation, id));
-            requests.Add(new ClientRequest(id, operation.Body.For(format))
+            requests.Add(new ClientRequest(id, operation.Body.Sent)
             {
                 Sequence = operation.SessionSequence,
                 KeyOwner = operation.Body.KeyOwner,
@@ -42,7 +42,6 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
             ? new ProposeBatch(settings.ClusterId, settings.GroupId, requests)
             {
                 Session = session?.Header,
-                HighestFormat = Formats.Newest,
                 IsOrdered = settings.IsOrdered && operations.Exists(each => !session!.IsFirstInLine(each.Operation)),
             }
             : operations[0].Operation.Options is { Inspects: false } options ? Queries(settings, requests, options)
@@ -57,5 +56,5 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
 
     public static QueryBatch Queries(RaftClientSettings settings, IReadOnlyList<ClientRequest> requests,
         QueryOptions options) =>
-        new(settings.ClusterId, settings.GroupId, requests) { Options = options, HighestFormat = Formats.Newest };
+        new(settings.ClusterId, settings.GroupId, requests) { Options = options };
 }

@@ -15,7 +15,6 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     readonly HashSet<long> _unanswered = [];
     readonly Queue<long> _assigned = [];
     LogIndex? _id;
-    Term _openedInTerm;
     SessionGrant _grant;
     long _nextSequence;
 
@@ -173,17 +172,6 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         }
     }
 
-    /// <summary>
-    /// In the oldest log format (1), a session's id is the index of the entry that opened it. A forced recovery, which
-    /// shows as a jump in the term, may lose that entry, and the index may then identify another client's session.
-    /// </summary>
-    public void ExpireIfRecovered(NodeId from)
-    {
-        var isRecovered = router.View.Term.Value - _openedInTerm.Value >= ManualRecovery.TermsAhead / 2;
-        if (isRecovered && _id is { } id && id < Proposals.LowestRandomSessionId)
-            OnExpired(from, "The group was recovered since then.");
-    }
-
     public void OnTime(TimeSpan now)
     {
         if (now >= _retryScanAt) RetryUnanswered(now);
@@ -229,9 +217,8 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         switch (reply.Outcome)
         {
             case ClientOutcome.Ok when reply.Session is { } grant:
-                (_id, _grant, _openedInTerm, _nextSequence, _decided) = (reply.Index, grant, opening.Term, 1, 0);
+                (_id, _grant, _nextSequence, _decided) = (reply.Index, grant, 1, 0);
                 _aliveAt = _sentAt = _usedAt = open.Now;
-                ExpireIfRecovered(from);
                 flush();
                 break;
             // The request was a keep-alive. Either answer proves that no earlier command can run any more.
@@ -280,7 +267,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         var due = unanswered.FindAll(each => now >= each.RetryAt && each.Attempt!.Node == router.View.Leader);
         for (var sent = 0; sent < due.Count;)
         {
-            var batch = ClientBatch.Take(due.Skip(sent), commands: true, this, table, settings, open.Format, now);
+            var batch = ClientBatch.Take(due.Skip(sent), commands: true, this, table, settings, now);
             sent += batch.Operations.Count;
             foreach (var (operation, _) in batch.Operations)
             {

@@ -135,7 +135,7 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
     {
         ArgumentNullException.ThrowIfNull(command);
         cancellation.ThrowIfCancellationRequested();
-        var payload = _encoder.Encode(isCommand: true, command, channel.Open.Format);
+        var payload = _encoder.Encode(isCommand: true, command);
         var operation = new CommandOrQuery(true, payload, channel.LimitOf(timeout))
             { Span = OperationMetrics.Trace(Settings, isCommand: true, command) };
         return CommandEffects.Current.Value is { } effects
@@ -144,14 +144,14 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
     }
 
     Task<StateAnswer> SubmitQuery(object query, ReadOptions options, TimeSpan? timeout, CancellationToken cancellation,
-        EncodedRequest? encoded = null)
+        RequestBody? encoded = null)
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(options);
         var isDefault = ReferenceEquals(options, ReadOptions.Default);
         if (!isDefault) options.Check();
         cancellation.ThrowIfCancellationRequested();
-        var payload = encoded ?? _encoder.Encode(isCommand: false, query, channel.Open.Format);
+        var payload = encoded ?? _encoder.Encode(isCommand: false, query);
         var limit = channel.LimitOf(timeout);
         return channel.Submit(new CommandOrQuery(false, payload, limit)
         {

@@ -27,13 +27,13 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
 
     public CommandOrQuery? InFlight(long requestId) => _inFlight.GetValueOrDefault(requestId);
 
-    public void Send(TimeSpan now, int format)
+    public void Send(TimeSpan now)
     {
         if (_unsent.Count == 0) return;
         _unsent.RemoveAll(query => query.IsOver);
         if (replica!.Serving is { } node)
         {
-            for (var next = 0; next < _unsent.Count;) node.Tell(TakeBatch(ref next, now, format), self);
+            for (var next = 0; next < _unsent.Count;) node.Tell(TakeBatch(ref next, now), self);
         }
         else
         {
@@ -80,7 +80,7 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
         leader.TryBegin(query);
     }
 
-    QueryBatch TakeBatch(ref int next, TimeSpan now, int format)
+    QueryBatch TakeBatch(ref int next, TimeSpan now)
     {
         var (consistency, requests) = (_unsent[next].Options.Consistency, new List<ClientRequest>());
         var batch = ClientBatch.Queries(settings, requests, new(consistency) { AnyNode = true, IsDirect = true });
@@ -91,7 +91,7 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
             if (ClientBatch.IsFull(requests.Count, bytes += query.Size, settings)) break;
             (query.RequestId, query.Attempt) = (table.NextRequestId(), attempt);
             _inFlight.Add(query.RequestId, query);
-            requests.Add(new(query.RequestId, query.Body.For(format)) { AnswerWithin = query.AnswerWithin(now) });
+            requests.Add(new(query.RequestId, query.Body.Sent) { AnswerWithin = query.AnswerWithin(now) });
         }
 
         return batch;

@@ -8,7 +8,7 @@ internal sealed class LargeAnswer(CommandOrQuery operation, PayloadReference lar
     /// <summary>The deadline of the caller's request.</summary>
     public TimeSpan Deadline => operation.Deadline;
 
-    public EncodedRequest Request => operation.Body;
+    public RequestBody Request => operation.Body;
 
     /// <param name="answer">The reply with the reference.</param>
     /// <param name="channel">Sends the requests for pieces.</param>

@@ -62,7 +62,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
         return _ready.Count > 0;
     }
 
-    public void Send(TimeSpan now, int format)
+    public void Send(TimeSpan now)
     {
         if (_ready.Count == 0) return;
         var routed = new List<(NodeAddress To, QueryOptions Options, NodeRead Read)>();
@@ -85,7 +85,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
                     (requests, bytes) = ([], 0);
                 }
 
-                requests.Add(new ClientRequest(MarkSent(read, to, options, now), read.Operation.Body.For(format))
+                requests.Add(new ClientRequest(MarkSent(read, to, options, now), read.Operation.Body.Sent)
                     { AnswerWithin = read.Operation.AnswerWithin(now) });
                 bytes += read.Operation.Size;
             }

@@ -10,12 +10,6 @@ internal static class ReplyErrors
             ClientOutcome.Overloaded => new OverloadedException(
                 Text("It is overloaded. Definitely not applied. Retry later."), reply.RetryAfter),
             ClientOutcome.Rejected when reply.IsDenied => Denied(from, reply.Error),
-            ClientOutcome.Rejected when Lacks(IdempotentPayload.FingerprintId, operation, reply) =>
-                new CommandNotAgreedException($"Node \"{from}\" runs a release of AkkaRaft without fingerprints. This "
-                    + "attempt was definitely not applied. Retry with the same key when the nodes are upgraded."),
-            ClientOutcome.Rejected when Lacks(IdempotentPayload.Id, operation, reply) => new CommandNotAgreedException(
-                $"Node \"{from}\" runs a release of AkkaRaft without idempotency keys. The command was definitely not "
-                + "applied. Retry when all nodes are upgraded and run a TransactionalStateMachine."),
             ClientOutcome.Rejected when operation.IsCommand => new CommandRejectedException(
                 Text("It cannot accept the command in this form. Definitely not applied."))
                 {
@@ -43,10 +37,6 @@ internal static class ReplyErrors
     public static AccessDeniedException Denied(NodeId from, string? why) => new(
         $"{ClientErrors.Quoted(from, why ?? "Access is denied.")} Nothing was changed. Use a token or certificate "
         + "with that role (docs/security.md).");
-
-    // An older release says only that it has no serializer with the id that marks a key or a fingerprint.
-    static bool Lacks(int id, CommandOrQuery operation, ClientReply reply) => operation.HasKey
-        && reply.Error?.Contains($"serializer of id {id}", StringComparison.Ordinal) == true;
 
     public static RaftException HandlerThrew(CommandFailure failure, LogIndex index, DetailReader? read = null)
     {

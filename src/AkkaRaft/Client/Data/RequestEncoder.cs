@@ -11,30 +11,26 @@ internal sealed class RequestEncoder(IPayloadCodec codec, RaftClientSettings set
     // The type that was registered last. Most calls use the same one as the previous call.
     Type? _lastSent;
 
-    /// <summary>Serializes for a group that has at least this format.</summary>
-    public EncodedRequest Encode(bool isCommand, object body, int format)
+    public RequestBody Encode(bool isCommand, object body)
     {
         if (!isCommand || body is not IdempotentCommand keyed)
-            return Sendable(Serialize(isCommand, body, format, reserved: 0), isCommand, body.GetType(), settings);
+            return Sendable(Serialize(isCommand, body, reserved: 0), isCommand, body.GetType(), settings);
 
-        // A group that stores keys has the newest format, and any other rejects the command without reading it.
-        var command = Serialize(isCommand, keyed.Command, Formats.Newest,
-            IdempotentPayload.Overhead(keyed.Fingerprint is not null));
-        var wrapped = new EncodedRequest(keyed.Wrap(command.Newest));
-        return Sendable(wrapped, isCommand, keyed.Command.GetType(), settings) with { KeyOwner = keyed.Owner };
+        var command = Serialize(isCommand, keyed.Command, IdempotentPayload.Overhead(keyed.Fingerprint is not null));
+        var sendable = Sendable(keyed.Wrap(command), isCommand, keyed.Command.GetType(), settings);
+        return sendable with { KeyOwner = keyed.Owner };
     }
 
     /// <summary>Replaces a request that exceeds a message by a reference, so that it is sent in pieces.</summary>
-    public static EncodedRequest Sendable(EncodedRequest payload, bool isCommand, Type type,
-        RaftClientSettings settings)
+    public static RequestBody Sendable(Payload payload, bool isCommand, Type type, RaftClientSettings settings)
     {
-        if (payload.Size <= settings.MaxCommandSize) return payload;
-        if (payload.Newest.Bytes.Length > settings.MaxPayloadSize)
+        if (payload.Size <= settings.MaxCommandSize) return new RequestBody(payload);
+        if (payload.Bytes.Length > settings.MaxPayloadSize)
             throw ClientErrors.TooLarge(isCommand, type, payload.Size, settings);
-        return new EncodedRequest(PayloadReference.To(payload.Newest)) { Large = payload.Newest };
+        return new RequestBody(PayloadReference.To(payload)) { Large = payload };
     }
 
-    EncodedRequest Serialize(bool isCommand, object body, int format, int reserved)
+    Payload Serialize(bool isCommand, object body, int reserved)
     {
         var type = body.GetType();
         try
@@ -45,15 +41,11 @@ internal sealed class RequestEncoder(IPayloadCodec codec, RaftClientSettings set
                 _lastSent = type;
             }
 
-            var whole = settings.MaxCommandSize - reserved;
-            var most = Math.Max(whole, settings.MaxPayloadSize - reserved);
+            var most = Math.Max(settings.MaxCommandSize, settings.MaxPayloadSize) - reserved;
             using var limit = PayloadLimit.ForMessage(most);
             using var rules = (isCommand ? ValueRules.OfThisProcess : ValueRules.OfThisProcess.ForReading).Use();
-            // A group with an older log format cannot take a request in pieces, but a shorter encoding may fit.
-            var payload = EncodedRequest.Of(codec, body, format, format < Formats.Tables ? whole : most);
-            return format < Formats.Tables && payload.Size > whole && most > whole
-                ? EncodedRequest.Of(codec, body, Formats.Tables, most)
-                : payload;
+            var payload = codec.Encode(body, Formats.Newest);
+            return payload.Size <= most ? payload : codec.Rewrite(payload, Formats.Newest, most);
         }
         catch (Exception cause)
         {

@@ -35,7 +35,7 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
     public override void OnAttemptLost() => (Attempt, _wasLost) = (null, true);
 
     Exception? Unknown(string when) => !_wasSent ? null : new OutcomeUnknownException(
-        $"No leader answered {when}; a leader of release 0.2 does not support this request. "
+        $"No leader answered {when}. "
         + (order is null ? "Nothing was changed." : "The change may have been made. It is safe to retry."))
         { IsQuery = order is null };
 }

@@ -26,7 +26,7 @@ public sealed class RaftInspector
     /// <summary>The tables and cells, by name. A machine with its state in fields has none.</summary>
     /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="RaftException">The group is unavailable, its leader runs 0.3, or access is denied.</exception>
+    /// <exception cref="RaftException">The group is unavailable, or access is denied.</exception>
     public async Task<IReadOnlyList<RaftTableInfo>> ListTables(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
@@ -73,7 +73,7 @@ public sealed class RaftInspector
     internal async IAsyncEnumerable<IndexedRow> RowsByIndex(string table, string index, RaftRowFilter filter,
         bool raw = false)
     {
-        await RequireRelease06("read through an index", "Take a backup, and read that.").NoContext();
+        await RequireRelease(null, default).NoContext();
         var entries = (await PageOf(new KeyRange([], [])).NoContext()).Index;
         var range = filter.RangeFor(entries.KeyShape);
         for (var hasMore = true; hasMore;)
@@ -105,7 +105,7 @@ public sealed class RaftInspector
     /// <exception cref="RequestRefusedException">The leader would refuse the edit.</exception>
     internal async Task<Proto.EditPreview> Preview(Proto.RowEdit edit, TimeSpan? timeout = null)
     {
-        await RequireEditingLeader().NoContext();
+        await RequireRelease(null, default).NoContext();
         return (await Read(new() { Preview = edit }, timeout, default).NoContext()).Preview;
     }
 
@@ -120,7 +120,7 @@ public sealed class RaftInspector
     internal async Task<LogIndex> Edit(Proto.RowEdit edit, Proto.EditPreview preview, TimeSpan? timeout = null)
     {
         // A person may have looked at the preview for minutes.
-        await RequireEditingLeader().NoContext();
+        await RequireRelease(null, default).NoContext();
         var payload = RowEditFormat.Write(new(edit) { Fingerprint = preview.Fingerprint });
         var command = new CommandOrQuery(true, Sendable(payload, isCommand: true), _channel.LimitOf(timeout));
         return (await _channel.Submit(command, default).NoContext()).Index;
@@ -157,29 +157,17 @@ public sealed class RaftInspector
     static LogEntry[] EntriesOf(IEnumerable<Google.Protobuf.ByteString> entries) =>
         [.. entries.Select(entry => EntryFormat.Read(entry.Memory))];
 
-    // An older leader would drop the request without a reply.
+    // An unsupported leader would drop a request, or ignore a part of it.
     async Task RequireRelease(TimeSpan? timeout, CancellationToken cancellation)
     {
         var leader = await _status.GetLeaderStatus(_channel.DeadlineOf(timeout), cancellation).NoContext();
-        if (leader.Release is not { NewestFormat: >= Formats.Transactions })
-            throw new QueryFailedException($"Node {leader.Node}, the leader, runs a release before 0.4, whose data "
-                + "cannot be read while it runs. Nothing was changed. Take a backup, and read that.");
+        if (UnsupportedRelease.Is(leader.Release))
+            throw new QueryFailedException($"Node {leader.Node}, the leader, runs {UnsupportedRelease.Name}. Nothing "
+                + $"was changed. {UnsupportedRelease.UpgradeNodes}");
     }
 
-    Task RequireEditingLeader() =>
-        RequireRelease06("edit rows", "Finish the upgrade, or transfer the leadership to an upgraded node.");
-
-    // Release 0.5 has the same format as 0.6, so only its number tells them apart.
-    async Task RequireRelease06(string ability, string advice)
-    {
-        var leader = await _status.GetLeaderStatus(_channel.DeadlineOf(null), default).NoContext();
-        if (!Version.TryParse(leader.Release?.Number, out var release) || release < new Version(0, 6))
-            throw new QueryFailedException($"Node {leader.Node}, the leader, runs a release before 0.6, which cannot "
-                + $"{ability}. Nothing was changed. {advice}");
-    }
-
-    EncodedRequest Sendable(Payload payload, bool isCommand) =>
-        RequestEncoder.Sendable(new(payload), isCommand, typeof(RaftStoredRow), _channel.Settings);
+    RequestBody Sendable(Payload payload, bool isCommand) =>
+        RequestEncoder.Sendable(payload, isCommand, typeof(RaftStoredRow), _channel.Settings);
 
     async Task<Proto.InspectedPage> Read(Proto.Inspection request, TimeSpan? timeout, CancellationToken cancellation)
     {

@@ -25,13 +25,6 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
         set => Volatile.Write(ref field, value);
     } = [];
 
-    /// <summary>The newest format version that all members can read, as far as nodes have reported.</summary>
-    public int Format
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    } = Formats.First;
-
     /// <summary>Whether an operation with a large payload is open.</summary>
     public bool HasLarge => Volatile.Read(ref _largeBytes) > 0;
 

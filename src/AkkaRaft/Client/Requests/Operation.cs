@@ -106,16 +106,16 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     /// <summary>The most of a timeout that is set aside for the network and for pauses; otherwise a tenth.</summary>
     static readonly TimeSpan LongestMargin = TimeSpan.FromMilliseconds(250);
 
-    public CommandOrQuery(bool isCommand, EncodedRequest body, (TimeSpan Timeout, TimeSpan Deadline) limit)
+    public CommandOrQuery(bool isCommand, RequestBody body, (TimeSpan Timeout, TimeSpan Deadline) limit)
         : base(AnswerDelivery.SuitsCaller) => (IsCommand, Body, (Timeout, Deadline)) = (isCommand, body, limit);
 
     public bool IsCommand { get; }
 
-    public EncodedRequest Body { get; }
+    public RequestBody Body { get; }
 
-    public bool HasKey => (Body.Large ?? Body.Newest).SerializerId == IdempotentPayload.Id;
+    public bool HasKey => Body.Whole.SerializerId == IdempotentPayload.Id;
 
-    public bool IsEdit => RowEditFormat.Is(Body.Large ?? Body.Newest);
+    public bool IsEdit => RowEditFormat.Is(Body.Whole);
 
     public QueryOptions Options { get; set; } = QueryOptions.AtLeader;
 
@@ -129,7 +129,7 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public bool IsDirect => Route is DirectReads;
 
-    public override int Size => Body.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField)
+    public override int Size => Body.Sent.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField)
         + (KeyOwners.IsUser(Body.KeyOwner) ? KeyOwners.SizeAsField : 0);
 
     public override int LargeBytes => Body.Large?.Size ?? 0;

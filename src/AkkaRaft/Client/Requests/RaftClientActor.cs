@@ -47,7 +47,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         ContactDiscovery? discovery, OwnReplica? replica)
     {
         (_settings, _open, _discovery) = (settings, open, discovery);
-        _router = new ClientRouter(settings, open, resolve, Bundler.Of(Context.System), Self);
+        _router = new ClientRouter(settings, resolve, Bundler.Of(Context.System), Self);
         _session = new ClientSession(settings, open, _table, _router, Fail, ScheduleFlush);
         _order = settings.IsOrdered ? new CommandOrder(settings.RequestTimeout, _session, _router.View, open) : null;
         _overload = new ClientOverload(settings, _table, _router);
@@ -309,8 +309,8 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _flushing = false;
         var now = _open.Now;
         _canceled.Send();
-        _direct.Send(now, _open.Format);
-        _nodeReads.Send(now, _open.Format);
+        _direct.Send(now);
+        _nodeReads.Send(now);
         if (!_router.MaySendToLeader(now)) return;
         if (_requests.Count > 0) SendRequests(now);
         SendBatches(commands: true, _settings.Sessions ? _session : null, now);
@@ -341,7 +341,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         while (waiting.Count > 0 && MaySendBatch(commands, now))
         {
             var batch = ClientBatch.Take(order?.Sendable(waiting, now) ?? waiting.Values, commands, session, _table,
-                _settings, _open.Format, now);
+                _settings, now);
             if (batch.Operations.Count == 0) return;
             var attempt = _router.NewAttempt(batch.Message, now);
             foreach (var (operation, requestId) in batch.Operations) _table.MarkSent(operation, requestId, attempt);
@@ -393,14 +393,8 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
 
     void OnHint(NodeId from, LeaderHint hint)
     {
-        _open.Format = Math.Max(_open.Format, hint.Format);
         OnHeard(from);
-        if (View.OnHint(from, hint, Search.AddressOf))
-        {
-            _session.ExpireIfRecovered(from);
-            OnNewLeader();
-        }
-
+        if (View.OnHint(from, hint, Search.AddressOf)) OnNewLeader();
         if (from != View.Leader || hint.Leader != from || hint.Term != View.Term || _requests.Count == 0) return;
         foreach (var waiting in _requests.Where(request => request.AwaitsLeader).ToArray())
             Answer(waiting, View.LastKnown!);

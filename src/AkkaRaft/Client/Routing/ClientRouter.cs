@@ -4,8 +4,8 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Client;
 
 /// <summary>Sends the messages of a client's actor, and tracks which node leads and whether it responds.</summary>
-internal sealed class ClientRouter(RaftClientSettings settings, OpenOperations open,
-    Func<NodeAddress, ICanTell> resolve, Bundler bundler, IActorRef client)
+internal sealed class ClientRouter(RaftClientSettings settings, Func<NodeAddress, ICanTell> resolve, Bundler bundler,
+    IActorRef client)
 {
     public LeaderView View { get; } = new();
 
@@ -31,5 +31,5 @@ internal sealed class ClientRouter(RaftClientSettings settings, OpenOperations o
     }
 
     public void Send(NodeAddress to, object message, bool wantsReply = true) =>
-        bundler.Tell(resolve(to), message, wantsReply ? client : ActorRefs.NoSender, open.Format);
+        bundler.Tell(resolve(to), message, wantsReply ? client : ActorRefs.NoSender);
 }

@@ -6,8 +6,6 @@ internal sealed class StatusClient(RequestChannel channel)
 {
     static readonly TimeSpan MaxStatusBackoff = TimeSpan.FromMinutes(1);
 
-    public static int FormatOf(RaftStatus leader) => leader.Upgrade?.Format ?? Formats.First;
-
     public Task<RaftStatus> GetStatus(NodeId node, string? address, TimeSpan? timeout,
         CancellationToken cancellation) =>
         channel.Ask(new StatusOperation(node, NodeAddress.OrNull(address)), timeout, cancellation);
@@ -78,10 +76,8 @@ internal sealed class StatusClient(RequestChannel channel)
 
     public async Task<RaftStateCheck> Verify(TimeSpan? timeout, CancellationToken cancellation)
     {
-        // Fails early if there is no leader, and detects a leader of release 0.2, which would never answer.
-        var leader = await GetLeaderStatus(channel.DeadlineOf(timeout), cancellation).NoContext();
-        if (FormatOf(leader) is var format and < Formats.Tables)
-            return RaftStateCheck.InOldFormat(leader.Configuration!.Members.Select(member => member.Id), format);
+        // Fails early if there is no leader.
+        await GetLeaderStatus(channel.DeadlineOf(timeout), cancellation).NoContext();
         return await channel.Ask(new VerifyOperation(), timeout ?? TimeSpan.FromMinutes(10), cancellation).NoContext();
     }
 }

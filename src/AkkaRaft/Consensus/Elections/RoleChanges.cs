@@ -90,8 +90,7 @@ internal static class RoleChanges
         ChangeLeader(node, node.Self, effects);
 
         // Entries of earlier terms are committed only together with one of this term (Raft 5.4.2, 8).
-        var noOp = FormatSwitch.NoOp(node, FormatSwitch.OfFirstEntry(node));
-        LeaderReplication.Append(node, MemberStorages.FirstEntries(node, noOp), effects);
+        LeaderReplication.Append(node, MemberStorages.FirstEntries(node, FormatSwitch.FirstEntry(node)), effects);
     }
 
     public static void ChangeLeader(NodeState node, NodeId? leader, Effects effects)

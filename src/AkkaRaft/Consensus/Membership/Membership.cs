@@ -172,8 +172,7 @@ internal static class Membership
         Invariant.Holds(MayChange(node, leader));   // one at a time (thesis 4.1)
         Invariant.Holds(configuration.RecoveryEpoch == node.Configuration.RecoveryEpoch);
         var id = new EntryId(node.Log.Last.Index.Next, node.Term);
-        var next = MemberStorages.Bind(node, configuration);
-        if (node.LastMoment.Format >= Formats.AutoJoin) next = next.After(node.Configuration);
+        var next = MemberStorages.Bind(node, configuration).After(node.Configuration);
         var entry = new ConfigurationEntry(id, Proposals.Timestamp(node), next) { Moment = GroupClock.Next(node) };
         LeaderReplication.Append(node, [entry], effects);
     }

@@ -1,8 +1,9 @@
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Raises the log's format version (<c>Formats</c>) after an upgrade, by a no-op in the new format. The leader does so
-/// only when every member reads it, because an older release cannot read any entry after the switch.
+/// Decides the log's format version (<c>Formats</c>). A leader's first entry has at least <see cref="Formats.Oldest"/>,
+/// which every member reads. A newer format begins with a no-op once all members read it, because an older release
+/// cannot read any entry after the switch.
 /// </summary>
 internal static class FormatSwitch
 {
@@ -21,23 +22,18 @@ internal static class FormatSwitch
         if (!node.Configuration.Members.All(member => member.Id == node.Self
             || IsReachableAndReads(node, leader, member.Id, next))) return;
 
-        if (next == Formats.GroupClock) leader.Clock = (TimeSpan.Zero, node.Now.Monotonic);
-        // A no-op with a random seed tells the state machines that a leadership begins: they discard the fragments of a
-        // large command, and abandon a comparison of their states. Seeds exist from format 5 (Tables) on, so at a later
-        // switch this leader has logged its seed already, and may have both in flight.
-        var entry = next > Formats.Tables ? NoOp(node, next) with { Seed = 0, Origin = 0 } : NoOp(node, next);
-        LeaderReplication.Append(node, [entry], effects);
+        // It has no seed. One would tell the state machines that a leadership begins, and they would discard the
+        // fragments of a large command, and abandon a comparison of their states.
+        LeaderReplication.Append(node, [NoOp(node, next)], effects);
     }
 
-    /// <summary>A leader's first entry of a format.</summary>
-    public static NoOpEntry NoOp(NodeState node, int format) =>
-        new(new EntryId(node.Log.Last.Index.Next, node.Term), Proposals.Timestamp(node))
-        {
-            Moment = GroupClock.Next(node) with { Format = format },
-            Seed = format >= Formats.Tables ? node.Seed : 0,
-            Origin = format >= Formats.Tables ? OriginOf(node) : 0,
-            IsTransactional = BeginsTransactional(node),
-        };
+    /// <summary>A new leader's no-op.</summary>
+    public static NoOpEntry FirstEntry(NodeState node) => NoOp(node, OfFirstEntry(node)) with
+    {
+        Seed = node.Seed,
+        Origin = OriginOf(node),
+        IsTransactional = node.Options.BeginsTransactional && IsNewGroup(node.Log),
+    };
 
     /// <summary>
     /// A value that changes whenever committed entries may have been lost. A restore has another cluster id, and a
@@ -48,31 +44,10 @@ internal static class FormatSwitch
         ^ (Configuration.IsRecovery(node.Configuration.RecoveryEpoch) ? node.Configuration.RecoveryEpoch : 0)
         ^ (ulong)(node.Term.Value / (ManualRecovery.TermsAhead / 2));
 
-    /// <summary>
-    /// The format of a new leader's no-op. A new group starts in the newest format, from 5 on, that all its members
-    /// can read. It does not wait for a late initial member, and assumes that this member runs release 0.4, because
-    /// format 6 has all that a state machine needs to serve. A <c>Migration</c> needs format 7, so such a build
-    /// assumes that. A late member of an older release refuses the entries explicitly.
-    /// </summary>
-    public static int OfFirstEntry(NodeState node)
-    {
-        if (!IsNewGroup(node.Log)) return node.LastMoment.Format;
-        var shared = node.Configuration.Members.Where(member => member.Id != node.Self)
-            .Select(member => node.PeerFormats.GetValueOrDefault(member.Id,
-                node.Options.HasMigration ? Formats.Migrations : Formats.Transactions))
-            .Append(node.Options.MaxFormat).Min();
-        if (BeginsTransactional(node)) return Math.Max(shared, Formats.Transactions);
-        // A voter that has not reported its format may run release 0.1, which never reports one.
-        return shared >= Formats.Tables
-            && node.VotesGranted.All(voter => voter == node.Self || node.PeerFormats.ContainsKey(voter))
-                ? shared
-                : node.LastMoment.Format;
-    }
-
     /// <summary>Whether all members read a newer format, so that the switch only waits for contact with them.</summary>
     public static bool IsPending(NodeState node) => node.LastMoment.Format < node.Options.MaxFormat
         && node.Configuration.Members.All(member => member.Id == node.Self
-            || node.PeerFormats.GetValueOrDefault(member.Id, Formats.First) > node.LastMoment.Format);
+            || node.PeerFormats.GetValueOrDefault(member.Id) > node.LastMoment.Format);
 
     /// <summary>Why the group of this leader stays in its format; null if it has the newest, or switches now.</summary>
     public static string? HeldUp(NodeState node)
@@ -92,12 +67,26 @@ internal static class FormatSwitch
         return waiting.Count == 0 ? null : $"format {next} waits for {string.Join(", ", waiting)}";
     }
 
-    static bool BeginsTransactional(NodeState node) => node.Options.BeginsTransactional && IsNewGroup(node.Log);
+    static NoOpEntry NoOp(NodeState node, int format) =>
+        new(new EntryId(node.Log.Last.Index.Next, node.Term), Proposals.Timestamp(node))
+            { Moment = GroupClock.Next(node) with { Format = format } };
+
+    /// <summary>A new group starts in the newest format that all its members are known to read.</summary>
+    static int OfFirstEntry(NodeState node)
+    {
+        var format = node.LastMoment.Format;
+        if (IsNewGroup(node.Log))
+        {
+            format = node.Configuration.Members.Where(member => member.Id != node.Self)
+                .Select(member => node.PeerFormats.GetValueOrDefault(member.Id)).Append(node.Options.MaxFormat).Min();
+        }
+
+        return Math.Max(format, Formats.Oldest);
+    }
 
     /// <summary>
     /// Whether no leader has written to the log. Every leader begins with a no-op, so a log with only configurations is
-    /// that of an empty node after a forced recovery. Such a group has no data in an older format. If it started in
-    /// format 1, it would lack timers and transactions until each of the other survivors had rejoined.
+    /// that of an empty node after a forced recovery. Such a group has no data in an older format.
     /// </summary>
     static bool IsNewGroup(RaftLog log)
     {
@@ -109,7 +98,7 @@ internal static class FormatSwitch
 
     // An unreachable member may come back as an older release.
     static bool IsReachableAndReads(NodeState node, LeaderState leader, NodeId member, int format) =>
-        node.PeerFormats.GetValueOrDefault(member, Formats.First) >= format
+        node.PeerFormats.GetValueOrDefault(member) >= format
         && leader.Peers.GetValueOrDefault(member) is { Leaves: null, HasAnswered: true } peer
         && node.Now.Monotonic - peer.LastContact <= node.Options.ElectionTimeoutMax;
 }

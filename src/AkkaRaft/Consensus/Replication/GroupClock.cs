@@ -24,7 +24,6 @@ internal static class GroupClock
     public static LogMoment Next(NodeState node)
     {
         var last = node.LastMoment;
-        if (last.Format < Formats.GroupClock) return last;
         var (clock, since) = node.Leadership!.Clock;
         clock += node.Now.Monotonic - since;
         return last with { Clock = clock > last.Clock ? clock : last.Clock };
@@ -51,10 +50,11 @@ internal static class GroupClock
 
     /// <summary>
     /// The value at which a new leader starts the clock. It is never below that of its last entry: stamps cannot
-    /// decrease, so the clock would stand still until it had caught up.
+    /// decrease, so the clock would stand still until it had caught up. In a log without a clock it starts at zero.
     /// </summary>
     public static TimeSpan Latest(NodeState node)
     {
+        if (!node.LastMoment.Rules.HasGroupClock) return TimeSpan.Zero;
         var (term, reading) = node.ClockReading;
         var logged = node.LastMoment.Clock;
         return term == node.Log.Last.Term && reading > logged ? reading : logged;

@@ -76,8 +76,7 @@ internal static class Proposals
 
     static LogEntry EntryOf(NodeState node, Proposal proposal, EntryId id, DateTimeOffset time, LogMoment moment) =>
         proposal.Session is OpenSession open
-            ? new OpenSessionEntry(id, time, open.Limits)
-                { Moment = moment, Name = moment.Format < Formats.GroupClock ? null : RandomSessionId(node) }
+            ? new OpenSessionEntry(id, time, open.Limits) { Moment = moment, Name = RandomSessionId(node) }
             : EntryOf(proposal, id, time, moment);
 
     /// <summary>The entry of any proposal except one that opens a session.</summary>
@@ -95,7 +94,7 @@ internal static class Proposals
     /// The lowest random session id. Ids have 56 bits, like a log index, with the top bit set, so they never collide
     /// with the log indexes that the oldest log format uses as session ids.
     /// </summary>
-    public static readonly LogIndex LowestRandomSessionId = new(1L << 55);
+    static readonly LogIndex LowestRandomSessionId = new(1L << 55);
 
     static LogIndex RandomSessionId(NodeState node) =>
         new(LowestRandomSessionId.Value | (long)(node.Random.Next() >> 9));

@@ -52,8 +52,7 @@ internal static class Quiescence
     /// <summary>Whether this node needs the coalesced heartbeats of other processes.</summary>
     public static bool Listens(NodeState node) =>
         node.Options.QuiesceAfter is not null && (node.Quiescence.IsAnnounced
-            || (node.Role == RaftRole.Follower && node.Leader is { } leader && ReadsCoalesced(node, leader)
-                && IsIdle(node)));
+            || (node.Role == RaftRole.Follower && node.Leader is not null && IsIdle(node)));
 
     /// <summary>
     /// The peers that must be quiescent for this node to be: a follower's leader, or a leader's reachable peers.
@@ -104,8 +103,8 @@ internal static class Quiescence
         && node.Leadership is null or { Transfer: null, Change: null, Retires: null };
 
     /// <summary>
-    /// Each peer has the entire log and supports quiescence, or is unreachable. The reachable ones must be a majority:
-    /// otherwise the leader needs its ticks to step down in time.
+    /// Each peer has the entire log, or is unreachable. The reachable ones must be a majority: otherwise the leader
+    /// needs its ticks to step down in time.
     /// </summary>
     static bool MayQuiesce(NodeState node, LeaderState leader) =>
         leader.Peers.Values.All(peer => peer is { Leaves: null, Transfer: null }
@@ -115,10 +114,7 @@ internal static class Quiescence
     static bool HasAll(NodeState node, Progress peer) =>
         peer.State == ProgressState.Replicate && peer.Match == node.Log.Last.Index
         && peer.AckedRound >= node.Quiescence.QuietFrom && peer.Machine == RaftMachineCondition.Healthy
-        && !peer.IsRepairing && ReadsCoalesced(node, peer.Node);
-
-    static bool ReadsCoalesced(NodeState node, NodeId peer) =>
-        node.PeerFormats.GetValueOrDefault(peer, Formats.First) >= Formats.OwnLog;
+        && !peer.IsRepairing;
 
     // The timeout is short enough for normal ticks to resume before any node may campaign.
     static bool IsPeerQuiescent(NodeState node, NodeId peer)

@@ -12,7 +12,7 @@ internal sealed record RefusalData(int Status, Payload? Detail)
 
     public static bool IsValid(int status) => status is >= 400 and <= 599;
 
-    /// <summary>Returns null for a plain refusal, which then has the same bytes as in release 0.4.</summary>
+    /// <summary>Returns null for a plain refusal, which then has the same bytes as in format 6.</summary>
     public static RefusalData? Of(int status, Payload? detail) =>
         status == DefaultStatus && detail is null ? null : new(status, detail);
 

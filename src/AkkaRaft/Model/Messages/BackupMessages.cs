@@ -8,8 +8,8 @@ namespace AkkaRaft.Model;
 /// </summary>
 internal sealed record BackupRequest(ClusterId Cluster, GroupId Group, long RequestId) : IRefusable
 {
-    /// <summary>Whether any node may serve it; false if the caller chose this one, null before release 0.4.</summary>
-    public bool? IsForAnyNode { get; init; }
+    /// <summary>Whether any node may serve it; false if the caller chose this one.</summary>
+    public bool IsForAnyNode { get; init; }
 
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
         new BackupReply(from, RequestId, BackupOutcome.NotNow, QuotedError.Short(why));

@@ -8,6 +8,14 @@ internal interface IClientBatch : IRefusable
 {
     IEnumerable<long> RequestIds { get; }
 
+    IReadOnlyList<ClientRequest> Requests { get; }
+
+    /// <summary>The newest wire format version that the client reads.</summary>
+    int HighestFormat { get; }
+
+    /// <summary>Release 0.6 leaves out its format in a batch that has only a session's call.</summary>
+    bool IsOfUnsupportedClient => HighestFormat < Formats.Oldest && Requests.Count > 0;
+
     IRaftWireMessage IRefusable.Refuse(NodeId from, LeaderHint leader, string why) =>
         ClientReplyBatch.Refusal(from, leader, this, ClientOutcome.NotLeader, $"{why} The request was not appended.");
 }
@@ -27,8 +35,7 @@ internal record ProposeBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<Cli
     /// <summary>Whether each command may run only if its predecessor in the session can no longer run.</summary>
     public bool IsOrdered { get; init; }
 
-    /// <summary>The newest wire format version that the client reads.</summary>
-    public int HighestFormat { get; init; } = Formats.First;
+    public int HighestFormat { get; init; } = Formats.Newest;
 }
 
 /// <summary>
@@ -73,8 +80,7 @@ internal record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<Clien
     /// <summary>Earlier queries whose callers have left. Such a batch has no requests, and no reply.</summary>
     public IReadOnlyList<long> Canceled { get; init; } = [];
 
-    /// <summary>The newest wire format version that the client reads.</summary>
-    public int HighestFormat { get; init; } = Formats.First;
+    public int HighestFormat { get; init; } = Formats.Newest;
 }
 
 /// <summary>
@@ -137,7 +143,7 @@ internal readonly record struct ClientRequest(long RequestId, Payload Body)
 
     /// <summary>
     /// How long after its arrival the node must have answered, in whole milliseconds. Zero if the caller waits
-    /// forever, or if the client is older than release 0.5.
+    /// forever.
     /// </summary>
     public TimeSpan AnswerWithin { get; init; }
 
@@ -169,9 +175,6 @@ internal sealed record ClientReplyBatch(NodeId From, LeaderHint Leader, IReadOnl
 /// <summary>The leader that a node knows, if any.</summary>
 internal sealed record LeaderHint(Term Term, NodeId? Leader, string? Address)
 {
-    /// <summary>The newest format that all members read, as far as the node knows.</summary>
-    public int Format { get; init; } = Formats.First;
-
     /// <summary>Whether the node, if it leads, admits a batch that <see cref="ProposeBatch.IsOrdered"/>.</summary>
     public bool KeepsOrder { get; init; }
 
@@ -193,9 +196,7 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
     /// <summary>If overloaded: how long to wait before a retry, at least 1 ms; null if unknown.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>
-    /// Set if the command's handler threw. The outcome is then the closest one that a client of release 0.2 knows.
-    /// </summary>
+    /// <summary>Set if the command's handler threw. It then counts instead of the outcome.</summary>
     public CommandFailure? Failure { get; init; }
 
     /// <summary>Whether the request was rejected because of its size.</summary>

@@ -4,17 +4,15 @@ namespace AkkaRaft.Model;
 
 /// <summary>A command with the digest of its idempotency key, on the way from a client to the leader.</summary>
 /// <remarks>
-/// The key is inside the payload, under a serializer id of its own, and not in a field of the request. An older node
-/// would skip an unknown field and run the command without its key. A payload that it cannot read, it rejects.
+/// The key is inside the payload, under a serializer id of its own, and not in a field of the request. So a
+/// node that does not handle keys cannot run the command without its key.
 /// </remarks>
 internal readonly record struct IdempotentPayload(UInt128 Key, Payload Command)
 {
     /// <summary>The serializer id that marks such a payload. Those of real serializers are not negative.</summary>
     public const int Id = -7470;
 
-    /// <summary>
-    /// Stands in place of the command's serializer id if a fingerprint comes first. Release 0.4 rejects it.
-    /// </summary>
+    /// <summary>Stands in place of the command's serializer id if a fingerprint comes first.</summary>
     public const int FingerprintId = -7471;
 
     const int KeyBytes = 16;

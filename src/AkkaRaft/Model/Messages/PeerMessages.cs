@@ -35,7 +35,7 @@ internal sealed record PeerHeader(
     public ulong RecoveryEpoch { get; init; }
 
     /// <summary>The newest format that the sender reads (docs/formats.md).</summary>
-    public int HighestFormat { get; init; } = Formats.First;
+    public int HighestFormat { get; init; } = Formats.Newest;
 
     /// <summary>Whether the sender's log has data, which ties it to one history (recovery epoch).</summary>
     public bool HasData { get; init; }
@@ -80,7 +80,7 @@ internal sealed record Handshake(PeerHeader Header, bool IsReply) : IRaftWireMes
 /// <summary>What a node reports of its build. The numbers are sent.</summary>
 internal enum BuildState
 {
-    /// <summary>The node runs release 0.5 or older, which has no standby.</summary>
+    /// <summary>As from an <see cref="UnsupportedRelease"/>, whose nodes are refused.</summary>
     Unreported = 0,
     Serves = 1,
     Standby = 2,
@@ -99,10 +99,10 @@ internal readonly record struct HandlerDeath(long Run, string Handler)
 {
     public const int MaxPerNode = 16;
 
-    /// <summary>A hash of the name of the command's type; 0 if it is unknown, as from release 0.4.</summary>
+    /// <summary>A hash of the name of the command's type; 0 if it is unknown.</summary>
     public long CommandType { get; init; }
 
-    /// <summary>The last index that the node had applied before the run; 0 from release 0.4.</summary>
+    /// <summary>The last index that the node had applied before the run.</summary>
     public long Applied { get; init; }
 
     /// <summary>Whether the run was seen to hang. Otherwise its process may have been killed by chance.</summary>

@@ -28,7 +28,6 @@ internal sealed record RaftHold(RaftHoldKind Kind, string Subject, string Reason
             .OrderBy(hold => hold.Kind),
     ];
 
-    /// <summary>It uses fields that release 0.5 sends too, as far as that release has the hold.</summary>
     internal static IEnumerable<RaftHold> Of(NodeId node, RaftActionStatus actions,
         IEnumerable<RaftIndexStatus> indexes, RaftMachineStatus machine)
     {

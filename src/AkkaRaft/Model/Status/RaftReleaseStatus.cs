@@ -3,14 +3,14 @@ using System.ComponentModel;
 namespace AkkaRaft;
 
 /// <summary>The software of a node.</summary>
-/// <param name="Number">Its release of AkkaRaft, as in "0.2.0"; null before 0.2.</param>
+/// <param name="Number">Its release of AkkaRaft, as in "0.7.0"; null if not reported.</param>
 /// <param name="NewestFormat">The newest format that it reads (docs/formats.md).</param>
 /// <param name="MachineVersion">The newest version of its state machine; 0 if unknown.</param>
 internal sealed record RaftReleaseStatus(string? Number, int NewestFormat, int MachineVersion)
 {
     /// <summary>
     /// A hash of the compiled state machine and its libraries. Local reads and rebalancing need equal builds. Null for
-    /// a peer, while the node recovers, and before release 0.6.
+    /// a peer, and while the node recovers.
     /// </summary>
     public string? Build { get; init; }
 

@@ -19,10 +19,6 @@ public sealed record RaftStateCheck(LogIndex Index, IReadOnlyList<NodeId> Compar
         Divergence?.ToString() ?? (Compared.Count == 0 ? "no state was compared"
             : $"at index {Index} {Phrase.Nodes(Compared)} {(Compared.Count == 1 ? "has no other to compare with"
                 : "have equal states")}")));
-
-    internal static RaftStateCheck InOldFormat(IEnumerable<NodeId> members, int format) => new(LogIndex.Zero, [],
-        [.. members.Select(member => new RaftSkippedReplica(member,
-            $"is in a group of format {format}, and checks need format {Formats.Tables}"))], null);
 }
 
 /// <summary>A member that a check could not compare.</summary>

@@ -77,14 +77,13 @@ internal sealed class NodeRepairs(RaftNodeOptions options, NodeChildren children
     }
 
     /// <summary>
-    /// Stores the basis (the facts that a repair needs) once the switch to log format version 5 is committed and in the
-    /// node's own log: then no earlier release opens its data or leads it. During a repair the log is too old to derive
-    /// the basis from.
+    /// Stores the basis (the facts that a repair needs) once the node's own log has a committed entry. During a repair
+    /// the log is too old to derive the basis from.
     /// </summary>
     public void UpdateBasis(NodeState state, ulong history)
     {
         if (!HasFiles || state.Repair is not null
-            || state.MomentOf(LogIndex.Min(state.CommitIndex, state.Log.Durable)).Format < Formats.SelfRepair) return;
+            || LogIndex.Min(state.CommitIndex, state.Log.Durable) == LogIndex.Zero) return;
         var basis = new RepairBasis(history, state.IsOnlyVoter);
         if (basis == _basis) return;
         _basis = basis;

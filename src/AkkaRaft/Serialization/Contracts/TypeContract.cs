@@ -47,7 +47,7 @@ internal sealed class TypeContract
     /// <summary>Whether an object can be created from data that lacks only this member.</summary>
     public bool CanLack(int index) => Without(index).IsPossible;
 
-    /// <summary>Like <see cref="CanLack"/>, for a shape, which must equal that of release 0.4.</summary>
+    /// <summary>Like <see cref="CanLack"/>, for a shape, which must equal those in stored agreements.</summary>
     public bool CanLackInShape(int index) => WithoutForComparison(index).IsPossible;
 
     /// <summary>The value that a member gets if the data lacks it. Also null if no object can be created.</summary>

@@ -168,8 +168,8 @@ internal static class ClientFormat
 
     public static Proto.LeaderHint Write(LeaderHint hint)
     {
-        var written = new Proto.LeaderHint
-            { Term = WireChecks.Term(hint.Term.Value).Value, Format = WireChecks.WriteFormatNumber(hint.Format) };
+        // Until it learns of a format with JSON, a client of release 0.6 sends Hyperion.
+        var written = new Proto.LeaderHint { Term = WireChecks.Term(hint.Term.Value).Value, Format = Formats.Oldest };
         written.KeepsOrder = hint.KeepsOrder;
         if (hint.Leader is { } leader) written.Leader = WireChecks.Node(leader.Value).Value;
         if (hint.Address is { } address) written.Address = WireChecks.Address(address);
@@ -183,7 +183,6 @@ internal static class ClientFormat
             WireChecks.Term(hint.Term), hint.HasLeader ? WireChecks.Node(hint.Leader)
                 : null, hint.HasAddress ? WireChecks.Address(hint.Address) : null)
         {
-            Format = WireChecks.ReadFormatNumber(hint.Format),
             KeepsOrder = hint.KeepsOrder,
         };
     }
@@ -308,7 +307,7 @@ internal static class ClientFormat
         ClientOutcome.NotLeader => Proto.ClientOutcome.NotLeader,
         ClientOutcome.Overloaded => Proto.ClientOutcome.Overloaded,
         ClientOutcome.Unknown => Proto.ClientOutcome.Unknown,
-        // Clients before release 0.2 know only Rejected.
+        // A flag of the reply tells these two apart.
         ClientOutcome.Rejected or ClientOutcome.NotAgreed => Proto.ClientOutcome.Rejected,
         ClientOutcome.ResultUnavailable => Proto.ClientOutcome.ResultUnavailable,
         ClientOutcome.QueryFailed => Proto.ClientOutcome.QueryFailed,

@@ -166,7 +166,7 @@ internal static class EntryFormat
             return;
         }
 
-        if (entry.Moment.Format > Formats.First)
+        if (entry.Moment.Rules.HasGroupClock)
         {
             writer.Int64(EntryClock, entry.Moment.Clock.Ticks);
             writer.Int64(EntryOfFormat, entry.Moment.Format);
@@ -203,7 +203,7 @@ internal static class EntryFormat
     {
         var written = new Proto.Entry
             { Index = entry.Index.Value, Term = entry.Term.Value, TimeMs = entry.Time.ToUnixTimeMilliseconds() };
-        if (entry.Moment.Format > Formats.First)
+        if (entry.Moment.Rules.HasGroupClock)
             (written.Format, written.Clock) = ((uint)entry.Moment.Format, entry.Moment.Clock.Ticks);
         switch (entry)
         {

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Serialization;
 
-/// <summary>Maps a node's reply to <c>akkaraft explain</c> to and from Protobuf, readably for release 0.2.</summary>
-/// <remarks>That release rejects an unknown election obstacle. Obstacles added since are therefore sent in a field of
-/// their own, and the old field says <see cref="RaftElectionObstacle.NotAVoter"/>.</remarks>
+/// <summary>Maps a node's reply to <c>akkaraft explain</c> to and from Protobuf.</summary>
+/// <remarks>A reader rejects an unknown election obstacle. Later ones are therefore sent in a field of their own, and
+/// the first field says <see cref="RaftElectionObstacle.NotAVoter"/>.</remarks>
 internal static class ExplanationFormat
 {
     public static Proto.ExplainReply Write(ExplainReply m) => m.Explanation.Obstacle switch

@@ -13,15 +13,10 @@ internal static class SessionFormat
     const uint CommandPayload =
         (Proto.SessionCommand.CommandFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
 
-    /// <summary>
-    /// The version of a batch with a session. Older nodes must reject it: they would apply a retry twice.
-    /// </summary>
+    /// <summary>The version of a batch with a session.</summary>
     public const uint BatchVersion = 2;
 
-    /// <summary>
-    /// The version that marks an ordered batch. It may reach a node that has been rolled back to release 0.5 since it
-    /// was sent. That node must reject it, because it would not check the order.
-    /// </summary>
+    /// <summary>The version that marks an ordered batch.</summary>
     public const uint OrderedBatchVersion = 3;
 
     /// <summary>Wraps the payload written since <paramref name="end"/> in a session command.</summary>
@@ -88,7 +83,7 @@ internal static class SessionFormat
 
     public static OpenSessionEntry Read(Proto.SessionLimits open, EntryId id, DateTimeOffset time, LogMoment moment)
     {
-        if (open.Name == 0 != moment.Format < Formats.GroupClock)
+        if ((open.Name != 0) != moment.Rules.NamesSessions)
             throw WireChecks.Bad($"its entry {id} opens a session of another format than its own, {moment.Format}");
         return new OpenSessionEntry(id, time, Read(open))
             { Moment = moment, Name = open.Name == 0 ? null : Session(open.Name) };

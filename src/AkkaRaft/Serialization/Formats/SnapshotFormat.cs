@@ -62,7 +62,7 @@ internal static class SnapshotFormat
             Checksum = snapshot.Checksum,
         };
         var moment = snapshot.Meta.Moment;
-        if (moment.Format > Formats.First) (written.Format, written.Clock) = ((uint)moment.Format, moment.Clock.Ticks);
+        if (moment.Rules.HasGroupClock) (written.Format, written.Clock) = ((uint)moment.Format, moment.Clock.Ticks);
         return written;
     }
 

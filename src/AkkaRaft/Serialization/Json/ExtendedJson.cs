@@ -6,8 +6,6 @@ namespace AkkaRaft.Serialization;
 /// Marks, by a suffix of the manifest, JSON that uses what version 5 of the data format added: converters, subtypes,
 /// callbacks, shared objects or compression. All other JSON has the same bytes as in version 3, the first with JSON.
 /// </summary>
-/// <remarks>Release 0.2 parses the suffix as a former name of the type. Its leader therefore reads such a command if it
-/// can, and encodes it again without the suffix.</remarks>
 internal static class ExtendedJson
 {
     const string Suffix = "|5";

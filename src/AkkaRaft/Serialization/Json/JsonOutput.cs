@@ -51,7 +51,7 @@ internal sealed class JsonOutput : IBufferWriter<byte>
 
     /// <summary>
     /// Whether flags without a name for 0 write that value as a number. False where the bytes must equal those of
-    /// release 0.3, whose nodes hash "canonical" bytes to compare replicas, and decide the outcome of commands.
+    /// format 5: in its entries, and in the "canonical" bytes that nodes hash to compare replicas.
     /// </summary>
     public bool WritesZeroFlagsAsNumber => !IsCanonical && (_writing.Format.IsLossless || Identities is not null);
 

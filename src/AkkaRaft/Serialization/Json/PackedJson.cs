@@ -9,8 +9,7 @@ namespace AkkaRaft.Serialization;
 /// Compresses JSON to about the size that Hyperion needs: a zero byte, the length (4 bytes), and Brotli data.
 /// </summary>
 /// <remarks>Used only for a value that exceeds the size limit as JSON but would fit with Hyperion. Hyperion itself is
-/// avoided because it loses enum names, comparers, converters and callbacks. Releases before 0.3 reject this
-/// encoding.</remarks>
+/// avoided because it loses enum names, comparers, converters and callbacks.</remarks>
 internal static class PackedJson
 {
     const int HeaderLength = 1 + sizeof(int);

@@ -2,16 +2,16 @@ using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Converts a result to a format that the client reads, and that fits the size limit if any does.</summary>
+/// <summary>Converts a result to an encoding that fits the size limit, if any does.</summary>
 internal static class EncodedResult
 {
     /// <inheritdoc cref="IPayloadCodec.Rewrite"/>
-    public static Payload Of(IPayloadCodec codec, Payload result, int format, int maxSize)
+    public static Payload Of(IPayloadCodec codec, Payload result, int maxSize)
     {
-        var written = codec.Rewrite(result, format, maxSize);
+        var written = codec.Rewrite(result, Formats.Newest, maxSize);
         // Random numbers are shorter with Hyperion, the old serializer, than as compressed JSON. Falling back to it is
         // safe for a reply, which is never replayed.
-        return written.Size <= maxSize || !new PayloadFormat(format).IsExtended || NeedsJson(result)
+        return written.Size <= maxSize || NeedsJson(result)
             ? written : codec.Rewrite(result, PayloadFormat.FirstJson.Number, maxSize);
     }
 

@@ -2,7 +2,7 @@ using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
 
-/// <summary>Converts payloads between JSON and Hyperion, the serializer of older groups and clients.</summary>
+/// <summary>Converts between JSON and Hyperion, which old entries have, and a new client of 0.6 sends.</summary>
 internal static class LegacyPayloads
 {
     /// <summary>Implements <see cref="IPayloadCodec.Rewrite"/> for AkkaRaft's own serializers.</summary>
@@ -20,7 +20,7 @@ internal static class LegacyPayloads
     }
 
     /// <summary>Encodes in the first format. Returns null if that format cannot hold the object.</summary>
-    public static Payload? TryHyperion(IPayloadCodec codec, Func<object> value)
+    static Payload? TryHyperion(IPayloadCodec codec, Func<object> value)
     {
         try
         {

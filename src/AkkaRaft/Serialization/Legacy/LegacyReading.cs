@@ -34,9 +34,12 @@ internal readonly ref struct LegacyReading
     /// For an entry or snapshot of this format. A deterministic handler must see the same objects as on a node of
     /// release 0.4. The fallbacks stay in use: such a node stops at data that needs one, so it has no other outcome.
     /// </summary>
-    public static LegacyReading ForFormat(int format) =>
-        new((format < Formats.Integrity ? Rules.KeepsUnstoredFields : Rules.None)
-            | (format < Formats.SafeDefaults ? Rules.KeepsCopies : Rules.None));
+    public static LegacyReading ForFormat(int format)
+    {
+        var replay = new ReplayRules(format);
+        return new((replay.ResetsUnstoredFields ? Rules.None : Rules.KeepsUnstoredFields)
+            | (replay.ReadsStaticInstances ? Rules.None : Rules.KeepsCopies));
+    }
 
     /// <summary>For the shapes of types and the hashes of rows, which must equal those of release 0.4.</summary>
     public static LegacyReading ForComparison() =>

@@ -1,8 +1,8 @@
 namespace AkkaRaft.Serialization;
 
 /// <summary>Which payload features a format version (<see cref="Formats"/>) supports.</summary>
-/// <remarks>Every property is true for <see cref="Current"/>. They are tested only for groups or clients that still use
-/// an older format, which must get the same bytes and errors as from the release that introduced it.</remarks>
+/// <remarks>Every property is true for <see cref="Current"/>. They are tested only for entries and snapshots of an
+/// older format, which must get the same bytes and errors as from the release that introduced it.</remarks>
 internal readonly record struct PayloadFormat(int Number)
 {
     public static PayloadFormat Current => new(Formats.Newest);

@@ -49,8 +49,7 @@ internal static partial class MessageReader
 
     public static TransferRequest Read(Proto.TransferRequest m) => Map(m, to: m.HasTo ? WireChecks.Node(m.To) : null);
 
-    public static BackupRequest Read(Proto.BackupRequest m) =>
-        Map(m, isForAnyNode: m.HasIsForAnyNode ? m.IsForAnyNode : null);
+    public static partial BackupRequest Read(Proto.BackupRequest m);
 
     public static DigestReply Read(Proto.DigestReply m) => Map(m,
         whyNone: m.HasWhyNone ? m.WhyNone : null,
@@ -73,7 +72,6 @@ internal static partial class MessageReader
     private static partial Handshake Map(Proto.Handshake m, string? release, string? whyStopped);
     private static partial LeaderReply Map(Proto.LeaderReply m, string? whyNone);
     private static partial TransferRequest Map(Proto.TransferRequest m, NodeId? to);
-    private static partial BackupRequest Map(Proto.BackupRequest m, bool? isForAnyNode);
     private static partial DigestReply Map(Proto.DigestReply m, string? whyNone, long rows, string? table);
     private static partial RaftMember Map(Member member);
     private static partial ReplicaOutcome Read(Proto.ReplicaOutcome outcome);

@@ -8,7 +8,7 @@ namespace AkkaRaft.Serialization;
 /// application registered before the start.</para>
 /// <para>The registry of the process is a superset. It is used where a difference cannot change the state: for results,
 /// and for reading stored data, where a missing type stops the node. It also writes the values of entries before format
-/// 6, which must have the same outcome as in release 0.3.</para>
+/// 6, which must have the same outcome as when they were first applied.</para>
 /// </remarks>
 internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 {
@@ -59,10 +59,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     public Payload Encode(object value, Capabilities readers, int format) =>
         Own.Codec.Encode(value, readers, format);
 
-    // Before format 7, a reader may not recognize the types of a renamed assembly.
     public Payload EncodeState(object state, int format, Capabilities? readers) =>
-        Own.Codec.EncodeState(state, format,
-            readers is null || format < Formats.Integrity ? readers : InOwnNames(readers));
+        Own.Codec.EncodeState(state, format, readers is null ? null : InOwnNames(readers));
 
     public bool AlwaysReadsBack(Type type) => Own.Codec.AlwaysReadsBack(type);
 
@@ -74,7 +72,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> types) =>
         Own.Codec.ShapesOf(types);
 
-    // Release 0.3 does not advertise the subtypes of a base type that is plain or has an application serializer. A
+    // An agreement of format 5 lacks the subtypes of a base type that is plain or has an application serializer. A
     // marker distinguishes an agreement that omits a subtype from one that predates subtypes.
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesForPeers(IEnumerable<Type> types)
     {
@@ -148,8 +146,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
         var bases = _declared.Where(type => agreed.Members.ContainsKey(CasesOf(type))).ToList();
         var names = agreed.Members.ContainsKey(PlainCasesMarker)
             ? agreed.Members : agreed.Members.SetItems(PlainCases());
-        // The candidates come from the process, because release 0.3 also agreed on types that only another group had
-        // declared.
+        // The candidates come from the process, because an agreement of format 5 may have types that only another group
+        // had declared.
         return Own.Exactly([.. TypesOfBuild(), .. process.Data.Types.Where(IsAgreed).Where(HasConvertersFor)],
             Own.Bound.FindAll(type => _declared.Contains(type) || IsAgreed(type) || !bases.Any(type.IsAssignableTo)));
 

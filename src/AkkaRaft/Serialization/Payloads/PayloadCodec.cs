@@ -179,7 +179,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> roots) =>
         ShapesOf(roots, isExtended: true);
 
-    /// <summary>Describes the types (<see cref="TypeShape"/>); unless extended, as release 0.2 does.</summary>
+    /// <summary>Describes the types (<see cref="TypeShape"/>); unless extended, as before format 5.</summary>
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(
         IEnumerable<Type> roots, bool isExtended)
     {

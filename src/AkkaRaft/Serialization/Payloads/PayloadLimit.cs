@@ -37,7 +37,8 @@ internal readonly ref struct PayloadLimit
         new((int)Math.Clamp((long)MessageFactor * maxSize, MinMessageBytes, MaxMessageBytes));
 
     /// <summary>For a value that every replica writes. Entries of older formats had no bound, and replay so.</summary>
-    public static PayloadLimit ForReplicas(int format) => new(format < Formats.Integrity ? 0 : MaxReplicatedBytes);
+    public static PayloadLimit ForReplicas(int format) =>
+        new(new ReplayRules(format).LimitsValues ? MaxReplicatedBytes : 0);
 
     /// <param name="bytes">The least size that the payload will have.</param>
     public static void Check(long bytes)

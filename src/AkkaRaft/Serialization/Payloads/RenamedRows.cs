@@ -16,8 +16,8 @@ internal static class RenamedRows
 
     /// <summary>Adds the mark to a value's payload, if the value is of a subclass of the declared class.</summary>
     public static Payload Marked(Payload stored, object value, Type declared, int format) =>
-        value.GetType() == declared || format < Formats.Integrity || stored.SerializerId != JsonPayloadSerializer.Id
-        || declared.IsAbstract || declared.IsValueType
+        value.GetType() == declared || !new ReplayRules(format).MarksSubclasses
+        || stored.SerializerId != JsonPayloadSerializer.Id || declared.IsAbstract || declared.IsValueType
             ? stored
             : WithName(stored, ExtendedJson.Unmarked(stored.Manifest) + SubclassMark);
 

@@ -35,7 +35,7 @@ internal readonly record struct ValueRules
 
     /// <summary>For a value that every replica writes. They may run release 0.6, or in other time zones.</summary>
     public static ValueRules OfReplicas(int format) =>
-        format < Formats.SafeDefaults ? default : OfThisProcess with { IgnoresZone = true };
+        new ReplayRules(format).ChecksValues ? OfThisProcess with { IgnoresZone = true } : default;
 
     /// <summary>Whether a codec has thrown this exception because of the rules.</summary>
     public static bool HaveCaused(Exception error) =>

@@ -136,11 +136,10 @@ internal sealed class ActionScope(MachineDefinition machine, ApplyScope scope, R
         $"{what} outside a command handler: in a query, a constructor, OnMessage, or after an await. Nothing was "
         + "changed. Do it in a command handler or a step of a migration.");
 
-    // The outbox and feeds need a format version that supports them. Timers just wait until the group has it.
     EntryContext RunningInFormat(string what) =>
-        Running(what) is var entry && state.Format >= Formats.Actions ? entry : throw Misuse.Error(
-            $"{what} in format {state.Format}, and that needs format {Formats.Actions}. Upgrade all members and remove "
-            + "akka.raft.max-format before a handler does it.");
+        Running(what) is var entry && state.Rules.HasOutboxAndFeeds ? entry : throw Misuse.Error(
+            $"{what} in an entry of format {state.Format}, which could not do that. Register that handler for a new "
+            + "Version.");
 
     Proto.Payload Encode(object value, Type declared, ValueUse use, bool borrows = false)
     {

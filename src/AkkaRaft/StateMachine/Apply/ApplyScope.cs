@@ -64,10 +64,9 @@ internal sealed class ApplyScope
         if (_running is not { _state: { } state } scope || scope.Entry!.Value.Index != index)
             throw Misuse.Error("Entry.Random or Entry.NewGuid() was used outside the handler of its "
                 + "entry, to which its numbers belong. Draw in the command handler, and keep the value.");
-        if (state.Format < Formats.Tables)
-            throw Misuse.Error($"Entry.Random and Entry.NewGuid() need format {Formats.Tables}, and "
-                + $"this entry has format {state.Format}. Raise {RaftSettings.Section}.{SettingKeys.MaxFormat} and "
-                + "upgrade all members before a handler uses them, or register that handler for a new Version.");
+        if (!state.Rules.HasSeed)
+            throw Misuse.Error($"Entry.Random or Entry.NewGuid() was used in an entry of format {state.Format}, which "
+                + "has no random numbers. Register that handler for a new Version.");
         return scope._random ??= new EntryRandom(state.Seed, index);
     }
 

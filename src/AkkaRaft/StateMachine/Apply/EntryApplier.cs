@@ -78,13 +78,13 @@ internal sealed class EntryApplier(
                 ? _transactions.Apply(command, payload, output)
                 : commands.Apply(command, payload, committed, output, out result),
             OpenSessionEntry open => SessionEntryResults.OfOpening(open, state.Sessions.Open(open.Session, open.Limits,
-                evicts: entry.Moment.Format >= Formats.GroupClock)),
+                evicts: entry.Moment.Rules.EvictsSessions)),
             KeepSessionEntry keep => SessionEntryResults.OfKeeping(keep,
                 state.Sessions.Keep(keep.Session, keep.LowestUnanswered, keep.Closes)),
             AgreementEntry agreement => Agree(agreement, output),
             NoteEntry note => Apply(note, committed, output),
             NoOpEntry { StatesMachineKind: true } => RequireSameKind(entry),
-            NoOpEntry { Seed: var seed } when seed != 0 && state.Format >= Formats.Migrations => DiscardPieces(),
+            NoOpEntry { Seed: var seed } when seed != 0 && state.Rules.StepsRunOnLeader => DiscardPieces(),
             _ => null,
         };
         if (ended is { } answer && committed.WantsResult) output.Results.Add(answer);
@@ -146,7 +146,7 @@ internal sealed class EntryApplier(
 
     EntryResult? Agree(AgreementEntry entry, ApplyOutput output)
     {
-        var (from, wasEvaluated) = (state.Version, state.IsTransactional && state.Format >= Formats.Migrations);
+        var (from, wasEvaluated) = (state.Version, state.IsTransactional && state.Rules.StepsRunOnLeader);
         // Pieces need no code of the application, and the group may need this node's vote until it is replaced.
         if (!(wasEvaluated && MayStandBy) && machine.Versions.WhyTooOld(entry.Gained) is { } why)
             throw ApplyFault.Of(machine, entry, "the group's agreement", why, null);

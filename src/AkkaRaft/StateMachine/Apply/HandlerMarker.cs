@@ -14,8 +14,8 @@ namespace AkkaRaft.StateMachine;
 /// Layout: the running work (8 bytes: its number, and its kind in the lowest byte); the work in which the previous
 /// process ended (8); the last handler's type name (1008); its timer's name (256); the build (8); the running work, if
 /// it is among the deaths already (8); the deaths, each a run (8) and its description (376); the details of each death
-/// and then of the running work: its command type (8), the applied index (8), and whether it has stalled (8). A file of
-/// release 0.4 ends before the details. Texts are UTF-8, and zero-terminated. Last comes the number of processes in a
+/// and then of the running work: its command type (8), the applied index (8), and whether it has stalled (8). An old
+/// file may end before the details. Texts are UTF-8, and zero-terminated. Last comes the number of processes in a
 /// row that will have ended in a <see cref="RowAudit"/> if this one ends now (8).
 /// </remarks>
 internal sealed class HandlerMarker : IDisposable

@@ -94,7 +94,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
             using var rules = ValueRules.OfThisProcess.ForReading.Use();
             var encoded = _codec.EncodeAnswer(answer, State.Format);
             // An oversized answer is dropped here, because the node gets the answers of a whole batch at once.
-            if (encoded.Size > _maxBytes) encoded = EncodedResult.Of(_codec, encoded, Formats.Newest, _maxBytes);
+            if (encoded.Size > _maxBytes) encoded = EncodedResult.Of(_codec, encoded, _maxBytes);
             return encoded.Size > _maxBytes
                 ? TooLarge(request, $"has {encoded.Size} bytes")
                 : new QueryAnswered(request.ReadId, State.Applied, encoded, null);
@@ -113,7 +113,7 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
     }
 
     QueryAnswered? Refused(RunQuery request, Exception cause) =>
-        machine.Refusals.Translate(cause, _codec, State.Format, isStored: false) switch
+        machine.Refusals.Translate(cause, _codec, State.Format) switch
         {
             null => null,
             RequestRefusedException refusal =>

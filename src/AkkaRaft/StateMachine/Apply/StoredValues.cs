@@ -11,13 +11,13 @@ internal sealed class StoredValues(IPayloadCodec codec, ApplyScope scope, Replic
 {
     const int AkkaProtobufId = 2;
 
-    bool IsStrict => state.Format >= Formats.Containment;
+    bool IsStrict => state.Rules.StoresStrictly;
 
     // No other member needs the types of a transaction in order to store it.
     IPayloadCodec Codec => IsStrict ? codec.Under(RunsOnEachNode ? state.Agreed : null) : codec;
 
     bool RunsOnEachNode => scope.Transaction is null or { IsOfReplica: true }
-        || (scope.Transaction.IsMigration && state.Format < Formats.Migrations);
+        || (scope.Transaction.IsMigration && !state.Rules.StepsRunOnLeader);
 
     // A query of a transactional machine writes a cell's initial value, outside of any transaction.
     ValueRules Rules => RunsOnEachNode && (scope.IsRunning || !state.IsTransactional)

@@ -111,7 +111,7 @@ internal sealed class CommandApplier(
     CommandFailure? RunAction(CommandEntry entry, CommandFailure? recorded, ApplyOutput output)
     {
         var failure = recorded ?? Run(entry, Decode(entry, entry.Command), output) as CommandFailure;
-        if (entry.Moment.Format < Formats.SafeDefaults) return null;
+        if (!entry.Moment.Rules.KeepsFailedActions) return null;
         // Even a handler that writes nothing leaves another state here than on a replica where it threw.
         if (failure is null) _writes.Record(entry.Index, hasWritten: true);
         else if (failure.Effect == FailureEffect.Unrecorded) _awaitingRecord[entry.Index] = IsRefusal(failure);
@@ -185,7 +185,7 @@ internal sealed class CommandApplier(
         // The other nodes can read their disks, so this must never become the command's outcome.
         if (Disk?.Fault is { } unreadable)
             throw ApplyFault.Of(machine, entry, $"{command.GetType()}", unreadable.Message, unreadable);
-        // Only for tables: as in release 0.2, a state machine with fields continues, with an error as the result.
+        // Only for tables: a state machine with fields continues, with an error as the result.
         if (form is { Form: Proto.SnapshotForm.Tables } && TypedResults.WhyAsync(result) is { } why)
             thrown = new InvalidOperationException($"The command failed: {why}.");
         if ((scope.Fault ?? thrown) is { } failure)
@@ -214,7 +214,7 @@ internal sealed class CommandApplier(
         }
 
         var failure = CommandFailure.Of(isRolledBack ? FailureEffect.Unrecorded : FailureEffect.Partial, captured);
-        if (cause is RequestRefusedException refusal && state.Format >= Formats.Integrity)
+        if (cause is RequestRefusedException refusal && state.Rules.StoresRefusalStatus)
             failure = failure with { Refusal = RefusalData.Of(refusal.Status, detail: null) };
         report.Thrown = report.Thrown.Add(
             new ThrownCommand(entry, type, cause is RequestRefusedException ? cause : captured, failure));

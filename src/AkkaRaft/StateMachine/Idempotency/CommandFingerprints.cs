@@ -17,13 +17,12 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
 
     /// <summary>Call it before the handler runs, which may change the object.</summary>
     /// <exception cref="PayloadUnwritableException">The command cannot be serialized again.</exception>
-    public Proto.CommandFingerprint Of(object command, IdempotentPayload sent, int format)
+    public Proto.CommandFingerprint Of(object command, IdempotentPayload sent)
     {
         var (names, contracts, bare) = Describe(command.GetType());
-        // Before format 7, a leader of release 0.4 may get the repeat, and it computes only the canonical form.
-        var bytes = format < Formats.Integrity ? codec.Canonical(command) : codec.Normalized(command);
+        var bytes = codec.Normalized(command);
         // JSON can still be compared after an assembly was renamed, unless it names a type, as in "Order, Shop".
-        if (format >= Formats.Integrity && sent.Command.SerializerId == JsonPayloadSerializer.Id
+        if (sent.Command.SerializerId == JsonPayloadSerializer.Id
             && WithoutTypeName(bytes, command) is var members && members.Span.IndexOf(", "u8) < 0)
             (contracts, bytes) = (bare, members);
         return new() { Names = { names }, Contracts = contracts, Value = Hash(bytes), Supplied = sent.Fingerprint };
@@ -63,7 +62,7 @@ internal sealed class CommandFingerprints(IPayloadCodec codec, ReplicatedState s
         .Select(shape => $"{MovedTypes.BareName(shape.Key)}: {string.Join(' ', shape.Value)}")
         .Order(StringComparer.Ordinal)));
 
-    // A key of release 0.4 has only names with an assembly. The group's agreement remembers what those were.
+    // A key of format 6 has only names with an assembly. The group's agreement remembers what those were.
     IEnumerable<ulong> NamesInOtherAssemblies(Type type) => (state.Agreed ?? Capabilities.None).Commands
         .Where(name => MovedTypes.IsAmong(name, codec.NamesOf(type))).Select(Hash);
 

@@ -65,11 +65,10 @@ internal sealed class IdempotencyTables(TableStore store)
 
     /// <summary>Adds a key with the time of its command, or replaces one that has expired.</summary>
     /// <returns>The bytes that the key takes.</returns>
-    public long Put(UInt128 key, Proto.IdempotencyRecord stored, LogMoment moment, TimeSpan retention)
+    public long Put(UInt128 key, Proto.IdempotencyRecord stored, TimeSpan now)
     {
-        var (id, now) = (IdOf(key), moment.Clock.Ticks);
-        if (moment.Format >= Formats.Integrity) stored.StoredAt = now;
-        else stored.Expires = now + Math.Min(retention.Ticks, long.MaxValue - now);
+        var id = IdOf(key);
+        stored.StoredAt = now.Ticks;
         if (Find(key) is { } old) Remove(PositionOf(old), id);
         var before = Bytes;
         Put(_keys, KeyOfKeys.Encode(id), stored.ToByteArray());
@@ -78,25 +77,24 @@ internal sealed class IdempotencyTables(TableStore store)
     }
 
     /// <summary>Removes expired keys, oldest first, while the caller wants more.</summary>
-    /// <param name="moment">The format and the group clock.</param>
+    /// <param name="now">The group clock.</param>
     /// <param name="retention">The leader's setting.</param>
     /// <param name="wantsMore">Gets the number of keys removed so far.</param>
     /// <returns>Whether no expired key is left.</returns>
-    public bool Evict(LogMoment moment, TimeSpan retention, Func<int, bool> wantsMore)
+    public bool Evict(TimeSpan now, TimeSpan retention, Func<int, bool> wantsMore)
     {
         var removed = 0;
-        var isDated = moment.Format >= Formats.Integrity;
-        return EvictIn(Legacy) && (!isDated || EvictIn(Dated));
+        return EvictIn(Legacy) && EvictIn(Dated);
 
         bool EvictIn(KeyRange range)
         {
             foreach (var row in _byExpiry.Rows.Scan(range))
             {
                 var (position, id) = ((long, Guid))KeyOfExpiry.Decode(row.Key);
-                if (isDated && position >= 0 && Find(LegacyEnd) is null)
+                if (position >= 0 && Find(LegacyEnd) is null)
                     Put(_keys, KeyOfKeys.Encode(IdOf(LegacyEnd)),
-                        new Proto.IdempotencyRecord { StoredAt = moment.Clock.Ticks }.ToByteArray());
-                if (!HasExpired(position, moment.Clock, retention)) break;
+                        new Proto.IdempotencyRecord { StoredAt = now.Ticks }.ToByteArray());
+                if (!HasExpired(position, now, retention)) break;
                 if (!wantsMore(removed++)) return false;
                 Remove(position, id);
             }

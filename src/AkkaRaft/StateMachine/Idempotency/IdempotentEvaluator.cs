@@ -56,7 +56,7 @@ internal sealed class IdempotentEvaluator(
         var outcome = new HandlerOutcome(TypeNames.CurrentIn(entry.Command.Manifest));
         var limits = rules.Idempotency;
         // Before format 8, a leader of release 0.6 may get the repeat, and it would not find a derived digest.
-        var owner = entry.Moment.Format >= Formats.SafeDefaults ? candidate.Proposal.KeyOwner : KeyOwners.Unknown;
+        var owner = entry.Moment.Rules.KeysHaveOwners ? candidate.Proposal.KeyOwner : KeyOwners.Unknown;
         var (digest, known) = _tables.FindLive(sent.Key, owner, entry.Moment.Clock, limits.Retention);
         Usage = default;
         object command;
@@ -70,7 +70,7 @@ internal sealed class IdempotentEvaluator(
                     : outcome with { IdempotencyFailure = IdempotencyFailures.Reused };
             }
 
-            fingerprint = _fingerprints.Of(command, sent, entry.Moment.Format);
+            fingerprint = _fingerprints.Of(command, sent);
         }
         catch (Exception cause) when (cause is PayloadUnreadableException or PayloadUnwritableException)
         {
@@ -91,7 +91,7 @@ internal sealed class IdempotentEvaluator(
         }
 
         var added = outcome is not { Error: null, IdempotencyFailure: null } ? 0
-            : _tables.Put(digest, ToStore(entry, owner, fingerprint, outcome.Result), entry.Moment, limits.Retention);
+            : _tables.Put(digest, ToStore(entry, owner, fingerprint, outcome.Result), entry.Moment.Clock);
         commands.Writes.AddRange(_tables.Writes);
         Usage = new IdempotencyUsage(hasOnlyLiveKeys ? _tables.Bytes : 0, added);
         return outcome;
@@ -118,7 +118,7 @@ internal sealed class IdempotentEvaluator(
     {
         var now = moment.Clock;
         if (now < _searchAt && _tables.Bytes < limits.MaxBytes) return true;
-        var isDone = _tables.Evict(moment, limits.Retention, evicted =>
+        var isDone = _tables.Evict(moment.Clock, limits.Retention, evicted =>
             evicted < (_tables.Bytes < limits.MaxBytes ? MaxEvictions : MaxEvictionsForSpace));
         // Not after evictions: they may be rolled back, and the next run must then repeat them.
         if (_tables.Writes.Count == 0) _searchAt = now + SearchInterval;

@@ -12,9 +12,8 @@ namespace AkkaRaft.StateMachine;
 /// <remarks>
 /// An index that the catalog calls ready has an entry for each key of each row. That holds because no leader writes a
 /// table before <see cref="Prepare"/> has made the table's record equal to that leader's declarations, in the same
-/// transaction: the leader maintains the indexes that remain, and those that it lacks are gone. A leader of release 0.4
-/// knows no catalog, and may lead until the group has format 7. So an earlier record is valid only in the term of the
-/// leader that wrote it.
+/// transaction: the leader maintains the indexes that remain, and those that it lacks are gone. In format 6 a leader
+/// may have known no catalog, so a record of that time is valid only in the term of the leader that wrote it.
 /// </remarks>
 internal sealed class IndexCatalog(TableStore store, ReplicatedState state)
 {
@@ -46,8 +45,6 @@ internal sealed class IndexCatalog(TableStore store, ReplicatedState state)
         }
     }
 
-    long TermOfNewRecords => state.Format < Formats.Indexes ? state.Term.Value : 0;
-
     public IndexState StateOf(TableIndexes declared)
     {
         var record = RecordOf(declared.Table.Name) is { } found && IsValid(found)
@@ -57,7 +54,7 @@ internal sealed class IndexCatalog(TableStore store, ReplicatedState state)
     }
 
     /// <summary>Whether <see cref="Prepare"/> would change nothing.</summary>
-    public bool IsPrepared(IndexState table) => table.IsAsDeclared && table.Record!.OnlyInTerm == TermOfNewRecords;
+    public bool IsPrepared(IndexState table) => table.IsAsDeclared && table.Record!.OnlyInTerm == 0;
 
     /// <summary>Before a table is written: drops the indexes that this build lacks, and begins its new ones.</summary>
     /// <returns>Null if this build declares no index for the table.</returns>
@@ -106,7 +103,7 @@ internal sealed class IndexCatalog(TableStore store, ReplicatedState state)
         if (Content.Tables.FirstOrDefault(one => one.Reverse == reverse && one.Table != table.Name) is { } other)
             Drop(other.Table);
         var record = own.Record?.Clone() ?? new Proto.IndexedTable { Table = table.Name, Reverse = reverse };
-        record.OnlyInTerm = TermOfNewRecords;
+        record.OnlyInTerm = 0;
         foreach (var lacking in record.Indexes.Where(index => own.Find(index.Number) is null).ToList())
         {
             Clear(lacking.Entries);
@@ -120,7 +117,7 @@ internal sealed class IndexCatalog(TableStore store, ReplicatedState state)
         }
 
         Store(record);
-        // Release 0.5 holds expiry only if it finds another history than the group's.
+        // Any other history than the group's means that expiry is held.
         if (declared.Expiry is not null && Content.ExpiryHistory == 0)
             Change(content => content.ExpiryHistory = IsExpiryHeld ? ~state.History | 1 : state.History);
         return StateOf(declared);

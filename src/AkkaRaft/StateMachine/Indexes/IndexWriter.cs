@@ -9,11 +9,11 @@ internal sealed class IndexWriter(TableStore store, IndexSet indexes, ApplyScope
     readonly List<KeyChange> _changes = [];
 
     /// <summary>
-    /// Null in code that runs on every node, which must write what a node of release 0.4 writes. No index is valid
-    /// then, because a leader with indexes runs no steps before format 7.
+    /// Null in code that runs on every node, which must write what it first did. No index is valid then, because no
+    /// leader with indexes has run steps before format 7.
     /// </summary>
     TransactionScope? Transaction =>
-        scope.Transaction is { } running && !(running.IsMigration && state.Format < Formats.Migrations)
+        scope.Transaction is { } running && !(running.IsMigration && !state.Rules.StepsRunOnLeader)
             ? running
             : null;
 

@@ -29,26 +29,21 @@ internal sealed class RefusalRules
     /// <param name="thrown">The exception.</param>
     /// <param name="codec">Serializes the detail.</param>
     /// <param name="format">The group's format.</param>
-    /// <param name="isStored">Whether sessions will store the refusal. They must be equal on all nodes, and a node of
-    /// release 0.4 would keep only the message.</param>
     /// <returns>Null if the exception is no refusal, and another error if its detail cannot be created.</returns>
     [SuppressMessage("Design", "CA1031", Justification = "A faulty mapper fails only its request.")]
-    public Exception? Translate(Exception thrown, IPayloadCodec codec, int format, bool isStored)
+    public Exception? Translate(Exception thrown, IPayloadCodec codec, int format)
     {
         thrown = Unwrap(thrown);
         if (RuleFor(thrown) is not { } rule) return null;
         var message = UserErrors.MessageOf(thrown);
-        RefusalData? data = null;
+        RefusalData? data;
         try
         {
-            if (!isStored || format >= Formats.Integrity)
-            {
-                var detail = rule.Detail?.Invoke(thrown);
-                data = RefusalData.Of(rule.Status, detail is null ? null : Encode(detail, codec, format));
-                // The size often depends on the input, as with one error for each item. That is no bug of the service.
-                if (detail is not null && data?.Detail is null)
-                    message = $"(The details exceed {MaxDetailBytes / 1024} KiB, and are omitted.) {message}";
-            }
+            var detail = rule.Detail?.Invoke(thrown);
+            data = RefusalData.Of(rule.Status, detail is null ? null : Encode(detail, codec, format));
+            // The size often depends on the input, as with one error for each item. That is no bug of the service.
+            if (detail is not null && data?.Detail is null)
+                message = $"(The details exceed {MaxDetailBytes / 1024} KiB, and are omitted.) {message}";
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {

@@ -24,8 +24,7 @@ internal sealed record RecordedSection(string Name, SchemaSection Section, Secti
 
 /// <summary>The hidden table with the sections of all builds that have served.</summary>
 /// <remarks>
-/// No build declares it, so releases 0.4 and 0.5 replicate it like any table that they do not know. A row's key is the
-/// section's name and hash. Its value is the state, followed by the text.
+/// No build declares it. A row's key is the section's name and hash. Its value is the state, followed by the text.
 /// </remarks>
 internal sealed class SchemaRecord(TableStore store)
 {

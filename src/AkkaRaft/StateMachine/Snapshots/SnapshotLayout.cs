@@ -30,7 +30,7 @@ internal static class SnapshotLayout
             Sessions = images[0].Count,
             IsTransactional = group.IsTransactional,
         };
-        if (group.Format >= Formats.GroupClock) saved.WallMs = group.WallClock.ToUnixTimeMilliseconds();
+        if (group.Rules.HasGroupClock) saved.WallMs = group.WallClock.ToUnixTimeMilliseconds();
         if (group.Agreed is { } agreed) saved.Agreed = EntryFormat.Write(agreed);
         (saved.Seed, saved.Origin, saved.History) = (EntryFormat.Write(group.Seed), group.Origin, group.History);
         (saved.HistoryIndex, saved.RevisionOffset, var restoredAt) = group.HistoryStart;
@@ -57,7 +57,7 @@ internal static class SnapshotLayout
         (group.Format, group.IsTransactional) = ((int)saved.Version, saved.IsTransactional);
         reader.Format = group.Format;
         group.Clock = EntryFormat.Time(saved.ClockMs);
-        group.WallClock = EntryFormat.Time(saved.Version < Formats.GroupClock ? saved.ClockMs : saved.WallMs);
+        group.WallClock = EntryFormat.Time(group.Rules.HasGroupClock ? saved.WallMs : saved.ClockMs);
         group.Agreed = saved.Agreed is { } agreed ? EntryFormat.Read(agreed) : null;
         (group.Seed, group.Origin, group.History) = (EntryFormat.Seed(saved.Seed), saved.Origin, saved.History);
         group.HistoryStart = new HistoryStart(

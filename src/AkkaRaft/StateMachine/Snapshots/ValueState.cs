@@ -71,11 +71,11 @@ internal sealed class ValueState<T>(Func<T> take, Action<T> restore) : IUserStat
 
     // A node with an older version of the application may get the snapshot.
     Payload Encode(T state, IPayloadCodec codec, int format, Capabilities? readers) =>
-        !_hasComparers || format >= Formats.Upgrades ? codec.EncodeState(state, format, readers)
+        !_hasComparers || new ReplayRules(format).StoresComparers ? codec.EncodeState(state, format, readers)
         : throw new InvalidOperationException(
             $"the state has collections with comparers of their own, and format {format} stores none: "
-            + "restored from this snapshot the node would differ from the others. Snapshots are taken from "
-            + $"format {Formats.Upgrades} on; the leader's status says what that waits for");
+            + "restored from this snapshot the node would differ from the others. Snapshots are taken again "
+            + "once a node of this release has led the group");
 
     static Proto.SnapshotHeader HeaderOf(Payload state) => new()
     {

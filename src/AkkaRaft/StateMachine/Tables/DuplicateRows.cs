@@ -17,9 +17,9 @@ internal static class DuplicateRows
         return error;
     }
 
-    /// <returns>Null for any other exception, and in a format whose sessions store no status.</returns>
-    public static RefusalData? RefusalOf(Exception thrown, int format) => format >= Formats.Integrity
-        && thrown.GetType() == typeof(ArgumentException) && thrown.Data[Mark] is string table
+    /// <returns>Null for any other exception.</returns>
+    public static RefusalData? RefusalOf(Exception thrown) =>
+        thrown.GetType() == typeof(ArgumentException) && thrown.Data[Mark] is string table
             ? RefusalData.OfDuplicateRow(table)
             : null;
 }

@@ -23,7 +23,7 @@ internal sealed class ReplicaObjects(TableStore store, IPayloadCodec codec, Appl
     /// <summary>Whether the caller is a deterministic command or step that could change this table's objects.</summary>
     public bool Watches<TValue>(StoredTable table) =>
         RuntimeHelpers.IsReferenceOrContainsReferences<TValue>() && typeof(TValue) != typeof(ReadOnlyMemory<byte>)
-        && scope is { IsRunning: true, Transaction: null } && state.Format >= Formats.SafeDefaults
+        && scope is { IsRunning: true, Transaction: null } && state.Rules.FailsLostChanges
         && scope.HasOnlyTables && !codec.IsImmutable(table.ValueType!);
 
     public void Add(RowObject next)

@@ -410,10 +410,10 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
 
     void PrepareSnapshot(ReplicatedState group)
     {
-        if (group.Format < Formats.Tables)
-            throw new InvalidOperationException($"tables are stored from format {Formats.Tables} on, and the group has "
-                + $"format {group.Format}; the leader's status says what the switch waits for");
-        if (group.Format < Formats.Containment) return;
+        if (!group.Rules.StoresTables)
+            throw new InvalidOperationException($"format {group.Format} stores no tables. Snapshots are taken once a "
+                + "node of this release has led the group");
+        if (!group.Rules.StoresKeyEnums) return;
         // After a conflict the rows are another build's, and this build's enums would make a restore refuse that one.
         foreach (var table in _tables.Values.Where(table => table.ValueType is not null))
             table.SavedEnums = group.IsTransactional && Keys.ConflictOf(table) is not null ? [] : table.Keys!.Enums;
@@ -462,7 +462,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     static object? Decode(Payload? stored, IPayloadCodec codec, Type type) =>
         IsSerialized(stored) ? codec.InspectRow(stored, type).Value : stored?.Bytes.ToArray();
 
-    // This may be a command's outcome in any format: no replica can read the row, and release 0.3 stops at it.
+    // This may be a command's outcome in any format: no replica can read the row.
     static InvalidOperationException Flattened(StoredTable table, Row row) => new(
         $"The value of key {KeyText.Of(row.Key)} in \"{table.Name}\" is not a {table.ValueType}: it was also a "
         + "sequence, and format 5 stored only its elements. Overwrite or remove the row without reading it.");

@@ -23,7 +23,7 @@ internal static class TimerRetries
         // The new index makes its next firing a new run, without the deaths of this one.
         timer.SetAt = failed.Value;
         // A node of an older format would not store the count, so only the timer's own schedule can retry it.
-        var canCount = moment.Format >= Formats.SafeDefaults;
+        var canCount = moment.Rules.CountsFailedFirings;
         if (mayRetry && !canCount && timer.Period > 0)
         {
             TimerSection.MoveToNextPeriod(timer, moment.Clock);

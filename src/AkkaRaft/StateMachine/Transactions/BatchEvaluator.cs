@@ -182,7 +182,7 @@ internal sealed class BatchEvaluator
             if (failed is not null) output.Failures = output.Failures.Add(failed);
             var kept = Keep(payload, OverlayPart.Of(proposal.Stamp, transaction), mark, _commands.ReplacedBytes);
             _overlay.Add(kept.Overlay);
-            if (large.IsEmpty && _state.Format >= Formats.Integrity && CompressedTransaction.Suits(transaction))
+            if (large.IsEmpty && CompressedTransaction.Suits(transaction))
                 output.Compressible.Add((output.Entries.Count - 1, kept));
             _start.Observer?.Evaluated(id, proposal, payload);
             return payload.Size + (_commands.ReplacedBytes / ReplacedPerByte);

@@ -90,7 +90,7 @@ internal sealed class CommandEvaluator(
                 ? outcome with { Error = new InvalidOperationException(cause.Message, cause) }
                 : AsRefusal(cause) is { } refusal ? outcome with { Error = refusal }
                 : outcome with
-                    { Error = cause, Duplicate = hasCaller ? DuplicateRows.RefusalOf(cause, state.Format) : null };
+                    { Error = cause, Duplicate = hasCaller ? DuplicateRows.RefusalOf(cause) : null };
         }
         finally
         {
@@ -170,7 +170,7 @@ internal sealed class CommandEvaluator(
         var thrown = scope.IsRunning || cause is RequestRefusedException or PayloadUnwritableException ? cause
             : cause.InnerException as PayloadUnwritableException;
         scope.End();
-        return thrown is null ? null : machine.Refusals.Translate(thrown, start.Codec, state.Format, isStored: true);
+        return thrown is null ? null : machine.Refusals.Translate(thrown, start.Codec, state.Format);
     }
 
     Func<object, object?>? HandlerOf(object command, Proposal proposal)

@@ -6,7 +6,7 @@ namespace AkkaRaft.Storage;
 /// <summary>Small files with a checksum, which are always read and replaced completely.</summary>
 internal static class CheckedFile
 {
-    /// <summary>The prefix of a text file's checksum line. Release 0.2 ignores it, and writes none.</summary>
+    /// <summary>The prefix of a text file's checksum line. A file of format 4 has none.</summary>
     const string ChecksumLine = "# crc32 ";
 
     /// <summary>Reads a file's bytes without verifying them; null if it does not exist.</summary>

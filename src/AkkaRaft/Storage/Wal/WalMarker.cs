@@ -20,7 +20,7 @@ internal sealed record WalMarker(string Owner, ulong Number, WalMarkerState Stat
 {
     public const string FileName = "log.group";
 
-    /// <summary>Whether the file has a checksum. Release 0.2 wrote none.</summary>
+    /// <summary>Whether the file has a checksum. One of format 4 has none.</summary>
     public bool IsChecked { get; init; } = true;
 
     /// <summary>If this was rebuilt from the <see cref="VoteFile" />: what was wrong with the marker file.</summary>

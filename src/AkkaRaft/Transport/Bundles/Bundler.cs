@@ -39,8 +39,8 @@ internal sealed class Bundler : IExtension, IRunnable
     /// <summary>The system's bundler. From the first call on, the system also receives bundles.</summary>
     public static Bundler Of(ActorSystem system) => system.WithExtension<Bundler, Provider>();
 
-    /// <summary>Sends a message, bundled only if the receiver is known to support a wire format with bundles.</summary>
-    public void Tell(ICanTell to, object message, IActorRef? sender, int highestFormat)
+    /// <summary>Sends a message, in a bundle if this process is busy.</summary>
+    public void Tell(ICanTell to, object message, IActorRef? sender)
     {
         if (to is not RemoteActorRef remote)
         {
@@ -57,7 +57,7 @@ internal sealed class Bundler : IExtension, IRunnable
                 return;
             }
 
-            _queued.Add(new Outgoing(remote, message, sender, highestFormat >= Formats.Bundles));
+            _queued.Add(new Outgoing(remote, message, sender));
             if (_queued.Count > 1) return;
         }
 
@@ -89,7 +89,7 @@ internal sealed class Bundler : IExtension, IRunnable
         var to = TextsOf(next.To.Path);
         if (!_open.TryGetValue(to.Process, out var bundle)) _open.Add(to.Process, bundle = new OpenBundle());
         // A message that cannot be bundled counts as a full bundle, so it is sent alone and in order.
-        var known = next is { MayBundle: true, Sender: not null } ? BundleFormat.MostBytesOf(next.Message) : null;
+        var known = next.Sender is null ? null : BundleFormat.MostBytesOf(next.Message);
         var bytes = known ?? MaxBytes;
         if (bundle.Bytes + bytes > MaxBytes) Send(bundle);
         bundle.Messages.Add(next);
@@ -118,7 +118,7 @@ internal sealed class Bundler : IExtension, IRunnable
         return new PathTexts(process, full, full[process.Length..], process + BundleReceiver.LocalPath);
     }, _provider.DefaultAddress);
 
-    readonly record struct Outgoing(IActorRef To, object Message, IActorRef? Sender, bool MayBundle);
+    readonly record struct Outgoing(IActorRef To, object Message, IActorRef? Sender);
 
     sealed record PathTexts(string Process, string Full, string Local, string Receiver);
 

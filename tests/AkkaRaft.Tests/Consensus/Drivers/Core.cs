@@ -250,7 +250,8 @@ internal sealed class Core
         _last.Clear();
         var effects = new Effects();
         var id = new EntryId(State.Log.Last.Index.Next, State.Term);
-        LeaderReplication.Append(State, [new ConfigurationEntry(id, Entries.Epoch + _now, configuration)], effects);
+        var entry = new ConfigurationEntry(id, Entries.Epoch + _now, configuration) { Moment = State.LastMoment };
+        LeaderReplication.Append(State, [entry], effects);
         Record(effects);
         return this;
     }

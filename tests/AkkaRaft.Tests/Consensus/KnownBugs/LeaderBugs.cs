@@ -55,7 +55,7 @@ public sealed class LeaderBugs
     [Fact]
     public void Proposals_are_bounded_in_bytes_and_the_budget_is_released_when_they_are_committed()
     {
-        var size = new CommandEntry(default, default, Entries.Command("12345")).Size;
+        var size = new CommandEntry(default, default, Entries.Command("12345")).Size + LogMoment.Size;
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2, options: new CoreOptions { MaxPendingProposalBytes = 2 * size });
 
         for (var i = 0; i < 5; i++)

@@ -119,7 +119,7 @@ public sealed class StallBugs
     [Fact]
     public void A_slow_state_machine_causes_backpressure_by_bytes_too()
     {
-        var size = new CommandEntry(EntryId.Zero, Entries.Epoch, Entries.Command("a")).Size;
+        var size = new CommandEntry(EntryId.Zero, Entries.Epoch, Entries.Command("a")).Size + LogMoment.Size;
         var leader = Core.Leader(term: 3, log: "1 3", commit: 2, options: new CoreOptions { MaxPendingProposalBytes = 2 * size });
         leader.AppliesAtOnce = false;
         leader.Receives(Propose("a", "b", "c")).Effects.OfType<ProposalRefused>().Count().ShouldBe(1);

@@ -1,9 +1,11 @@
 namespace AkkaRaft.Tests.Consensus.Paper;
 
-/// <summary>Format 2: docs/formats.md.</summary>
+/// <summary>docs/formats.md.</summary>
 public sealed class FormatRules
 {
-    static readonly CoreOptions Upgraded = new() { MaxFormat = 2 };
+    const int Next = Formats.Oldest + 1;
+
+    static readonly CoreOptions Upgraded = new() { MaxFormat = Next };
 
     [Fact]
     public void The_leader_switches_when_every_member_reads_the_next_format()
@@ -11,12 +13,12 @@ public sealed class FormatRules
         var leader = Core.Leader(term: 3, log: "3", commit: 1, options: Upgraded);
         Hears(leader, 2, 3);
 
-        leader.Receives(Reads(2, 2));
+        leader.Receives(Reads(2, Next));
         leader.State.Log.Last.ShouldBe(Entries.Id("1/3"), "node 3 has not said that it reads it");
-        leader.Receives(Reads(3, 2));
+        leader.Receives(Reads(3, Next));
 
         var entry = leader.State.Log[new LogIndex(2)].ShouldBeOfType<NoOpEntry>();
-        entry.Moment.ShouldBe(new LogMoment(2, TimeSpan.Zero));
+        entry.Moment.ShouldBe(new LogMoment(Next, TimeSpan.Zero));
         Hears(leader, 2, 3);
         leader.State.Log.Last.ShouldBe(entry.Id, "it switches once");
     }
@@ -24,10 +26,10 @@ public sealed class FormatRules
     [Fact]
     public void The_operator_holds_the_switch_back()
     {
-        var leader = Core.Leader(term: 3, log: "3", commit: 1, options: new CoreOptions { MaxFormat = 1 });
+        var leader = Core.Leader(term: 3, log: "3", commit: 1, options: new() { MaxFormat = Formats.Oldest });
         Hears(leader, 2, 3);
 
-        leader.Receives(Reads(2, 2), Reads(3, 2));
+        leader.Receives(Reads(2, Next), Reads(3, Next));
 
         leader.State.Log.Last.ShouldBe(Entries.Id("1/3"));
     }
@@ -36,18 +38,18 @@ public sealed class FormatRules
     public void Nobody_switches_while_a_member_is_away_or_was_started_again_as_an_older_release()
     {
         var leader = Core.Leader(term: 3, log: "3", commit: 1, options: Upgraded);
-        leader.Receives(Reads(2, 2), Reads(3, 2), Messages.Accepted(2, 3, 1));
+        leader.Receives(Reads(2, Next), Reads(3, Next), Messages.Accepted(2, 3, 1));
         leader.State.Log.Last.ShouldBe(Entries.Id("1/3"), "node 3 has not answered this leader: it may come back as another release");
 
-        leader.Receives(Reads(3, 1), Messages.Accepted(3, 3, 1));
+        leader.Receives(Reads(3, Formats.Oldest), Messages.Accepted(3, 3, 1));
         leader.State.Log.Last.ShouldBe(Entries.Id("1/3"));
-        leader.Receives(Reads(3, 2));
+        leader.Receives(Reads(3, Next));
         leader.State.Log.Last.ShouldBe(Entries.Id("2/3"));
     }
 
     /// <summary>State machines take a seed and origin for a new leader, and discard a partial large command.</summary>
     [Fact]
-    public void Only_the_switch_to_format_5_looks_like_a_new_leader()
+    public void A_switch_does_not_look_like_a_new_leader()
     {
         var leader = Core.Leader(term: 3, log: "3", commit: 1,
             options: new CoreOptions { MaxFormat = Formats.Newest, ClusterHash = 7 });
@@ -56,29 +58,32 @@ public sealed class FormatRules
         Serves(leader, seconds: 1);
 
         leader.State.LastMoment.Format.ShouldBe(Formats.Newest);
-        Enumerable.Range(1, Formats.Newest).Select(index => (NoOpEntry)leader.State.Log[new LogIndex(index)])
-            .Where(entry => entry.Origin != 0).Select(entry => entry.Moment.Format).ShouldBe([Formats.Tables]);
+        ((NoOpEntry)leader.State.Log[new LogIndex(1)]).Origin.ShouldNotBe(0ul);
+        ((NoOpEntry)leader.State.Log[new LogIndex(2)]).Origin.ShouldBe(0ul);
     }
 
-    [Theory]
-    [InlineData(Formats.OwnLog, Formats.First), InlineData(Formats.Tables, Formats.Tables)]
-    [InlineData(Formats.Newest + 1, Formats.Transactions)]
-    public void A_new_group_with_a_late_member_starts_in_the_format_that_the_others_share(int reads, int format)
+    [Theory, InlineData(Formats.First), InlineData(Formats.GroupClock), InlineData(Formats.Containment)]
+    public void A_leaders_first_entry_leaves_an_older_format_behind(int format)
     {
-        var node = Core.Recovered(options: new CoreOptions { MaxFormat = Formats.Newest });
-        node.Receives(Reads(2, reads));
+        var node = Core.Follower(term: 3, log: "3", commit: 1);
+        var clock = format == Formats.First ? TimeSpan.Zero : TimeSpan.FromHours(1);
+        var old = new NoOpEntry(Entries.Id("2/3"), Entries.Epoch) { Moment = new LogMoment(format, clock) };
+        node.Receives(new AppendEntries(Entries.Node(2), new Term(3), 1, Entries.Id("1/3"), [old], new LogIndex(2)));
+        node.LogDurable(2);
+        // In format 1 this comes from a leader whose switch the node has missed.
+        node.Receives(Heartbeat(term: 3, "2/3", TimeSpan.FromHours(1)));
 
         IsElected(node);
 
-        node.State.LastMoment.Format.ShouldBe(format);
+        node.State.LastMoment.ShouldBe(new LogMoment(Formats.Oldest, clock));
     }
 
     [Theory]
-    [InlineData(null, Formats.Transactions), InlineData(Formats.Transactions, Formats.Transactions)]
-    [InlineData(Formats.Newest, Formats.Newest)]
-    public void A_new_transactional_group_does_not_shut_out_a_member_of_release_0_4(int? thirdReads, int format)
+    [InlineData(null, Formats.Oldest), InlineData(Formats.Oldest, Formats.Oldest)]
+    [InlineData(Formats.Newest + 1, Formats.Newest)]
+    public void A_new_group_starts_in_the_format_that_its_members_share(int? thirdReads, int format)
     {
-        var node = Core.Recovered(options: new CoreOptions { MaxFormat = Formats.Newest, BeginsTransactional = true });
+        var node = Core.Recovered(options: new CoreOptions { MaxFormat = Formats.Newest });
         node.Receives(Reads(2, Formats.Newest));
         if (thirdReads is { } reads) node.Receives(Reads(3, reads));
 
@@ -88,9 +93,8 @@ public sealed class FormatRules
     }
 
     [Theory]
-    [InlineData("", false, Formats.Transactions), InlineData("", true, Formats.Transactions)]
-    [InlineData("1", false, Formats.First), InlineData("1", true, Formats.First)]
-    public void A_forced_recovery_of_an_empty_log_starts_a_new_group(string log, bool isTransactional, int format)
+    [InlineData("", false), InlineData("", true), InlineData("1", false), InlineData("1", true)]
+    public void A_forced_recovery_of_an_empty_log_starts_a_new_group(string log, bool isTransactional)
     {
         var node = Core.AfterForcedRecovery(
             log, new CoreOptions { MaxFormat = Formats.Newest, BeginsTransactional = isTransactional });
@@ -99,7 +103,7 @@ public sealed class FormatRules
         node.Receives(Messages.TermDurable(node.Term, 1));
 
         var first = node.State.Log[node.State.Leadership!.FirstIndex].ShouldBeOfType<NoOpEntry>();
-        (first.Moment.Format, first.IsTransactional).ShouldBe((format, isTransactional && log == ""));
+        first.IsTransactional.ShouldBe(isTransactional && log == "");
     }
 
     /// <summary>A wrong wall clock must not change what replicas decide by.</summary>
@@ -113,7 +117,7 @@ public sealed class FormatRules
         leader.Receives(Messages.Propose("a"));
 
         var entry = leader.State.Log[leader.State.Log.Last.Index];
-        entry.Moment.Format.ShouldBe(2);
+        entry.Moment.Format.ShouldBe(Next);
         entry.Moment.Clock.ShouldBe(TimeSpan.FromSeconds(5));
     }
 
@@ -126,7 +130,7 @@ public sealed class FormatRules
 
         IsElected(node);
 
-        node.State.Log[new LogIndex(3)].Moment.ShouldBe(new LogMoment(2, TimeSpan.FromHours(1)), "while nobody leads it stands still");
+        node.State.Log[new LogIndex(3)].Moment.ShouldBe(new LogMoment(Next, TimeSpan.FromHours(1)), "while nobody leads it stands still");
     }
 
     /// <summary>The leader of term 4 had missed the idle hour, so its entries count from 0.</summary>
@@ -135,7 +139,7 @@ public sealed class FormatRules
     {
         var node = FollowerOfSwitched();
         node.Receives(Heartbeat(term: 3, "2/3", TimeSpan.FromHours(1)));
-        var noOp = new NoOpEntry(Entries.Id("3/4"), Entries.Epoch) { Moment = new LogMoment(2, TimeSpan.Zero) };
+        var noOp = new NoOpEntry(Entries.Id("3/4"), Entries.Epoch) { Moment = new LogMoment(Next, TimeSpan.Zero) };
         node.Receives(new AppendEntries(Entries.Node(3), new Term(4), 1, Entries.Id("2/3"), [noOp], new LogIndex(2)));
         node.Receives(Messages.TermDurable(4, null));
         node.LogDurable(3);
@@ -219,7 +223,7 @@ public sealed class FormatRules
     static Core FollowerOfSwitched()
     {
         var node = Core.Follower(term: 3, log: "3", commit: 1);
-        var switched = new NoOpEntry(Entries.Id("2/3"), Entries.Epoch) { Moment = new LogMoment(2, TimeSpan.Zero) };
+        var switched = new NoOpEntry(Entries.Id("2/3"), Entries.Epoch) { Moment = new LogMoment(Next, TimeSpan.Zero) };
         node.Receives(
             new AppendEntries(Entries.Node(2), new Term(3), 1, Entries.Id("1/3"), [switched], new LogIndex(2)));
         node.LogDurable(2);
@@ -241,8 +245,8 @@ public sealed class FormatRules
     {
         var leader = Core.Leader(term: 3, log: "3", commit: 1, options: Upgraded);
         Hears(leader, 2, 3);
-        leader.Receives(Reads(2, 2), Reads(3, 2));
-        leader.State.LastMoment.Format.ShouldBe(2);
+        leader.Receives(Reads(2, Next), Reads(3, Next));
+        leader.State.LastMoment.Format.ShouldBe(Next);
         leader.LogDurable(2);
         return leader;
     }

@@ -112,15 +112,6 @@ public sealed class QuiescenceRules
     }
 
     [Fact]
-    public void While_a_member_lacks_coalesced_heartbeats_all_have_heartbeats()
-    {
-        var cluster = Led(3, options: Options);
-        cluster.Step(cluster[1], new PeerFormatSeen(cluster[3].Id, Formats.Upgrades));
-
-        Passes(cluster, 5000, () => cluster.Nodes.Any(node => node.State.Quiescence.IsAnnounced)).ShouldBeFalse();
-    }
-
-    [Fact]
     public void A_leader_is_quiescent_when_all_have_confirmed_everything()
     {
         var cluster = Led(3, options: Options);
@@ -150,7 +141,7 @@ public sealed class QuiescenceRules
     [Fact]
     public void An_idle_hour_is_not_lost_when_another_node_leads()
     {
-        var cluster = Quiescent(3, Options with { MaxFormat = Formats.GroupClock });
+        var cluster = Quiescent(3, Options);
         var (clock, since) = cluster[1].State.Leadership!.Clock;
         clock.ShouldBe(TimeSpan.Zero);
         Passes(cluster, 60_000, () => false);

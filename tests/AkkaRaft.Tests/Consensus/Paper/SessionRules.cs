@@ -17,9 +17,12 @@ public sealed class SessionRules
             new Proposal(3, null) { Session = new KeepSession(new LogIndex(3), 8, Closes: true) },
         ]));
 
-        var time = leader.State.Log[new LogIndex(3)].Time;
-        leader.State.Log[new LogIndex(3)].ShouldBe(new OpenSessionEntry(Entries.Id("3/3"), time, limits));
-        leader.State.Log[new LogIndex(4)].ShouldBe(new CommandEntry(Entries.Id("4/3"), time, Entries.Command("a")) { Stamp = stamp });
-        leader.State.Log[new LogIndex(5)].ShouldBe(new KeepSessionEntry(Entries.Id("5/3"), time, new LogIndex(3), 8, Closes: true));
+        var open = leader.State.Log[new LogIndex(3)].ShouldBeOfType<OpenSessionEntry>();
+        var (time, moment) = (open.Time, open.Moment);
+        open.Limits.ShouldBe(limits);
+        leader.State.Log[new LogIndex(4)].ShouldBe(
+            new CommandEntry(Entries.Id("4/3"), time, Entries.Command("a")) { Stamp = stamp, Moment = moment });
+        leader.State.Log[new LogIndex(5)].ShouldBe(
+            new KeepSessionEntry(Entries.Id("5/3"), time, new LogIndex(3), 8, Closes: true) { Moment = moment });
     }
 }

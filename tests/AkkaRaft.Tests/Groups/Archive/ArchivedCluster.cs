@@ -68,7 +68,7 @@ internal sealed class ArchivedCluster : IAsyncDisposable
 
         // A group switches to the newest format only when all its members run.
         var format = nodes.Length == Cluster.Groups[nodes[0]].Settings.Members.Count ? Formats.Newest
-            : Formats.Archive;
+            : Formats.Oldest;
         foreach (var node in nodes) await Cluster.ReachesFormat(node, format);
     }
 

@@ -8,13 +8,12 @@ namespace AkkaRaft.Tests.StateMachine.Transactions;
 public sealed class CompressedTransactionTests : CodecTest
 {
     [Theory]
-    [InlineData(Formats.Integrity, 10, 0, true)]
-    [InlineData(Formats.Containment, 10, 0, false)]   // release 0.4 must read it
-    [InlineData(Formats.Integrity, 1, 200, false)]
-    [InlineData(Formats.Integrity, 2, 1500, false)]   // it would shrink too much
-    public void Either_form_is_staged_applied_and_shown(int format, int rows, int filler, bool isCompressed)
+    [InlineData(10, 0, true)]
+    [InlineData(1, 200, false)]
+    [InlineData(2, 1500, false)]   // it would shrink too much
+    public void Either_form_is_staged_applied_and_shown(int rows, int filler, bool isCompressed)
     {
-        var leader = new BareLeader(new PayloadTypes(ActorSystem), format: format);
+        var leader = new BareLeader(new PayloadTypes(ActorSystem));
         leader.Evaluate(leader.Command(() =>
         {
             for (var i = 1; i <= rows; i++) leader.Purses[i] = new() { Coins = i, Filler = new string('x', filler) };

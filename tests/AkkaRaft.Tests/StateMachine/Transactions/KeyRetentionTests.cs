@@ -1,4 +1,6 @@
 using AkkaRaft.Tests.Serialization;
+using Google.Protobuf;
+using IdempotencyRecord = AkkaRaft.Serialization.Proto.IdempotencyRecord;
 
 namespace AkkaRaft.Tests.StateMachine.Transactions;
 
@@ -8,6 +10,8 @@ public sealed class KeyRetentionTests : CodecTest
     const ulong Bob = 0xB2;
 
     static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    public sealed record Price(decimal Amount);
 
     BareLeader _leader = null!;
     Payload _command = null!;
@@ -42,9 +46,7 @@ public sealed class KeyRetentionTests : CodecTest
     [Fact]
     public void Keys_of_format_6_last_for_a_shorter_retention_from_the_switch_and_no_longer()
     {
-        Start(Formats.Containment);
-        var stored = Fill();
-        _leader.Format = Formats.Newest;
+        var stored = FillAsInFormat6();
         Retain(Hour);
         Run(100).ShouldBeNull();
 
@@ -55,17 +57,33 @@ public sealed class KeyRetentionTests : CodecTest
         Run(100).ShouldBe(stored + 1);
     }
 
-    [Theory, InlineData(Formats.Containment), InlineData(Formats.Newest)]
-    public void Keys_of_format_6_expire_at_their_own_time(int formatThen)
+    [Fact]
+    public void Keys_of_format_6_expire_at_their_own_time()
     {
-        Start(Formats.Containment);
-        var stored = Fill();
-        (_leader.Format, _leader.GroupClock) = (formatThen, 23 * Hour);
+        var stored = FillAsInFormat6();
+        _leader.GroupClock = 23 * Hour;
         (Run(100), Run(1)).ShouldBe((null, 1));
 
         _leader.GroupClock = 24 * Hour;
 
         (Run(1), Run(2), Run(1)).ShouldBe((stored + 1, stored + 2, stored + 1));
+    }
+
+    /// <summary>Such a key has a hash of the canonical form, in which 10.00 is not 10.</summary>
+    [Fact]
+    public void A_key_of_format_6_matches_its_command()
+    {
+        Types.Register<Price>();
+        var price = new Price(10.00m);
+        var fingerprints = new CommandFingerprints(Codec, new ReplicatedState());
+        var sent = new IdempotentPayload(7, Codec.Encode(price, Formats.Newest));
+        var stored = fingerprints.Of(price, sent);
+        stored.Contracts = ComparableState.ContractsOf(Codec, [typeof(Price)], []);
+        stored.Value = System.IO.Hashing.XxHash3.HashToUInt64(Codec.Canonical(price).Span);
+
+        fingerprints.Match(stored, price, sent).ShouldBeTrue();
+        var other = new Price(11m);
+        fingerprints.Match(stored, other, sent with { Command = Codec.Encode(other, Formats.Newest) }).ShouldBeFalse();
     }
 
     [Fact]
@@ -135,6 +153,27 @@ public sealed class KeyRetentionTests : CodecTest
         _leader.Rules = _leader.Rules with { Idempotency = new(retention, MaxBytes: 1000) };
 
     int Fill() => Enumerable.Range(1, 50).First(key => Run(key) is null) - 1;
+
+    /// <summary>Such keys have the time at which they expire, and not that of their command.</summary>
+    int FillAsInFormat6()
+    {
+        Start(Formats.Newest);
+        var stored = Fill();
+        var (ids, positions) = (new KeyType(typeof(Guid)), new KeyType(typeof((long, Guid))));
+        var keys = _leader.Tables.Named("~idempotency-keys", ids.Shape);
+        var byExpiry = _leader.Tables.Named("~idempotency-expiry", positions.Shape);
+        foreach (var row in keys.Rows.Scan(KeyRange.All).ToList())
+        {
+            var id = (Guid)ids.Decode(row.Key);
+            var record = IdempotencyRecord.Parser.ParseFrom(row.Value.Span);
+            record.Expires = (24 * Hour).Ticks;
+            keys.Rows.Put(keys.RowOf(row.Key, ValueForm.Bytes, record.ToByteArray()));
+            byExpiry.Rows.Remove(positions.Encode((long.MinValue, id)));
+            byExpiry.Rows.Put(byExpiry.RowOf(positions.Encode((record.Expires, id)), ValueForm.Bytes, []));
+        }
+
+        return stored;
+    }
 
     /// <returns>The number of the run that answers for the key; null if the key is refused.</returns>
     int? Run(int key, ulong owner = KeyOwners.Unknown)

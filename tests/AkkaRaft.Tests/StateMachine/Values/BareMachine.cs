@@ -80,7 +80,9 @@ internal sealed class BareMachine<T> where T : notnull
     /// <summary>The payload of a snapshot in the simple form.</summary>
     public Payload SnapshotOf(T state)
     {
-        var content = new ValueState<T>(() => state, _ => { }).Capture(Codec, new ReplicatedState { Format = Format });
+        var form = new ValueState<T>(() => state, _ => { });
+        form.Open(Codec, []);
+        var content = form.Capture(Codec, new ReplicatedState { Format = Format });
         var header = content.Header();
         return new Payload(header.Serializer, header.Manifest, content.Bytes().ToBlockingEnumerable().Single());
     }

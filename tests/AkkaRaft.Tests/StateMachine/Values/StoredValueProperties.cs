@@ -75,7 +75,7 @@ public sealed class StoredValueProperties() : CodecTest(DigitSerializer.Bindings
 
         Payload Logged(object command)
         {
-            var sent = EncodedRequest.Of(writer.Codec, command, Formats.Newest, int.MaxValue).Newest;
+            var sent = writer.Codec.Encode(command, Formats.Newest);
             writer.Codec.Inspect(sent);
             return writer.Codec.Rewrite(sent, Formats.Newest);
         }

@@ -261,7 +261,7 @@ public sealed class RoleClusterTests
         var (test, group) = (new ClusterId("test"), new GroupId("default"));
         var node = $"{cluster.SystemOf(1).Provider.DefaultAddress}/system/raft-default/node";
         var query = PayloadTypes.Get(system).Register<Fetch>().Codec.Encode(new Fetch("large", []), Formats.Newest);
-        asker.Send(system, node, new QueryBatch(test, group, [new(1, query)]) { HighestFormat = Formats.Newest });
+        asker.Send(system, node, new QueryBatch(test, group, [new(1, query)]));
         var lent = PayloadReference.In(((ClientReplyBatch)await asker.Next()).Replies[0].Value)!.Value;
         var request = new PieceRequest(test, group, First, lent.Number, 0, 100);
 

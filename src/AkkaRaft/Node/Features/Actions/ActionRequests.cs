@@ -21,7 +21,7 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Propo
         {
             client.Tell(request.Refuse(context.Id, hints.Current, ""));
         }
-        else if (request.Order is { } order && node.State.LastMoment.Format >= Formats.Actions)
+        else if (request.Order is { } order)
         {
             // A deterministic group has no holds that the plain order would end too.
             proposals.Propose([proposals.Evaluates ? order : order.Releasing ?? order], appended =>

@@ -56,7 +56,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     void NotifyLeader()
     {
         var (state, now) = (node.State, context.Now.Monotonic);
-        if (state.Leader is not { } leader || leader == context.Id || state.LastMoment.Format < Formats.Actions
+        if (state.Leader is not { } leader || leader == context.Id
             || (_notified.Term == state.Term && now - _notified.At < FeedProtocol.LongestWait)) return;
         _notified = (state.Term, now);
         context.Tell(peers.AddressOf(leader),

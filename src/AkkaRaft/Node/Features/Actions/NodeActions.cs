@@ -172,7 +172,6 @@ internal sealed class NodeActions(NodeContext context, ActiveNode node, Proposal
         if (node.State is not { Leader: { } leader } state || state.Leadership is { Transfer: not null }) return;
         var messages = survivedAttempts.ToList();
         survivedAttempts.Clear();
-        if (state.LastMoment.Format < Formats.Containment) return;
         foreach (var message in messages)
         {
             if (leader == context.Id) AppendSurvived(message);

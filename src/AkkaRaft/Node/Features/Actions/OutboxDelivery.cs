@@ -125,8 +125,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         return TimeSpan.MaxValue;
     }
 
-    bool NeedsMark(Delivery delivery) => delivery.Ordinal.Index < node.State.Leadership!.FirstIndex.Value
-        && node.State.LastMoment.Format >= Formats.Containment;
+    bool NeedsMark(Delivery delivery) => delivery.Ordinal.Index < node.State.Leadership!.FirstIndex.Value;
 
     void Release(Delivery delivery)
     {
@@ -339,7 +338,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         var codec = context.Options.Codec;
         using var limit = PayloadLimit.ForMessage(Settings.MaxCommandSize);
         using var rules = ValueRules.OfThisProcess.Use();
-        var written = codec.Encode(result, Formats.Actions);
+        var written = codec.Encode(result, Formats.Newest);
         if (written.Bytes.Length > Settings.MaxCommandSize) throw TooLarge(written, Settings.MaxCommandSize);
         return new DeliveryResult(written, codec.Inspect(written));
     }

@@ -1,4 +1,3 @@
-using Akka.Event;
 using AkkaRaft.StateMachine;
 using AkkaRaft.Storage;
 
@@ -29,7 +28,6 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
 
     (TimerView? View, long Clock, long Wall) _next;
     int _limit = FirstInFlight;
-    bool _hasWarned;
     TimeSpan _searchAt = TimeSpan.MinValue;
 
     /// <returns>When to call it again, by the monotonic clock.</returns>
@@ -46,8 +44,6 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
             _limit = FirstInFlight;
             return TimeSpan.MaxValue;
         }
-
-        if (node.State.LastMoment.Format < Formats.Actions) return AwaitFormat();
 
         var now = context.Now.Monotonic;
         if (now < _searchAt) return _searchAt;
@@ -70,15 +66,6 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
         return _next.Wall != long.MaxValue && wallClock.Await(_next.Wall) is var byWall && byWall < byClock
             ? byWall
             : byClock;
-    }
-
-    TimeSpan AwaitFormat()
-    {
-        if (_hasWarned || FormatSwitch.HeldUp(node.State) is not { } why) return TimeSpan.MaxValue;
-        _hasWarned = true;
-        context.Log.Warning("node {0}: timers are set, and none fires before the group has format {1}: {2}. Upgrade "
-            + "all members, and remove akka.raft.max-format.", context.Id, Formats.Actions, why);
-        return TimeSpan.MaxValue;
     }
 
     /// <returns>When the first one is due that is neither in flight nor collected.</returns>

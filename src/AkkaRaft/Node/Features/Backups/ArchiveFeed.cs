@@ -32,8 +32,7 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
     {
         if (_onStepDown is null) return;
         var state = node.State;
-        // An older member would not know ArchiveProgress.
-        var history = state.LastMoment.Format >= Formats.Archive ? context.Machine.Actions.History : 0;
+        var history = context.Machine.Actions.History;
         _settled = (context.Machine.Actions.PrecedesHistoryOf(state) ? 0 : history, state.Applied);
         if (!_isReady || _read is not { } read) return;
         var first = state.Log.Base.Index.Next;

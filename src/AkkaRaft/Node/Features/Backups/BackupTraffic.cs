@@ -30,7 +30,7 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
 
     void OnRequest(BackupRequest request, IActorRef sender)
     {
-        if (request.IsForAnyNode == false) deterministic.KeepState();
+        if (!request.IsForAnyNode) deterministic.KeepState();
         if (!node.State.Options.TakesSnapshots)
             sender.Tell(new BackupReply(context.Id, request.RequestId, BackupOutcome.NoSnapshots, ""), context.Self);
         else if (IsUnfitFor(request))
@@ -55,10 +55,8 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
 
     bool IsUnfitFor(BackupRequest request) => node.State.Machine switch
     {
-        RaftMachineCondition.InDoubt => request.IsForAnyNode != false,
-        // The tool of release 0.3 begins a resync with a backup of the diverged replica.
-        RaftMachineCondition.Diverged => request.IsForAnyNode == true,
-        RaftMachineCondition.Stalled => request.IsForAnyNode == true && node.State.Role != RaftRole.Leader
+        RaftMachineCondition.InDoubt or RaftMachineCondition.Diverged => request.IsForAnyNode,
+        RaftMachineCondition.Stalled => request.IsForAnyNode && node.State.Role != RaftRole.Leader
             && !context.Machine.OnlyStandsBy,
         _ => false,
     };

@@ -71,13 +71,12 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     /// snapshot of fields counts only if the user has promised that it is equal for equal states, and a custom
     /// serializer never.
     /// </summary>
-    bool StoresDigests => node.State.LastMoment.Format >= Formats.Containment && !_isTransactional
-        && !_hasCustomSerializer && context.Settings.StateCheck switch
-        {
-            RaftStateCheckMode.Off => false,
-            RaftStateCheckMode.On => IsTrusted,
-            _ => IsOnByDefault,
-        };
+    bool StoresDigests => !_isTransactional && !_hasCustomSerializer && context.Settings.StateCheck switch
+    {
+        RaftStateCheckMode.Off => false,
+        RaftStateCheckMode.On => IsTrusted,
+        _ => IsOnByDefault,
+    };
 
     public void OnApplied(EntriesApplied applied)
     {
@@ -154,7 +153,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
     bool MayBegin => _running is null && _ended is null && !_awaitsAppend && proposals.MayPropose;
 
     bool RunsInBackground => context.Settings.StateCheck != RaftStateCheckMode.Off && IsTrusted
-        && node.State.LastMoment.Format >= Formats.Tables && (ComparesReplicas || StoresDigests);
+        && (ComparesReplicas || StoresDigests);
 
     bool ComparesReplicas => node.State.Configuration.Members.Length > 1 || Status.Divergence is not null;
 
@@ -188,17 +187,10 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
         _clients.AddRange(_nextClients);
         _nextClients.Clear();
         NodeId[] members = [.. node.State.Configuration.Members.Select(member => member.Id)];
-        if (node.State.LastMoment.Format is var format and < Formats.Tables)
-        {
-            Answer(RaftStateCheck.InOldFormat(members, format));
-            return;
-        }
-
         // Decided now: a version that moves the state to tables may be agreed before the check ends.
         _storesDigest = StoresDigests;
-        var bytes = _isTransactional && node.State.LastMoment.Format >= Formats.Integrity;
-        Append(CheckBegun.Instance,
-            check => (_running, _lastBegun) = (new Comparison(check, members, Status.EqualAt, bytes), check.Index));
+        Append(CheckBegun.Instance, check =>
+            (_running, _lastBegun) = (new Comparison(check, members, Status.EqualAt, _isTransactional), check.Index));
     }
 
     void Append(MachineNote note, Action<EntryId> onAppended)

@@ -40,7 +40,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     // A command that this node cannot read must not reach the log, where it would stop every node at every restart.
     void AdmitCommands(ProposeBatch batch, IActorRef client)
     {
-        connections.OnRequest(client, batch.HighestFormat);
+        connections.OnRequest(client);
         foreach (var request in batch.Requests)
         {
             if (replies.Batches.Retried.TryJoin(client, request) || !KeepsOrder(batch, request, client)
@@ -84,7 +84,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
         else if (writes.Shedder.ExcessiveWait(DeadlineOf(request), cost) is { } wait)
             replies.RefuseLate(client, request, wait, isQuery: false);
         else if (FitsBuffer(client, request.RequestId))
-            writes.Add(Pending(request, client, decoded, cost, batch.HighestFormat, terms: null),
+            writes.Add(Pending(request, client, decoded, cost, terms: null),
                 new Proposal(_lastId, request.Body)
                     { Stamp = StampOf(batch, request), IsOrdered = batch.IsOrdered, KeyOwner = request.KeyOwner });
     }
@@ -114,7 +114,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
 
     void AdmitQueries(QueryBatch batch, IActorRef client)
     {
-        var connection = connections.OnRequest(client, batch.HighestFormat);
+        var connection = connections.OnRequest(client);
         foreach (var request in batch.Requests)
         {
             if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
@@ -128,8 +128,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             else if (decoded.Unknown is [var unknown, ..])
                 replies.Refuse(client, request.RequestId,
                     $"{Agreement.WhyNot(unknown, $"node {context.Id}")} This query was not answered.",
-                    batch.HighestFormat < Formats.Tables ? ClientOutcome.Rejected : ClientOutcome.NotAgreed,
-                    isQuery: true);
+                    ClientOutcome.NotAgreed, isQuery: true);
             else if (reads.Count - connections.Delayed >= _settings.MaxPendingReads
                 || !connections.MayDelay(connection))
                 replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
@@ -138,7 +137,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
                     .ExcessiveWait(DeadlineOf(request), cost) is { } wait)
                 replies.RefuseLate(client, request, wait, isQuery: true);
             else if (FitsBuffer(client, request.RequestId, isQuery: true))
-                reads.Add(Pending(request, client, decoded, cost, batch.HighestFormat, batch.Options));
+                reads.Add(Pending(request, client, decoded, cost, batch.Options));
         }
     }
 
@@ -153,9 +152,8 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     }
 
     PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, RequestCost cost,
-        int format, QueryOptions? terms) => new(++_lastId, client, request.RequestId, decoded)
+        QueryOptions? terms) => new(++_lastId, client, request.RequestId, decoded)
         {
-            HighestFormat = format,
             Options = terms,
             Trace = context.Traced.Arrived(request.Trace),
             Deadline = DeadlineOf(request),

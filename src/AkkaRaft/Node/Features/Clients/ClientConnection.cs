@@ -13,9 +13,6 @@ internal sealed class ClientConnection(string address)
 
     public bool IsLocal => ReferenceEquals(this, Local);
 
-    /// <summary>The highest format that the client can read, according to its last request.</summary>
-    public int HighestFormat { get; set; } = Formats.First;
-
     /// <summary>Bytes sent since the last probe, a message whose answer acknowledges all earlier bytes.</summary>
     public long UnprobedBytes { get; set; }
 

@@ -56,10 +56,10 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
         return connection;
     }
 
-    public ClientConnection OnRequest(IActorRef client, int highestFormat)
+    public ClientConnection OnRequest(IActorRef client)
     {
         var connection = Of(client);
-        if (!connection.IsLocal) (connection.HasNewRequest, connection.HighestFormat) = (true, highestFormat);
+        if (!connection.IsLocal) connection.HasNewRequest = true;
         return connection;
     }
 

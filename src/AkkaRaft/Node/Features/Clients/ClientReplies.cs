@@ -36,7 +36,7 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
     {
         // An operator must get past a row or entry of any size.
         if (request.Options?.Inspects != true
-            && ResultLimit.WhyNotSent(ref value, request.HighestFormat, _settings, context.Options.Codec) is { } why)
+            && ResultLimit.WhyNotSent(ref value, _settings, context.Options.Codec) is { } why)
             Fail(request, ClientOutcome.ResultUnavailable, why, index);
         // No frame limits a message to a client in this process.
         else if (value is { } large && large.Size > _settings.AppendMaxBytes && !connections.Of(request.Client).IsLocal
@@ -91,7 +91,7 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         $"The outbox has reached {SettingKeys.OutboxMaxMessages} or {SettingKeys.OutboxMaxBytes}. Nothing was done. "
         + "Retry later; akkaraft outbox shows what is not delivered.", _settings.OutboxBackoffMin);
 
-    /// <summary>For a query that needs an unfinished index. A client of release 0.4 sees an overload.</summary>
+    /// <summary>For a query that needs an unfinished index.</summary>
     public void Postpone(PendingRequest query, string why) =>
         Fail(query, new ClientReply(query.RequestId, ClientOutcome.Overloaded, LogIndex.Zero, null, why)
             { AwaitsIndex = true, RetryAfter = UnfinishedIndex.RetryAfter });

@@ -42,7 +42,10 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Propos
 
     void OnRequests(IClientBatch batch, IActorRef sender)
     {
-        if (node.State.Role != RaftRole.Leader && !transfers.HoldsRequests
+        if (batch.IsOfUnsupportedClient)
+            sender.Tell(ClientReplyBatch.Refusal(context.Id, hints.Current, batch, ClientOutcome.Rejected,
+                $"The client runs {UnsupportedRelease.Name}. Nothing was done. {UnsupportedRelease.UpgradeClient}"));
+        else if (node.State.Role != RaftRole.Leader && !transfers.HoldsRequests
             && batch is not QueryBatch { Options.AnyNode: true })
             sender.Tell(batch.Refuse(context.Id, hints.Current, $"Node {context.Id} does not lead."));
         else if (node.State.Role != RaftRole.Leader && context.Machine.Fitness is { IsStandby: true, Why: var why }

@@ -19,9 +19,6 @@ internal sealed class PendingRequest(long id, IActorRef client, long requestId, 
     /// <summary>The decoded body. Never shared with a retry: the machine may be running the first copy.</summary>
     public DecodedPayload Decoded { get; set; } = decoded;
 
-    /// <summary>The highest format that the client can read.</summary>
-    public int HighestFormat { get; init; } = Formats.Newest;
-
     /// <summary>A query's consistency options; null for any other request.</summary>
     public QueryOptions? Options { get; init; }
 

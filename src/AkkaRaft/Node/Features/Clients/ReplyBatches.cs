@@ -73,10 +73,10 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
                 while (to < replies.Count && (to == from || bytes + SizeOf(replies[to]) <= settings.AppendMaxBytes))
                     bytes += SizeOf(replies[to++]);
                 var batch = new ClientReplyBatch(me, leader, replies.GetRange(from, to - from));
-                bundler.Tell(client, batch, self, connection.HighestFormat);
+                bundler.Tell(client, batch, self);
                 if (connections.OnSent(connection, client, bytes, now) is { } probe)
                 {
-                    bundler.Tell(client, probe, self, connection.HighestFormat);
+                    bundler.Tell(client, probe, self);
                     hasProbed = true;
                 }
 

@@ -14,10 +14,7 @@ internal static class SessionReplies
         new(requestId, ClientOutcome.Ok, session, null, null)
             { Session = new SessionGrant(limits.Timeout, limits.MaxResults) };
 
-    /// <summary>
-    /// The reply to a command whose handler threw. Clients of release 0.2 ignore the failure field. They read Rejected
-    /// as "not applied", and only SessionExpired as "unknown" without a retry.
-    /// </summary>
+    /// <summary>The reply to a command whose handler threw.</summary>
     public static ClientReply Failed(long requestId, LogIndex index, CommandFailure failure) => new(requestId,
         failure.Effect == FailureEffect.RolledBack ? ClientOutcome.Rejected : ClientOutcome.SessionExpired, index, null,
         $"The command's handler threw {failure.Type}: {failure.Message}") { Failure = failure };

@@ -73,10 +73,7 @@ internal sealed class ClockWatch(NodeContext context, ActiveNode node, PeerLinks
             && context.ClockStatus is { Skew: not null, IsSkewed: false };
         foreach (var voter in Voters)
         {
-            // An older release would report the request as unreadable.
-            if (voter != context.Id
-                && Math.Max(state.LastMoment.Format, state.PeerFormats.GetValueOrDefault(voter)) >= Formats.Actions
-                && ClockOf(voter).IsDue(now, peers.StartOf(voter), mayRest)) Ask(voter);
+            if (voter != context.Id && ClockOf(voter).IsDue(now, peers.StartOf(voter), mayRest)) Ask(voter);
         }
     }
 

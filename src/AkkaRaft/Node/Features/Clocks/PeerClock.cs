@@ -22,7 +22,7 @@ internal readonly record struct ClockRange(long Low, long High)
 /// <summary>What this node knows of one voter's wall clock, and when to ask again.</summary>
 /// <remarks>
 /// The voter has read its clock after the request was sent, and before the reply arrived. So a slow network or a pause
-/// only widens the range. A reply of release 0.5 does not say which request it answers, so it gives no upper bound.
+/// only widens the range.
 /// </remarks>
 internal sealed class PeerClock
 {

@@ -108,8 +108,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
     }
 
     public bool CanRecord(ThrownCommand thrown) => node.State.Role == RaftRole.Leader
-        && thrown is { Failure.Effect: not FailureEffect.Partial, Entry.Moment.Format: >= Formats.Tables }
-        && thrown.Entry.Term == node.State.Term;
+        && thrown.Failure.Effect != FailureEffect.Partial && thrown.Entry.Term == node.State.Term;
 
     /// <summary>The failure is the command's outcome. Called in log order, before it counts as applied.</summary>
     public void Accept(ThrownCommand thrown)

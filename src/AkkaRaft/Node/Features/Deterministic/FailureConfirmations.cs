@@ -10,9 +10,9 @@ namespace AkkaRaft.Node;
 /// if it changed nothing on a majority, or on the follower's leader, or if the log has its record. Failures are decided
 /// in log order, since a wrong one may cause the next. One that is not confirmed puts the replica in doubt: its state
 /// may lack a write that others have applied.</para>
-/// <para>There may be no witness: with one voter, older releases, or replicas that have forgotten. A leader then
-/// decides alone for its own term, in which nobody else has answered a client. That counts once the record is
-/// committed: before, a crash and a replay could still undo it. Any other command must fail again in a replay.</para>
+/// <para>There may be no witness: with one voter, or replicas that have forgotten. A leader then decides alone for its
+/// own term, in which nobody else has answered a client. That counts once the record is committed: before, a crash
+/// and a replay could still undo it. Any other command must fail again in a replay.</para>
 /// </remarks>
 internal sealed class FailureConfirmations(NodeContext context, ActiveNode node, PeerLinks peers,
     CommandFailures failures, StateDoubt doubt, ReplayHistory replays) : INodeFeature
@@ -147,20 +147,16 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
     void DoubtIfOverdue(Failure failure)
     {
         // The record, or the answers of further voters, may be on their way.
-        var timeout = NeedsRecord(failure) ? context.Settings.StallTimeout : context.Settings.ElectionTimeoutMin;
-        if (!QuorumSays(failure, _ => true) || Now - (failure.AnsweredAt ??= Now) < timeout) return;
+        if (!QuorumSays(failure, _ => true)
+            || Now - (failure.AnsweredAt ??= Now) < context.Settings.ElectionTimeoutMin) return;
         if (failure.Answers.ContainsValue(ReplicaOutcome.Changed)) replays.Refuted = failure.Index;
         doubt.Begin(failure.Thrown, Unconfirmed);
         _open.Clear();
         _byIndex.Clear();
     }
 
-    bool IsRefuted(Failure failure) => failure.Answers.ContainsValue(ReplicaOutcome.Changed)
-        || replays.Refuted == failure.Index || NeedsRecord(failure);
-
-    /// <summary>A leader of release 0.3 cannot be asked, but records every failure of its term.</summary>
-    bool NeedsRecord(Failure failure) => failure.IsRolledBack && failure.Thrown.Entry.Term == node.State.Term
-        && node.State is { Role: RaftRole.Follower, Leader: { } leader } && IsOfOlderRelease(leader);
+    bool IsRefuted(Failure failure) =>
+        failure.Answers.ContainsValue(ReplicaOutcome.Changed) || replays.Refuted == failure.Index;
 
     // An abstention arrives at once, and must not outrun a voter that knows. Only a leader knows who is down.
     bool MayStillBeWitnessed(Failure failure) => Now - failure.Since < context.Settings.ElectionTimeoutMin
@@ -178,11 +174,8 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
         bool Says(NodeId peer) => AnswerOf(peer, failure) is { } outcome && counts(outcome);
     }
 
-    ReplicaOutcome? AnswerOf(NodeId peer, Failure failure) => IsOfOlderRelease(peer) ? ReplicaOutcome.Abstained
-        : failure.Answers.TryGetValue(peer, out var outcome) ? outcome : null;
-
-    bool IsOfOlderRelease(NodeId peer) => node.State.LastMoment.Format < Formats.Containment
-        && node.State.PeerFormats.GetValueOrDefault(peer, Formats.First) < Formats.Containment;
+    static ReplicaOutcome? AnswerOf(NodeId peer, Failure failure) =>
+        failure.Answers.TryGetValue(peer, out var outcome) ? outcome : null;
 
     void Ask()
     {
@@ -195,7 +188,7 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
         var asksAll = leader == context.Id || AnswerOf(leader, _open.Peek()) is not null;
         foreach (var peer in asksAll ? state.Quorum.Voters : [leader])
         {
-            if (peer != context.Id && !IsOfOlderRelease(peer)) context.Tell(peers.AddressOf(peer), request);
+            if (peer != context.Id) context.Tell(peers.AddressOf(peer), request);
         }
 
         // The followers would otherwise apply the command only after the next heartbeat.

@@ -45,10 +45,6 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         {
             var state = node.State;
             if (state.IsRemoved || state is { Leader: not null, LeaderWasHeard: true }) return false;
-            // Before format 5, configurations do not record removed members. So a current or former member with
-            // data does not probe: it may have been removed on purpose.
-            if (state.LastMoment.Format < Formats.AutoJoin && admission.HasData
-                && state.Configurations.WasEverMember(context.Id, state.Storage)) return false;
             return !IsMember || state.IsLeaderlessAt(context.Now.Monotonic);
         }
     }

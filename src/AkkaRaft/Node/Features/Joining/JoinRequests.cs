@@ -46,9 +46,6 @@ internal sealed class JoinRequests(NodeContext context, ActiveNode node, PeerLin
 
     string? WhyNever(PeerHeader from) =>
         !context.Settings.AutoJoin ? $"{context.Settings.PathOf(SettingKeys.AutoJoin)} is off there"
-        : node.State.LastMoment.Format < Formats.AutoJoin
-            ? $"auto-join needs format {Formats.AutoJoin}, and the group runs an older one. Add the node with "
-                + "members add"
         : from.HasData && from.RecoveryEpoch != admission.OwnHistory
             ? "its data is of another history, as from before a recovery. Empty its folder to let it join"
         : node.State.Configuration.HasRemoved(from.FromStorage)

@@ -43,8 +43,7 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRe
     public TimeSpan? DelayStop(Action resume)
     {
         var wanted = LogIndex.Max(Wanted, deterministic.LastUnrecorded);
-        if (_bytes + _actions?.Bytes <= SmallTables && node.State.LastMoment.Format >= Formats.Tables)
-            wanted = LogIndex.Max(wanted, _lastRun);
+        if (_bytes + _actions?.Bytes <= SmallTables) wanted = LogIndex.Max(wanted, _lastRun);
         if (_isStopping || !IsUncovered(wanted)
             || (node.State.Machine != RaftMachineCondition.Healthy && !context.Machine.OnlyStandsBy)) return null;
         _isStopping = true;

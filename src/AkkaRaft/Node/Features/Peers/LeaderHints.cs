@@ -9,8 +9,7 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
 {
     // Admission may refuse ordered batches a little longer, until a restarted node has applied its first entry.
     public LeaderHint Current => node.State.Leader is { } leader
-        ? new LeaderHint(node.State.Term, leader, peers.AddressOf(leader))
-            { Format = agreement.SharedFormat(node.State), KeepsOrder = agreement.IsTransactional }
+        ? new LeaderHint(node.State.Term, leader, peers.AddressOf(leader)) { KeepsOrder = agreement.IsTransactional }
         : Nobody;
 
     public LeaderHint Nobody => LeaderHint.Nobody(node.State.TermAndVote.DurableTerm);

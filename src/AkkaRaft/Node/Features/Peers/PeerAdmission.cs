@@ -15,6 +15,9 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
     readonly Dictionary<NodeId, StorageId> _storages = [];
     readonly HashSet<NodeId> _unnamed = [];
 
+    // For each member, the incarnation whose handshake has shown an unsupported release.
+    readonly Dictionary<NodeId, ulong> _unsupported = [];
+
     LogIndex _configurationIndex;
     ulong _recoveryEpoch;
 
@@ -66,6 +69,16 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
     /// <summary>Whether the configuration does not name the member's storage yet.</summary>
     public bool IsUnnamed(PeerHeader sender) => _unnamed.Contains(sender.From);
 
+    /// <summary>The last unsupported release reads the oldest supported format, so no header gives it away.</summary>
+    public void OnHandshake(Handshake handshake)
+    {
+        var header = handshake.Header;
+        // A handshake that only tells the sender's history has neither a release nor a state.
+        if (handshake is not { State: BuildState.Unreported, Release: not null } || !IsOfGroup(header)) return;
+        if (_unsupported.Count >= Configuration.MaxMembers) _unsupported.Clear();
+        _unsupported[header.From] = header.Incarnation;
+    }
+
     public PeerVerdict Of(PeerHeader header)
     {
         var (kind, other) = header.Cluster != me.Cluster ? ("of another cluster", $"of cluster \"{header.Cluster}\"")
@@ -81,6 +94,14 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
                 + $"this is node \"{me.Node}\" of group \"{me.Group}\" in cluster \"{me.Cluster}\", bootstrapped with "
                 + $"{me.FirstConfiguration}. Check addresses, cluster id and the list of members on both sides: the "
                 + "list must be identical on every node.");
+        }
+
+        if (header.HighestFormat < Formats.Oldest
+            || (_unsupported.TryGetValue(header.From, out var incarnation) && incarnation == header.Incarnation))
+        {
+            return new($"of node {header.From}, which runs {UnsupportedRelease.Name}",
+                $"{MessageOf(header)} was dropped: that node runs {UnsupportedRelease.Name}, which cannot be in one "
+                + $"group with this one. {UnsupportedRelease.UpgradeNodes}");
         }
 
         if (IsOfOtherHistory(header))

@@ -97,21 +97,18 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         ? moved
         : AddressOf(node);
 
-    /// <summary>Sends in at most the group's format: a peer may roll back to any release that reads it.</summary>
-    public void Send(NodeId to, RaftMessage message, TimeSpan now, IActorRef self, int format)
+    public void Send(NodeId to, RaftMessage message, TimeSpan now, IActorRef self)
     {
         var isReply = message is VoteReply or AppendEntriesReply or InstallSnapshotReply or ReadIndexReply;
         _peers.TryGetValue(to, out var peer);
         if (!isReply && peer is not null && (message is AppendEntries || !peer.EverHeard) && !MayTrySend(peer, now))
             return;
 
-        var sharedFormat = Math.Min(format, peer?.HighestFormat ?? Formats.First);
         // Replies go where the request came from: its sender may not be in our configuration yet (thesis 4.1).
         if (isReply && _repliesTo.TryGetValue(to, out var asker))
-            Bundler.Tell(NodeAt(asker.Address), new PeerMessage(HeaderTo(to, asker.Storage), message), self,
-                sharedFormat);
+            Bundler.Tell(NodeAt(asker.Address), new PeerMessage(HeaderTo(to, asker.Storage), message), self);
         else if ((peer is null ? _former.GetValueOrDefault(to) : RouteTo(to, peer)) is { } address)
-            Bundler.Tell(NodeAt(address), new PeerMessage(HeaderTo(to), message), self, sharedFormat);
+            Bundler.Tell(NodeAt(address), new PeerMessage(HeaderTo(to), message), self);
     }
 
     /// <summary>
@@ -231,7 +228,7 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         why = QuotedError.Short(why);
         foreach (var (id, peer) in _peers)
             Bundler.Tell(NodeAt(RouteTo(id, peer)), HandshakeOf(HeaderTo(id), isReply: true) with { WhyStopped = why },
-                self, Formats.First);
+                self);
     }
 
     public string? WhyStopped(NodeId node) => _peers.GetValueOrDefault(node)?.WhyStopped;
@@ -393,16 +390,15 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         Release = RaftReleaseStatus.Current,
         Build = Build,
         Deaths = Deaths(),
-        // In a simulation, only the format tells two releases apart.
-        State = HighestFormat < Formats.Migrations ? BuildState.Unreported : State,
+        State = State,
     };
 
     void SendHandshake(NodeId id, Peer peer, TimeSpan now, IActorRef self)
     {
         peer.LastHandshake = now;
         var handshake = HandshakeOf(HeaderTo(id), isReply: false);
-        Bundler.Tell(NodeAt(RouteTo(id, peer)), handshake, self, Formats.First);
-        if (UnprovenHint(id, peer) is { } hint) Bundler.Tell(NodeAt(hint), handshake, self, Formats.First);
+        Bundler.Tell(NodeAt(RouteTo(id, peer)), handshake, self);
+        if (UnprovenHint(id, peer) is { } hint) Bundler.Tell(NodeAt(hint), handshake, self);
     }
 
     /// <summary>The address to send to. A hint may be wrong, so it counts once the peer has sent from it.</summary>

@@ -41,8 +41,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
     public void Send(NodeId to, RaftMessage message)
     {
         // Another process may have claimed this node's journal, and then this one must not send.
-        if (context.Options.Claim.IsCurrent)
-            peers.Send(to, message, context.Now.Monotonic, context.Self, agreement.SharedFormat(node.State));
+        if (context.Options.Claim.IsCurrent) peers.Send(to, message, context.Now.Monotonic, context.Self);
     }
 
     public RaftStatus AddTo(RaftStatus status) => status with
@@ -72,6 +71,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
     /// <returns>What this node's journals have lost, according to the peer; null if nothing.</returns>
     public string? OnHandshake(Handshake handshake)
     {
+        admission.OnHandshake(handshake);
         if (!Accepts(handshake.Header, handshake.IsReply)) return null;
         if (WhatIsMissing(handshake) is { } missing) return missing;
         fatal.OnReport(handshake.Header.From, handshake.Deaths);

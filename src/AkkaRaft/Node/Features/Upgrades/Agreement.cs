@@ -22,7 +22,6 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     // The agreement in this build's names. Agreed has the names of the log.
     Capabilities? _agreed;
-    bool _translatesNames;
     (Term Term, Capabilities Gained) _proposed = (Term.Zero, Capabilities.None);
 
     public Capabilities Mine => mine.Capabilities;
@@ -52,25 +51,6 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
 
     /// <summary>The version of the state machine that the group has agreed on.</summary>
     public int Version => _agreed?.Version ?? 1;
-
-    /// <summary>The format that all peers can read. An applied entry is committed, so it never decreases.</summary>
-    public int SharedFormat(NodeState state) => state.MomentOf(state.Applied).Format >= Formats.SelfRepair
-        ? Formats.SelfRepair
-        : _agreed is null ? Formats.First : Formats.Upgrades;
-
-    /// <summary>
-    /// From format 7 on, all members recognize a type in a renamed assembly, so its names count as one. An older member
-    /// would stop at a command with the other name.
-    /// </summary>
-    public void OnFormatApplied(int format)
-    {
-        if (_translatesNames || format < Formats.Integrity) return;
-        _translatesNames = true;
-        _agreed = InOwnNames(Agreed);
-        foreach (var (node, known) in _announced.ToList())
-            _announced[node] = known with { Capabilities = InOwnNames(known.Capabilities) };
-        ClearCaches();
-    }
 
     public void OnHandshake(PeerHeader from, Capabilities? capabilities, ulong build = 0, BuildState state = default)
     {
@@ -148,13 +128,6 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
               + "then the group takes such commands by itself.";
     }
 
-    /// <summary>Like <c>WhyNot</c>, for a log format that has no agreements yet.</summary>
-    public string? WhyNotYet(Type type, Configuration members) => mine.VersionOf(type) is > 1 and var version
-        ? $"The group does not take commands of type {type} yet: they need version {version} of the state machine, and "
-          + $"the group agrees on versions from format {Formats.Upgrades} on. This one was definitely not applied. The "
-          + "status of the leader says what the next format waits for; then the group takes such commands by itself."
-        : WhyNot(type, members);
-
     /// <summary>Why an older leader refuses a command of a newer application; null if no member knows it.</summary>
     public string? WhyNotYet(Payload command, Configuration members)
     {
@@ -230,11 +203,11 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
             + "itself.";
     }
 
+    // The names of a type in a renamed assembly count as one.
     // Equal builds share one instance, so that they can be told apart by reference.
     Capabilities? InOwnNames(Capabilities? other)
     {
-        if (other is not null && _translatesNames)
-            other = MovedTypes.Translate(other, Mine.Commands.Concat(Mine.Members.Keys));
+        if (other is not null) other = MovedTypes.Translate(other, Mine.Commands.Concat(Mine.Members.Keys));
         return Mine.Equals(other) ? Mine : other;
     }
 

@@ -15,9 +15,6 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
 
     public BuildHandover Handover => handover;
 
-    /// <summary>From this format on, the log records what the members agree on.</summary>
-    bool Agrees => node.State.LastMoment.Format >= Formats.Upgrades;
-
     /// <summary>A new leader knows earlier agreements once it has applied its first entry.</summary>
     bool KnowsTheLog => node.State is not { Leadership: { } leader } state || state.Applied >= leader.FirstIndex;
 
@@ -36,8 +33,6 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
     public void OnApplied(EntriesApplied applied)
     {
         (agreement.Agreed, agreement.IsTransactional) = (applied.Agreed, applied.IsTransactional);
-        // The core's applied index does not include this batch yet.
-        agreement.OnFormatApplied(node.State.MomentOf(applied.UpTo).Format);
         _keys.OnApplied(applied.Keys);
     }
 
@@ -58,7 +53,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         if (node.State is not { Role: RaftRole.Leader } state) return;
         foreach (var member in agreement.Unannounced(state.Configuration))
             peers.RequestHandshake(member, context.Now.Monotonic, context.Self);
-        if (!Agrees || transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
+        if (transfers.HoldsRequests || !KnowsTheLog || AwaitsFormat) return;
         // A build in standby must leave no trace, such as the keys of its new tables.
         if (migration.IsUnderWay || context.Machine.Fitness.IsStandby) return;
         var gained = agreement.ToPropose(state.Configuration, state.Term,
@@ -70,7 +65,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         proposals.Submit();
     }
 
-    public bool AwaitsAgreement => (Agrees && !KnowsTheLog) || migration.IsUnderWay || standby.HoldsRequests;
+    public bool AwaitsAgreement => !KnowsTheLog || migration.IsUnderWay || standby.HoldsRequests;
 
     /// <summary>Rewrites the command so that members with other versions of the application read the same.</summary>
     public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
@@ -79,28 +74,25 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         if (context.Machine.Fitness.IsStandby)
             return (null, "This command was definitely not applied. No node can serve, and the leader, node "
                 + $"{context.Id}, is in standby, because {standby.WhyRefused}.");
-        // If a node of release 0.4 was recovered with an empty log, no first entry has made its group transactional.
+        // In format 6, the first entry after the recovery of an empty log did not make a group transactional.
         if (Handover.IsInUse && !proposals.Evaluates)
             return (null, "The group is not transactional yet: it switches when all members are up. This command was "
                 + "definitely not applied. Start the other members, or remove them.");
         // Only the leader runs a transactional group's commands, and no other member ever reads them.
         if (!proposals.Evaluates && !agreement.Accepts(type, members))
         {
-            var whyNot = Agrees ? agreement.WhyNot(type, members) : agreement.WhyNotYet(type, members);
-            if (whyNot is null && Agrees && AwaitsFormat)
+            var whyNot = agreement.WhyNot(type, members);
+            if (whyNot is null && AwaitsFormat)
                 whyNot = $"The group does not take commands of type {type} yet: {FormatSwitch.HeldUp(node.State)
                     ?? "it is switching to a newer format"}. This one was definitely not applied. Try again.";
             if (whyNot is not null) return (null, whyNot);
         }
 
-        if (command.Bytes.Length > context.Settings.MaxCommandSize && node.State.LastMoment.Format < Formats.Tables)
-            return (null, $"The group takes commands above max-command-size from format {Formats.Tables} on: "
-                + $"{FormatSwitch.HeldUp(node.State) ?? "it is switching"}. This one was definitely not applied.");
-        if (Agrees && decoded.Unknown is [var unknown, ..]) return (null, agreement.WhyNot(unknown, members));
+        if (decoded.Unknown is [var unknown, ..]) return (null, agreement.WhyNot(unknown, members));
         if (proposals.Evaluates) return (command, null);
         var (codec, format) = (context.Options.Codec, node.State.LastMoment.Format);
         var readers = agreement.ReadersIn(members);
-        var areAlike = !Agrees || (!decoded.IsOfOtherVersion && codec.AreAlike(type, readers, format));
+        var areAlike = !decoded.IsOfOtherVersion && codec.AreAlike(type, readers, format);
         try
         {
             var written = areAlike
@@ -125,12 +117,9 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         }
     }
 
-    int Largest =>
-        node.State.LastMoment.Format < Formats.Tables ? context.Settings.MaxCommandSize
-            : context.Settings.LargestRequest;
+    int Largest => context.Settings.LargestRequest;
 
-    public string? WhyNotYet(Payload command) =>
-        Agrees ? agreement.WhyNotYet(command, node.State.Configuration) : null;
+    public string? WhyNotYet(Payload command) => agreement.WhyNotYet(command, node.State.Configuration);
 
     /// <inheritdoc cref="Agreement.WhyNotIdempotentYet" />
     public string? WhyNotIdempotentYet() => agreement.WhyNotIdempotentYet(node.State.Configuration);
@@ -143,7 +132,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         if (state.Role == RaftRole.Leader)
         {
             if (FormatSwitch.HeldUp(state) is { } why) heldUp.Add(why);
-            if (format >= Formats.Upgrades) heldUp.AddRange(agreement.Blocked(state.Configuration));
+            heldUp.AddRange(agreement.Blocked(state.Configuration));
             if (migration.HeldUp is { } waiting) heldUp.Add(waiting);
         }
 

@@ -21,7 +21,6 @@ internal sealed class KeyRecorder(NodeContext context)
     }
 
     public bool IsDue(NodeState state) => _review?.Unrecorded is not null && state.Role == RaftRole.Leader
-        && state.LastMoment.Format >= Formats.Integrity
         && !(_proposed.Term == state.Term && ReferenceEquals(_proposed.Review, _review));
 
     /// <summary>The agreement to propose, with the keys that are due; null if there is nothing to propose.</summary>
