@@ -25,32 +25,17 @@ internal static class Formats
     /// </summary>
     public const int Tables = SelfRepair;
 
-    /// <summary>The same format, for auto-join: configurations remember removed storage ids.</summary>
-    public const int AutoJoin = SelfRepair;
-
-    /// <summary>The same format, for timers, the outbox and change feeds.</summary>
-    public const int Actions = SelfRepair;
-
     /// <summary>The same format, for bundles of messages between two processes.</summary>
     public const int Bundles = SelfRepair;
 
     /// <summary>Rules that keep the fault of one value or handler from spreading.</summary>
     public const int Containment = 6;
 
-    /// <summary>The same format, for handlers that run on the leader.</summary>
-    public const int Transactions = Containment;
-
     /// <summary>The same format, for the log archive.</summary>
     public const int Archive = Containment;
 
     /// <summary>Rules that keep stored data from changing its meaning without an error.</summary>
     public const int Integrity = 7;
-
-    /// <summary>The same format, for <c>Version</c> steps that run on the leader.</summary>
-    public const int Migrations = Integrity;
-
-    /// <summary>The same format, from which every leader maintains or drops the group's indexes.</summary>
-    public const int Indexes = Integrity;
 
     /// <summary>Release 0.7: rules by which default settings neither lose nor change data.</summary>
     public const int SafeDefaults = 8;

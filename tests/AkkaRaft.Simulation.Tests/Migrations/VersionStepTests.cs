@@ -42,7 +42,7 @@ public sealed class VersionStepTests
         var state = next.Machine.Replicated;
         var id = new EntryId(state.Applied.Next, state.Term);
         var entry = new AgreementEntry(id, next.Time, state.Agreed! with { Version = 2 })
-            { Moment = new LogMoment(Formats.Transactions, TimeSpan.Zero) };
+            { Moment = new LogMoment(Formats.Containment, TimeSpan.Zero) };
 
         next.Machine.Replica.Entries.Apply([new CommittedEntry(entry, WantsResult: false)]).Fault.ShouldBeNull();
 

@@ -31,18 +31,6 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
         proposals.Select(p => ResultOf(p)).ShouldBe(Enumerable.Range(1, 50).Select(i => 2L * i));
     }
 
-    /// <summary>In an old format the command may mean something else.</summary>
-    [Theory, InlineData(Formats.First, Formats.First), InlineData(Formats.Newest, Formats.Newest)]
-    public void The_first_command_is_in_the_format_of_the_group_like_all_others(int group, int sent)
-    {
-        var client = NewClient();
-        Waiting(client, 1);
-
-        Tell(new LeaderReply(Id(1), HintOf(1, 7) with { Format = group }), from: 1);
-
-        ExpectProposals(1).Requests.ShouldHaveSingleItem().Body.SerializerId.ShouldBe(sent);
-    }
-
     [Fact]
     public void Message_carries_no_more_requests_than_max_batch_requests()
     {

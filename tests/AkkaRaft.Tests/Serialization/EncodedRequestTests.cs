@@ -15,7 +15,7 @@ public sealed class EncodedRequestTests : CodecTest
         Types.Register<Daily>();
         var binary = Codec.Encode(new Daily(DayOfWeek.Friday, [1]), Formats.First);
 
-        var entry = Codec.Rewrite(binary, Formats.Newest, MaxSize);
+        var entry = Codec.Rewrite(binary, MaxSize);
 
         entry.ShouldBe(Written(new Daily(DayOfWeek.Friday, [1])));
     }
@@ -26,7 +26,7 @@ public sealed class EncodedRequestTests : CodecTest
         var upload = Upload.Of(64_000);
         var written = Written(upload);
 
-        var entry = Codec.Rewrite(written, Formats.Newest, MaxSize);
+        var entry = Codec.Rewrite(written, MaxSize);
 
         written.Size.ShouldBeLessThanOrEqualTo(MaxSize);
         entry.ShouldBeSameAs(written);
@@ -43,7 +43,7 @@ public sealed class EncodedRequestTests : CodecTest
         Payload[] sent =
             [Written(command), Codec.Encode(command, Formats.First), Codec.Encode(command, Formats.Newest)];
 
-        foreach (var entry in sent.Select(payload => Codec.Rewrite(payload, Formats.Newest, MaxSize)))
+        foreach (var entry in sent.Select(payload => Codec.Rewrite(payload, MaxSize)))
         {
             entry.SerializerId.ShouldBe(7463);
             entry.Size.ShouldBeLessThanOrEqualTo(MaxSize);
@@ -57,7 +57,7 @@ public sealed class EncodedRequestTests : CodecTest
     {
         var packed = Written(Upload.Of(64_000));
 
-        Codec.Rewrite(packed, Formats.Newest, packed.Size - 1).ShouldBeSameAs(packed);
+        Codec.Rewrite(packed, packed.Size - 1).ShouldBeSameAs(packed);
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class EncodedRequestTests : CodecTest
     {
         Types.Register<Upload>();
 
-        var result = Codec.Rewrite(Codec.Encode(Upload.Of(52_000), Formats.Newest), Formats.Newest, MaxSize);
+        var result = Codec.Rewrite(Codec.Encode(Upload.Of(52_000), Formats.Newest), MaxSize);
 
         result.Size.ShouldBeLessThanOrEqualTo(MaxSize);
         Codec.Decode(result).ShouldBeOfType<Upload>().Headers.ContainsKey("etag").ShouldBeTrue();
@@ -82,7 +82,7 @@ public sealed class EncodedRequestTests : CodecTest
 
         result.Size.ShouldBe(limit);
         Codec.Decode(result).ShouldBeOfType<double[]>().ShouldBe(numbers);
-        Codec.Rewrite(json, Formats.Newest, limit).Size.ShouldBeInRange(limit + 1, limit * 5 / 4);
+        Codec.Rewrite(json, limit).Size.ShouldBeInRange(limit + 1, limit * 5 / 4);
     }
 
     [Fact]

@@ -44,8 +44,7 @@ internal sealed class RequestEncoder(IPayloadCodec codec, RaftClientSettings set
             var most = Math.Max(settings.MaxCommandSize, settings.MaxPayloadSize) - reserved;
             using var limit = PayloadLimit.ForMessage(most);
             using var rules = (isCommand ? ValueRules.OfThisProcess : ValueRules.OfThisProcess.ForReading).Use();
-            var payload = codec.Encode(body, Formats.Newest);
-            return payload.Size <= most ? payload : codec.Rewrite(payload, Formats.Newest, most);
+            return codec.Rewrite(codec.Encode(body, Formats.Newest), most);
         }
         catch (Exception cause)
         {

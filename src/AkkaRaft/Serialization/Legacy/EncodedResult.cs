@@ -8,11 +8,13 @@ internal static class EncodedResult
     /// <inheritdoc cref="IPayloadCodec.Rewrite"/>
     public static Payload Of(IPayloadCodec codec, Payload result, int maxSize)
     {
-        var written = codec.Rewrite(result, Formats.Newest, maxSize);
+        var written = codec.Rewrite(result, maxSize);
+        if (written.Size <= maxSize || NeedsJson(result)) return written;
         // Random numbers are shorter with Hyperion, the old serializer, than as compressed JSON. Falling back to it is
         // safe for a reply, which is never replayed.
-        return written.Size <= maxSize || NeedsJson(result)
-            ? written : codec.Rewrite(result, PayloadFormat.FirstJson.Number, maxSize);
+        return result.SerializerId == JsonPayloadSerializer.Id
+            ? LegacyPayloads.TryHyperion(codec, result) ?? written
+            : result;
     }
 
     static bool NeedsJson(Payload result) => result.SerializerId == JsonPayloadSerializer.Id

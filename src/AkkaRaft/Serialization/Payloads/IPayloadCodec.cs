@@ -88,11 +88,11 @@ internal interface IPayloadCodec
     bool AreAlike(Type type, Capabilities readers, int format) => true;
 
     /// <summary>
-    /// Converts a payload for readers of this format. If it exceeds the size and has a shorter encoding, that one is
+    /// Converts a payload of Hyperion to JSON. If JSON exceeds the size and has a shorter encoding, that one is
     /// used; the caller checks the size. Returns the same instance if nothing needs to change.
     /// </summary>
-    /// <exception cref="PayloadUnwritableException">The format cannot hold the object.</exception>
-    Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue) => payload;
+    /// <exception cref="PayloadUnwritableException">JSON cannot hold the object.</exception>
+    Payload Rewrite(Payload payload, int maxSize) => payload;
 
     /// <summary>The renames and removals that the application has declared.</summary>
     TypeChanges Changes => TypeChanges.InSourceOnly;

@@ -112,8 +112,7 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public bool MayShare(object value, int maxBytes) => _process.MayShare(value, maxBytes);
 
-    public Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue) =>
-        _process.Rewrite(payload, format, maxSize);
+    public Payload Rewrite(Payload payload, int maxSize) => _process.Rewrite(payload, maxSize);
 
     public object Decode(Payload payload) => _process.Decode(payload);
 

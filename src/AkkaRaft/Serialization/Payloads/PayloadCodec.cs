@@ -69,7 +69,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public bool PassesThrough(object value) => value.GetType() == typeof(byte[]) && _plainBytesId.Value is not null;
 
     public Payload Encode(object value, Capabilities readers, int format) =>
-        RequireReadable(Write(value, new(format), readers), value.GetType(), new(format));
+        RequireReadable(Write(value, new(format), readers), value.GetType());
 
     public Payload EncodeState(object state, int format, Capabilities? readers)
     {
@@ -118,7 +118,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     }
 
     /// <summary>Decodes a re-encoded command as a check: an unreadable one would stop every replica.</summary>
-    public Payload RequireReadable(Payload payload, Type type, PayloadFormat format)
+    public Payload RequireReadable(Payload payload, Type type)
     {
         try
         {
@@ -127,8 +127,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
         }
         catch (PayloadUnreadableException cause)
         {
-            // Older formats run no serialization callbacks, which the type may depend on.
-            throw Unwritable(type, _json, format.IsExtended ? cause : ExtendedJson.TooEarly(type));
+            throw Unwritable(type, _json, cause);
         }
     }
 
@@ -171,9 +170,9 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
 
     JsonReaders Of(Capabilities readers) => _readers.GetValue(readers, static readers => new JsonReaders(readers));
 
-    public Payload Rewrite(Payload payload, int format, int maxSize = int.MaxValue) =>
+    public Payload Rewrite(Payload payload, int maxSize) =>
         payload.SerializerId is JsonPayloadSerializer.Id or HyperionPayloadSerializer.Id
-            ? LegacyPayloads.Rewrite(this, types, payload, new(format), maxSize)
+            ? LegacyPayloads.Rewrite(this, payload, maxSize)
             : payload;
 
     public ImmutableSortedDictionary<string, ImmutableSortedSet<string>> ShapesOf(IEnumerable<Type> roots) =>

@@ -54,7 +54,7 @@ internal sealed class IndexCatalog(TableStore store, ReplicatedState state)
     }
 
     /// <summary>Whether <see cref="Prepare"/> would change nothing.</summary>
-    public bool IsPrepared(IndexState table) => table.IsAsDeclared && table.Record!.OnlyInTerm == 0;
+    public static bool IsPrepared(IndexState table) => table.IsAsDeclared && table.Record!.OnlyInTerm == 0;
 
     /// <summary>Before a table is written: drops the indexes that this build lacks, and begins its new ones.</summary>
     /// <returns>Null if this build declares no index for the table.</returns>

@@ -30,7 +30,7 @@ internal sealed class IndexPass(TableStore store, IndexSet indexes)
     {
         var table = indexes.Catalog.StateOf(declared);
         if (!table.IsComplete && (declared.Table.Rows.Count > 0 || table.IsAsDeclared)) return PassNeed.Build;
-        return indexes.Catalog.IsPrepared(table) && table.Record!.Pass is { HasEnded: true, Id: var id }
+        return IndexCatalog.IsPrepared(table) && table.Record!.Pass is { HasEnded: true, Id: var id }
             && id == declared.Findings.PassId ? PassNeed.None : PassNeed.Verify;
     }
 

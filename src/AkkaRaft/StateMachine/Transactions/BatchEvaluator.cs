@@ -136,7 +136,7 @@ internal sealed class BatchEvaluator
         return output;
     }
 
-    // The release of one kind of hold becomes entries that release 0.5 applies alike.
+    // The release of one kind of hold becomes the entries that release 0.6 writes for it.
     void AppendOrder(Proposal proposal, ActionOrder order, EvaluationRules rules, BatchEvaluated output)
     {
         if ((order == ActionOrder.ResumeHeldTimers || order.ReleasedKind == RaftHoldKind.Expiry)

@@ -44,22 +44,6 @@ public sealed class CallbackTests : CodecTest
         RoundTrip(written, Formats.OwnLog).Calls.ShouldBeNull();
 
         written.Calls.ShouldBeNull();
-        var newest = Codec.Encode(written, Formats.Newest);
-        ((Derived)Codec.Decode(Codec.Rewrite(newest, Formats.OwnLog))).Calls.ShouldBeNull();
-    }
-
-    [Fact]
-    public void A_command_that_cannot_be_read_without_its_callbacks_is_refused_before_format_5()
-    {
-        Types.Register<Tag>();
-        HashSet<Tag> tags = [new("a")];
-        var readers = new Capabilities { Members = Codec.ShapesOf([typeof(Tag)]) };
-
-        Should.Throw<PayloadUnwritableException>(
-            () => Codec.Rewrite(Codec.Encode(tags, Formats.Newest), Formats.OwnLog))
-            .Message.ShouldContain("needs format 5");
-        Should.Throw<PayloadUnwritableException>(() => Codec.Encode(tags, readers))
-            .Message.ShouldContain("needs format 5");
     }
 
     public sealed class Tag(string text)

@@ -83,19 +83,6 @@ public sealed class DeclaredTypeTests : CodecTest
         RoundTrip(new Late(1), format).ShouldBe(new Late(1), "it is registered by itself now");
     }
 
-    [Theory, InlineData(Formats.First), InlineData(Formats.OwnLog)]
-    public void A_leader_refuses_a_type_that_only_the_client_registered_before_format_5(int format)
-    {
-        var client = TestSystems.Start();
-        PayloadTypes.Get(client).Register(typeof(Outcome), typeof(Late));
-        var command = PayloadCodec.Get(client).Encode(new List<Outcome> { new Late(1) }, format);
-        TestSystems.Stop(client);
-        Types.Register<Outcome>();
-
-        Should.Throw<PayloadUnwritableException>(() => Codec.Rewrite(command, format));
-        Codec.Decode(Codec.Rewrite(command, Formats.Newest)).ShouldBe(new List<Outcome> { new Late(1) });
-    }
-
     [Fact]
     public void A_case_that_another_node_lacks_is_refused()
     {

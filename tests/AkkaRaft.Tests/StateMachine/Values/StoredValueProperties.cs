@@ -77,7 +77,7 @@ public sealed class StoredValueProperties() : CodecTest(DigitSerializer.Bindings
         {
             var sent = writer.Codec.Encode(command, Formats.Newest);
             writer.Codec.Inspect(sent);
-            return writer.Codec.Rewrite(sent, Formats.Newest);
+            return writer.Codec.Rewrite(sent, int.MaxValue);
         }
 
         // Only the caller reads a result. For each of these cases it gets a ResultUnavailableException.

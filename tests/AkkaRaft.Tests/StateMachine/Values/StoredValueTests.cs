@@ -91,15 +91,6 @@ public sealed class StoredValueTests() : CodecTest(DigitSerializer.Bindings)
         Codec.DecodeState(Codec.Encode(new Box<Rights>(0), Formats.Tables)).ShouldBe(new Box<Rights>(0));
     }
 
-    [Fact]
-    public void A_leader_of_format_5_does_not_rewrite_such_flags_into_an_unreadable_entry()
-    {
-        Types.Register<Box<Rights>>();
-        var first = Codec.Encode(new Box<Rights>(0), Formats.First);
-
-        Should.Throw<PayloadUnwritableException>(() => Codec.Rewrite(first, Formats.Tables));
-    }
-
     [Theory, InlineData(Formats.Tables, true), InlineData(Formats.Containment, false)]
     public void From_format_6_a_list_with_members_of_its_own_is_refused(int format, bool isStored)
     {

@@ -7,8 +7,8 @@ namespace AkkaRaft.Node;
 /// voter is fit to lead, and is known to have a right clock.
 /// </summary>
 /// <remarks>
-/// The leadership may come back: only this node's build may be able to run some command, and a leader of release 0.5
-/// does not compare clocks. So the pause between two attempts doubles until the clock is right again.
+/// The leadership may come back: only this node's build may be able to run some command. So the pause between two
+/// attempts doubles until the clock is right again.
 /// </remarks>
 internal sealed class ClockHandover(NodeContext context, ActiveNode node, ClockWatch clocks, Agreement agreement,
     TransferRequests transfers, LeaderMigration migration) : INodeFeature

@@ -96,7 +96,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         try
         {
             var written = areAlike
-                ? codec.Rewrite(command, format, Largest)
+                ? codec.Rewrite(command, Largest)
                 : codec.Encode(decoded.Value, readers, format);
             return written.Bytes.Length <= Largest ? (written, null) : (null,
                 $"The command has {written.Bytes.Length} bytes in the form that all nodes read; the limit is "
