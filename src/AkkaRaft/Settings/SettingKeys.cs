@@ -12,9 +12,6 @@ namespace AkkaRaft.Settings;
 /// </remarks>
 internal static class SettingKeys
 {
-    // No leader writes an older format.
-    const int LowestFormat = 7;
-
     // Safely within the limits of Akka's and .NET's timers.
     static readonly TimeSpan LongestDuration = TimeSpan.FromDays(1);
 
@@ -181,9 +178,9 @@ internal static class SettingKeys
 
     static string? CheckFormat(int format) => format switch
     {
-        < LowestFormat => $"{SettingText.Number(format)}: it must be at least {LowestFormat}. Finish the upgrade to "
-            + "release 0.6 first, or stop all nodes of the older release. Then remove the setting, or set it to "
-            + $"{LowestFormat} to keep a rollback to 0.6 possible (docs/rolling-upgrades.md).",
+        < Formats.Oldest => $"{SettingText.Number(format)}: it must be at least {Formats.Oldest}. Finish the upgrade "
+            + "to release 0.6 first, or stop all nodes of the older release. Then remove the setting, or set it to "
+            + $"{Formats.Oldest} to keep a rollback to 0.6 possible (docs/rolling-upgrades.md).",
         > Formats.Newest => $"{SettingText.Number(format)}: it must be at most {Formats.Newest}, the newest that this "
             + "release knows.",
         _ => null,
