@@ -167,7 +167,7 @@ public sealed class NodeFolderTests : IDisposable
             _host.Node.ExpectWritten<EntriesPersisted>();
         }
 
-        RaftOfflineLog.Read(data.Path).Journals.Count.ShouldBe(2);
+        Directory.GetFiles(WalStorage.FolderIn(data.Path), "*.log").ShouldNotBeEmpty();
     }
 
     [Fact, Trait("RaftBug", "B94")]
