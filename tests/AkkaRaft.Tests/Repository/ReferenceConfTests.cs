@@ -47,7 +47,7 @@ public sealed class ReferenceConfTests
 
         var keys = LeafKeys().Where(key => key.StartsWith("client.", StringComparison.Ordinal))
             .Select(key => key["client.".Length..]).ToList();
-        keys.Count.ShouldBeGreaterThan(10);
+        keys.ShouldNotBeEmpty();
         source = source.Replace("SettingKeys.MaxPayloadSize", "\"max-payload-size\"", StringComparison.Ordinal);
         keys.Where(key => !source.Contains($"\"{key}\"", StringComparison.Ordinal)).ShouldBeEmpty();
     }

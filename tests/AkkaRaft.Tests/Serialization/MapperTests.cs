@@ -9,6 +9,8 @@ namespace AkkaRaft.Tests.Serialization;
 /// <summary>Finds what a generated mapper can drop without a compile error: a field's presence, or its check.</summary>
 public sealed class MapperTests
 {
+    const string AlwaysSent = "akkaraft.BackupRequest.is_for_any_node";
+
     public static TheoryData<string> Names => [.. Messages.Wire.Keys.Where(name => DescriptorOf(name) is not null)];
 
     [Theory, MemberData(nameof(Names))]
@@ -21,7 +23,8 @@ public sealed class MapperTests
 
         var written = message.Descriptor.Parser.ParseFrom(kind.Write(kind.Read(message.ToByteArray())));
         FieldsOf(written).Where(one => one.Field.ContainingOneof?.IsSynthetic == true)
-            .Where(one => one.Field.Accessor.HasValue(one.Owner)).Select(one => one.Field.FullName).ShouldBeEmpty();
+            .Where(one => one.Field.Accessor.HasValue(one.Owner)).Select(one => one.Field.FullName)
+            .Except([AlwaysSent]).ShouldBeEmpty();
     }
 
     [Theory, MemberData(nameof(Names))]

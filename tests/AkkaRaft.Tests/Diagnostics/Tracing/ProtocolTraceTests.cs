@@ -201,7 +201,7 @@ public sealed class ProtocolTraceTests
     [Fact]
     public void A_write_that_becomes_several_events_is_as_many_lines()
     {
-        var cluster = Elected(maxEventBytes: 2 * Entries.Entry(EntryId.Zero).Size);
+        var cluster = Elected(maxEventBytes: 2 * (Entries.Entry(EntryId.Zero).Size + LogMoment.Size));
         cluster.Propose(cluster[1], (1, "a"), (2, "b"), (3, "c"));
 
         cluster.PersistLog(cluster[1]);
