@@ -131,7 +131,7 @@ public sealed class RaftSettings
     public TimeSpan StallTimeout => Get(SettingKeys.StallTimeout);
 
     /// <summary>
-    /// How long a leader may run the <c>Version</c> steps of a migration before it transfers leadership. Default 10
+    /// How long a leader may run the steps of a migration before it transfers leadership. Default 10
     /// minutes.
     /// </summary>
     public TimeSpan MigrationTimeout => Get(SettingKeys.MigrationTimeout);

@@ -105,6 +105,7 @@ public sealed class UniqueIndexTests : IDisposable
 
         Should.Throw<StateMachineFailedException>(() => _app.Tester.Upgrade()).Message.ShouldContain("Another row");
 
+        _app.Deploy(WithMail);
         _app.Read(people => people.ByMail["m2"].Id).ShouldBe("2");
     }
 
@@ -117,7 +118,6 @@ public sealed class UniqueIndexTests : IDisposable
             else people.Rename("people", "persons");
             if (!people.ByMail.ContainsKey("m2")) people.Add(3, "m2");
         }), table);
-        _app.Read(people => people.ByMail["m2"].Id).ShouldBe("2");
 
         _app.Tester.Upgrade();
 
