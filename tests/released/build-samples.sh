@@ -12,12 +12,14 @@ bash "$here/source.sh" "$commit" "$target"
 cd "$target"
 # The tool is no library that a program can refer to: samples that use its code keep their release's copy.
 find src -mindepth 1 -maxdepth 1 -type d ! -name AkkaRaft.Tool -exec rm -r {} +
-# That copy, unlike the samples, calls methods that the manual did not show. It takes their upgrade steps.
+# That copy, unlike the samples, calls methods that are gone. It takes their upgrade steps.
 sed -i -e 's/\.WithMaxPayloadSize(\(.*\))$/with { MaxPayloadSize = \1,/' \
   -e 's/\.WithRequestTimeout(options.Timeout)/RequestTimeout = options.Timeout }/' src/AkkaRaft.Tool/ClientSession.cs
 sed -i 's/WithAutoJoin(false)/With("auto-join = off")/' src/AkkaRaft.Tool/Offline/RestoreCommand.cs
 sed -i 's/WithTableStore(/With("table-store = " +/; s/machine == OfPersistence ? .*Memory/(&)/' \
   src/AkkaRaft.Tool/Backups/ArchiveCommands.cs
+sed -i 's/RetryMigration(timeout, CancellationToken.None)/Release(RaftHoldKind.Build, timeout)/' \
+  src/AkkaRaft.Tool/Actions/MigrationCommand.cs
 # The samples import the analyzers from their source. Here they come with the package.
 mkdir src/AkkaRaft.Analyzers
 echo '<Project />' > src/AkkaRaft.Analyzers/FromSource.props
