@@ -113,6 +113,10 @@ internal static class Rules
         "The handlers of a transactional machine run only after all its steps. Remove 'since: {0}', and delete the "
         + "type's older handler, if it has one. If version {0} has a step, declare it with Migration({0}, step).");
 
+    public static readonly DiagnosticDescriptor HandlerAfterSwitch = Variant(VersionStep,
+        "The handlers of a transactional machine run only after all its steps. Write 'since: {1}' instead of "
+        + "'since: {0}'. Of the type's older handlers, keep those before version {1}, for a replay.");
+
     public static readonly DiagnosticDescriptor LazyMember = Error(
         "AKR016", "A stored member goes stale",
         "'{0}' is stored, and only a getter assigns it, so it keeps its first value for good. Compute the value at "

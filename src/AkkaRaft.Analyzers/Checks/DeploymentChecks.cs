@@ -64,7 +64,8 @@ internal sealed class DeploymentChecks(SourceCode code, Logging logging, Finding
             if (call.TargetMethod.Name == "Version") CheckStep(call, since);
             else if (call.TargetMethod.Name is "Command" or "Query" or "LongQuery"
                 && Passed(call, "since") is { ConstantValue.Value: int version } passed && version > since)
-                findings.Add(Diagnostic.Create(Rules.VersionedHandler, passed.Syntax.GetLocation(), version));
+                findings.Add(Diagnostic.Create(since == 1 ? Rules.VersionedHandler : Rules.HandlerAfterSwitch,
+                    passed.Syntax.GetLocation(), version, since));
         }
     }
 

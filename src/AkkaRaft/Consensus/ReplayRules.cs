@@ -19,6 +19,9 @@ internal readonly record struct ReplayRules(int Format)
     /// <summary>A snapshot keeps the comparers of collections.</summary>
     public bool StoresComparers => Format >= Formats.Upgrades;
 
+    /// <summary>A configuration remembers the storages that were removed from the group.</summary>
+    public bool RecordsRemovals => Format >= Formats.Tables;
+
     /// <summary>A snapshot can hold tables.</summary>
     public bool StoresTables => Format >= Formats.Tables;
 

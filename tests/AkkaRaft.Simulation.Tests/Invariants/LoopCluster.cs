@@ -22,6 +22,7 @@ internal sealed class LoopCluster
             return watched[^1];
         }, snapshots: snapshots);
         Watched = watched;
+        _world.ClockOf = number => Cores[number].Clock;
         foreach (var node in Cores.Nodes) node.Disk = new WatchedDisk(node.Number, _world, lie);
         // These two break the nodes themselves, which the oracles would notice first.
         Cores.Oracles.AreBlind = lie is Lie.VoteForgotten or Lie.TermForgotten;

@@ -22,9 +22,13 @@ internal sealed partial class World
         View = new ClusterView
         {
             Nodes = [.. Enumerable.Range(1, nodes)
-                .Select(number => new NodeView { Id = Entries.Node(number), Monotonic = () => View!.Now })],
+                .Select(number => new NodeView { Id = Entries.Node(number), Monotonic = () => ClockOf!(number) })],
         };
+        ClockOf = _ => View.Now;
     }
+
+    /// <summary>The monotonic time of a node.</summary>
+    public Func<int, TimeSpan> ClockOf { get; set; }
 
     public ClusterView View { get; }
 

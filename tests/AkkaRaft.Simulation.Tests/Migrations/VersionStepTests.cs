@@ -20,8 +20,11 @@ public sealed class VersionStepTests
     [Fact]
     public void Up_to_its_switch_a_machine_keeps_its_steps_and_handlers()
     {
-        Should.Throw<InvalidOperationException>(() => new MachineTester<Stepping>(() => new(since: 2)))
-            .Message.ShouldNotMatch(@"Version\(2|since: 2");
+        var error = Should.Throw<InvalidOperationException>(() => new MachineTester<Stepping>(() => new(since: 2)));
+
+        error.Message.ShouldNotMatch(@"Version\(2|Remove");
+        // Without any since, the handler would also replay the commands of version 1.
+        error.Message.ShouldContain($"\"since: 2\" instead of \"since: 3\" for the handler of {typeof(Get)}");
 
         using var switched = new MachineTester<Stepping>(() => new(since: 3));
 

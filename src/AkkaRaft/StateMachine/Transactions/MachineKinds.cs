@@ -37,8 +37,11 @@ internal static class MachineKinds
                    + "the step does not run it again.",
             .. from handler in machine.Commands.Versions.Concat(machine.Queries.Versions)
                where handler.Since > since
-               select $"Remove \"since: {handler.Since}\" from the handler of {handler.Type}, and delete the type's "
-                   + "older handler, if it has one.",
+               select since == 1
+                   ? $"Remove \"since: {handler.Since}\" from the handler of {handler.Type}, and delete the type's "
+                       + "older handler, if it has one."
+                   : $"Write \"since: {since}\" instead of \"since: {handler.Since}\" for the handler of "
+                       + $"{handler.Type}. Of its older handlers, keep those before version {since}, for a replay.",
         ];
         return edits.Count == 0 ? null
             : $"is transactional, so its handlers run only after all its steps. {string.Join(' ', edits)} Nothing was "

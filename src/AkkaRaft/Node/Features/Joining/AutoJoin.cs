@@ -45,6 +45,9 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         {
             var state = node.State;
             if (state.IsRemoved || state is { Leader: not null, LeaderWasHeard: true }) return false;
+            // With such a log it may have been removed on purpose, and no leader would remember that.
+            if (!state.LastMoment.Rules.RecordsRemovals && admission.HasData
+                && state.Configurations.WasEverMember(context.Id, state.Storage)) return false;
             return !IsMember || state.IsLeaderlessAt(context.Now.Monotonic);
         }
     }
