@@ -27,8 +27,7 @@ public sealed class ReleasedJournalTests
         var first = await data.Start(RaftPersistence.DefaultConfig());
         await JournalContent.Read(first);
 
-        await NewLeader.Serves(first,
-            system => Raft.Get(system).Start(Props.Create<PersistenceMachine>(), RaftSettings.Create(system)),
+        await NewLeader.Serves(first, system => Raft.Get(system).Group("persistence"),
             async () => (await JournalContent.Read(first)).ShouldBe(data.Expected));
     }
 

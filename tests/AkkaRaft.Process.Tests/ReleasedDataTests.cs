@@ -66,7 +66,8 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
     {
         const string Joining = "4=127.0.0.1:4704";
         await Succeeds("tar", "-xzf", Released(format, "nodes.tar.gz"), "-C", folder);
-        var shown = await ToolProgram.Run("state", Path.Combine(folder, "node1"));
+        // The sample streams its snapshots, so the tool can show its entries, but not its state.
+        var shown = await ToolProgram.Run("log", Path.Combine(folder, "node1"));
         shown.ExitCode.ShouldBe(0, $"{shown}");
         shown.Output.ShouldNotBeEmpty();
         await using var client = ClusterClient.Connect(string.Join(',', Members), "released");
