@@ -177,10 +177,9 @@ public sealed class NodeTransferTests(ITestOutputHelper output) : NodeTestKit(ou
     }
 
     /// <summary>Node 2 has the whole log and is the fastest.</summary>
-    IActorRef StartCommittedLeader(Func<RaftSettings, RaftSettings>? change = null)
+    IActorRef StartCommittedLeader()
     {
-        var settings = Settings(3);
-        var node = StartLeader(change?.Invoke(settings) ?? settings);
+        var node = StartLeader(Settings(3));
         var noop = ExpectAppend();
         LogJournal.Send(Child("log-journal"), new Written(new EntriesPersisted(noop.WriteId, noop.Entries[^1].Id)));
         node.Tell(FromPeer(2, AppendEntriesReply.Accepted(Node(2), new Term(5), 0, First.Index, First.Index)));
