@@ -22,12 +22,13 @@ public sealed class ReleasedStateTests : IDisposable
         }
     }
 
+    /// <summary>Without the application's types, the binary form can only be shown as bytes.</summary>
     [Fact]
     public async Task A_state_in_fields_of_format_1_is_shown()
     {
         await Unpack("store/node.tar.gz", "store");
 
-        (await State("store/node")).ShouldContain("bolt");
+        (await State("store/node")).ShouldStartWith("""{"serializer":7462,"base64":"AfsS""");
     }
 
     async Task<string> State(string arguments) =>
