@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using AkkaRaft.Storage;
 
@@ -16,6 +17,15 @@ internal sealed class MigratedCopy : IDisposable
 
     // Only this user can read it.
     readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkaraft-migrated-");
+
+    readonly PosixSignalRegistration[] _onEnd;
+
+    // These signals end the process without any Dispose, and the copy has all the node's data.
+    MigratedCopy() => _onEnd =
+    [
+        PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => Delete()),
+        PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Delete()),
+    ];
 
     public string DataDir => _folder.FullName;
 
@@ -51,8 +61,11 @@ internal sealed class MigratedCopy : IDisposable
     public void Dispose()
     {
         _locks.ForEach(held => held.Dispose());
-        FileErrors.Try(() => _folder.Delete(recursive: true));
+        Delete();
+        foreach (var registration in _onEnd) registration.Dispose();
     }
+
+    void Delete() => FileErrors.Try(() => _folder.Delete(recursive: true));
 
     static bool MayBeInSqlite(string folder)
     {

@@ -3,8 +3,8 @@ namespace AkkaRaft.Settings;
 /// <summary>Suggests the key that a mistyped one probably means.</summary>
 internal static class NearestKey
 {
-    /// <summary>The last sentence of the error for an unknown key, which an earlier release may have had.</summary>
-    public const string Remedy = "Correct the key, or delete it.";
+    /// <summary>The end of the error for an unknown key.</summary>
+    public const string Remedy = "If an earlier release had it, see RELEASE_NOTES.md. Correct the key, or delete it.";
 
     /// <summary>A sentence such as " Is data-dir meant?" for an error; empty if no key is similar.</summary>
     public static string Hint(string mistyped, IEnumerable<string> known)

@@ -58,7 +58,8 @@ public sealed class OptionsTests : HostedTest
         errors.ShouldBe(
         [
             "Raft:Join: it must be a single value.",
-            "Raft:MaxComandSize: there is no such setting. Is MaxCommandSize meant? Correct the key, or delete it.",
+            "Raft:MaxComandSize: there is no such setting. Is MaxCommandSize meant? If an earlier release had it, see "
+            + "RELEASE_NOTES.md. Correct the key, or delete it.",
             "Raft:NodeId = \"\": it is required and has no default.",
             "Raft:ElectionTimeoutMin = 5ms: it must be at least four times akka.raft.heartbeat-interval = 100ms.",
         ]);

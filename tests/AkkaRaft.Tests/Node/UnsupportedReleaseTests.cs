@@ -21,6 +21,21 @@ public sealed class UnsupportedReleaseTests(ITestOutputHelper output) : NodeTest
         StatusOf(node).Dropped.ShouldBe([new("of node 2, which runs a release of AkkaRaft before 0.6", 2)]);
         node.Tell(old with { Header = old.Header with { Incarnation = 2 } });
         TermJournal.ExpectMsg<Write>().Effect.ShouldBeOfType<PersistTerm>().Term.ShouldBe(new Term(9));
+        StatusOf(node).Dropped.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_node_among_such_peers_is_told_to_upgrade_and_not_to_check_its_network()
+    {
+        var node = StartFollower();
+        node.Tell(new Handshake(Append(term: 9).Header, IsReply: true) { Release = "0.5.0" });
+
+        EventFilter.Warning(contains: "cannot reach node 2").Expect(0, TimeSpan.FromMilliseconds(1), () =>
+        {
+            for (var i = 0; i < 600; i++) Advance(25);
+        });
+
+        NodeTroubles.Of(StatusOf(node)).ShouldHaveSingleItem().ToDo!.ShouldContain(UpgradeStep);
     }
 
     [Fact]

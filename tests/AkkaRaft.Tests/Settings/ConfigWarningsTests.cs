@@ -1,4 +1,5 @@
 using Akka.TestKit.Xunit2;
+using AkkaRaft.Settings;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Settings;
@@ -19,7 +20,7 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
         + "character in this path. Within quotes a backslash is written twice, or as /.")]
     [InlineData("groups.ordres { hartbeat-interval = 1s }",
         "akka.raft.groups.ordres.hartbeat-interval = 1s: there is no such setting. hocon/raft.conf lists all of them. "
-        + "Is heartbeat-interval meant? Correct the key, or delete it.")]
+        + "Is heartbeat-interval meant? " + NearestKey.Remedy)]
     public void A_value_that_is_probably_not_meant_is_warned_of(string hocon, string warning) =>
         From($"{Complete}\n{hocon}").Warnings.ShouldHaveSingleItem().ShouldBe(warning);
 
@@ -40,12 +41,12 @@ public sealed class ConfigWarningsTests() : TestKit(ConfigurationFactory.Empty)
 
     [Theory]
     [InlineData("election-timout-min = 1s", "akka.raft.election-timout-min = 1s: there is no such setting. "
-        + "hocon/raft.conf lists all of them. Is election-timeout-min meant? Correct the key, or delete it.")]
+        + "hocon/raft.conf lists all of them. Is election-timeout-min meant? " + NearestKey.Remedy)]
     [InlineData("groups.default { max-comand-size = 1 }",
         "akka.raft.groups.default.max-comand-size = 1: there is no such setting. hocon/raft.conf lists all of them. Is "
-        + "max-command-size meant? Correct the key, or delete it.")]
+        + "max-command-size meant? " + NearestKey.Remedy)]
     [InlineData("colour = red", "akka.raft.colour = red: there is no such setting. hocon/raft.conf lists all of them. "
-        + "Correct the key, or delete it.")]
+        + NearestKey.Remedy)]
     public void A_mistyped_key_is_refused_with_the_one_that_is_meant(string hocon, string error) =>
         From($"{Complete}\n{hocon}").Errors().ShouldHaveSingleItem().ShouldBe(error);
 

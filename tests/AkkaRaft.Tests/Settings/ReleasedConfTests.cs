@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Serialization;
+using AkkaRaft.Settings;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Tests.Settings;
@@ -24,7 +25,7 @@ public sealed partial class ReleasedConfTests
 
         errors.Select(error => error["akka.raft.".Length..error.IndexOf(' ')])
             .ShouldBe(Release.DeletedKeys.Where(key => !key.StartsWith("cluster.")), ignoreOrder: true);
-        errors.ShouldAllBe(error => error.EndsWith("lists all of them. Correct the key, or delete it."));
+        errors.ShouldAllBe(error => error.EndsWith("lists all of them. " + NearestKey.Remedy));
     }
 
     [Fact]

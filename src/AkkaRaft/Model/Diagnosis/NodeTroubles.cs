@@ -14,8 +14,17 @@ internal static class NodeTroubles
 
     const string MoreMemory = "Raise the memory limit, delete rows, or keep the tables on disk (tables-on-disk.md).";
 
-    public static IEnumerable<RaftFinding> Of(RaftStatus status) =>
-        Of(status.Node, status.Leaderless, status.Clock, status.Resources);
+    public static IEnumerable<RaftFinding> Of(RaftStatus status)
+    {
+        if (status.Leaderless is null
+            || status.Dropped.FirstOrDefault(one => one.IsOfUnsupportedRelease()) is not { } old)
+            return Of(status.Node, status.Leaderless, status.Clock, status.Resources);
+
+        var refusal = new RaftFinding(RaftCause.NodeCutOff,
+            $"Node {status.Node} refuses the peers that run {UnsupportedRelease.Name}, so its callers fail.",
+            UnsupportedRelease.UpgradeNodes, [new RaftEvidence(status.Node, $"drops the messages {old.Reason}")]);
+        return Of(status.Node, leaderless: null, status.Clock, status.Resources).Prepend(refusal);
+    }
 
     public static IEnumerable<RaftFinding> Of(NodeId node, RaftLeaderlessStatus? leaderless, RaftClockStatus clock,
         RaftResources resources)

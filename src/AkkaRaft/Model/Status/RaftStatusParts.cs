@@ -152,4 +152,8 @@ internal sealed record RaftDroppedMessages(string Reason, long Count)
 {
     internal static string OfOtherHistory(NodeId node) =>
         $"of node {node}, whose data is of another history since a recovery";
+
+    internal static string OfUnsupportedRelease(NodeId node) => $"of node {node}, which runs {UnsupportedRelease.Name}";
+
+    internal bool IsOfUnsupportedRelease() => Reason.EndsWith(UnsupportedRelease.Name, StringComparison.Ordinal);
 }

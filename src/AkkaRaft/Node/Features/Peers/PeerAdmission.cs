@@ -99,7 +99,7 @@ internal sealed class PeerAdmission(NodeIdentity me, string dataPath)
         if (header.HighestFormat < Formats.Oldest
             || (_unsupported.TryGetValue(header.From, out var incarnation) && incarnation == header.Incarnation))
         {
-            return new($"of node {header.From}, which runs {UnsupportedRelease.Name}",
+            return new(RaftDroppedMessages.OfUnsupportedRelease(header.From),
                 $"{MessageOf(header)} was dropped: that node runs {UnsupportedRelease.Name}, which cannot be in one "
                 + $"group with this one. {UnsupportedRelease.UpgradeNodes}");
         }

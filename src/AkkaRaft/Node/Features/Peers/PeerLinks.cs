@@ -154,6 +154,9 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     {
         RememberWhereToReply(header);
         if (!_peers.TryGetValue(header.From, out var peer)) return;
+        // The peer may have been upgraded.
+        if (peer.Start?.Incarnation != header.Incarnation)
+            _dropped.Remove(RaftDroppedMessages.OfUnsupportedRelease(header.From));
         peer.Start = new PeerStart(header.From, header.FromAddress, header.Incarnation);
         if (HasMoved(header, peer)) Hints.Set(header.From, header.FromAddress);
         Heard(header.From, peer, now);
@@ -278,6 +281,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
             if (silence >= ProbeInterval) ProbeConnection(id, peer, now, self);
 
+            // Such a peer is not silent, and the log has said what to do.
+            if (_dropped.Count > 0 && _dropped.ContainsKey(RaftDroppedMessages.OfUnsupportedRelease(id))) continue;
             if (!peer.IsWarned && silence > settings.PeerUnreachableWarningAfter)
             {
                 (peer.IsWarned, peer.WarnedAt) = (true, now);
