@@ -42,8 +42,8 @@ internal sealed class SessionTable : IStateSection
 
     /// <summary>
     /// Opens a session. At the limit, and if <paramref name="evicts"/>, the session that was idle longest is evicted.
-    /// If its client is still alive, it gets an error, and nothing is applied twice. Nodes of 0.1.0 never evict, so all
-    /// members must agree on this at each entry.
+    /// If its client is still alive, it gets an error, and nothing is applied twice. Entries of format 1 never evict
+    /// (<see cref="ReplayRules.EvictsSessions"/>).
     /// </summary>
     /// <returns>Whether the session was opened.</returns>
     public bool Open(LogIndex id, SessionLimits limits, bool evicts = false)

@@ -130,7 +130,8 @@ public sealed class FormatRules
 
         IsElected(node);
 
-        node.State.Log[new LogIndex(3)].Moment.ShouldBe(new LogMoment(Next, TimeSpan.FromHours(1)), "while nobody leads it stands still");
+        node.State.Log[new LogIndex(3)].Moment
+            .ShouldBe(new LogMoment(Next, TimeSpan.FromHours(1)), "while nobody leads it stands still");
     }
 
     /// <summary>The leader of term 4 had missed the idle hour, so its entries count from 0.</summary>
