@@ -32,7 +32,7 @@ public sealed class MembershipProperties(ITestOutputHelper output)
         // A few runs may not have the rare events.
         if (!PropertyHunt.IsLong) return;
         commits.ShouldBeGreaterThan(iterations * 4, "a run in which nothing happens shows nothing");
-        changed.ShouldBeGreaterThan(iterations / 2);
+        changed.ShouldBeGreaterThan(iterations / 4, "with three spares, a run has 0.5 changes on average");
         joint.ShouldBeGreaterThan(iterations / 4);
         promoted.ShouldBeGreaterThan(iterations / 20);
         leadersRemoved.ShouldBeGreaterThan(0, "they are rare, and some runs have several, so that their number varies widely");
