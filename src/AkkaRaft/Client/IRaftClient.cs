@@ -4,7 +4,7 @@ namespace AkkaRaft;
 /// Sends commands and queries to a group, and reads its change feeds. <see cref="RaftClient"/>, <c>RaftGroup</c> and
 /// the injected <c>IRaft&lt;T&gt;</c> implement it, so code that takes this interface works with all three.
 /// </summary>
-/// <remarks><see cref="AkkaRaftClientExtensions"/> adds the other overloads, and Akka.Streams stages.</remarks>
+/// <remarks><c>AkkaRaftClientExtensions</c> adds the other overloads, and Akka.Streams stages.</remarks>
 public interface IRaftClient
 {
     /// <summary>Proposes a command, and completes when it is committed and applied (thesis 6.3).</summary>
