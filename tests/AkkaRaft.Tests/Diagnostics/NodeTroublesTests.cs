@@ -35,7 +35,8 @@ public sealed class NodeTroublesTests
     [Fact]
     public void A_node_that_reaches_no_peer_is_cut_off_if_the_caller_sees_a_leader() =>
         Findings(status => status with { Leader = null, Leaderless = new(Ms(9000)) }).ShouldHaveSingleItem().ToDo
-            .ShouldStartWith("Check the network link between nodes 3 and 1, in both directions,");
+            .ShouldBe("Check the network link between nodes 3 and 1, in both directions, and look for a refused "
+                + "connection in their logs.");
 
     [Fact]
     public void Without_a_leader_no_node_is_cut_off() =>

@@ -13,9 +13,9 @@ public abstract class NodeTestKit : TestKit
     static readonly Akka.Configuration.Config Patient =
         Akka.Configuration.ConfigurationFactory.ParseString("akka.test.single-expect-default = 20s");
 
-    static readonly MachineStarted Started = new([typeof(string)], [typeof(string)], []);
+    static readonly MachineStarted OfTexts = new([typeof(string)], [typeof(string)], []);
 
-    static readonly Capabilities Agreed = new MachineTypes(Started, new TextCodec()).Capabilities;
+    static readonly Capabilities Agreed = new MachineTypes(OfTexts, new TextCodec()).Capabilities;
 
     ulong _entropy;
 
@@ -44,6 +44,8 @@ public abstract class NodeTestKit : TestKit
     protected TestProbe Client { get; }
 
     private protected Dictionary<string, TestProbe> Peers { get; }
+
+    private protected MachineStarted Declared { get; set; } = OfTexts;
 
     private protected INodeObserver? Observer { get; set; }
 
@@ -120,7 +122,7 @@ public abstract class NodeTestKit : TestKit
     private protected void MachineStarts()
     {
         Machine.ExpectMsg<StartMachine>();
-        Machine.Send(Child("machine"), Started);
+        Machine.Send(Child("machine"), Declared);
     }
 
     private protected static NodeIdentity Identity(RaftSettings settings) => new(

@@ -190,7 +190,12 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, Proposal
         // Decided now: a version that moves the state to tables may be agreed before the check ends.
         _storesDigest = StoresDigests;
         Append(CheckBegun.Instance, check =>
-            (_running, _lastBegun) = (new Comparison(check, members, Status.EqualAt, _isTransactional), check.Index));
+        {
+            // The entry may have waited behind the switch to transactions. No replay reproduces a digest of bytes.
+            if (_isTransactional) _storesDigest = false;
+            _running = new Comparison(check, members, Status.EqualAt, beginsWithBytes: _isTransactional);
+            _lastBegun = check.Index;
+        });
     }
 
     void Append(MachineNote note, Action<EntryId> onAppended)

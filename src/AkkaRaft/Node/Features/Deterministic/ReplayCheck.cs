@@ -81,7 +81,8 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
         if (_expected is not { Digest: { } expected, Status.CheckedAt: var check } || batch.UpTo != check) return false;
         if (_hasRefused) return true;
         // A replica in doubt is known to lack a write. It serves nothing, and must stay up to repair itself.
-        if (IsUnverified && !doubt.IsInDoubt && batch.Output?.Captured is { } captured)
+        // Release 0.6 may have stored a digest just after the switch to transactions, which no replay reproduces.
+        if (IsUnverified && !doubt.IsInDoubt && !batch.IsTransactional && batch.Output?.Captured is { } captured)
         {
             if (captured.State is not { } state) Skip(captured.WhyNone);
             else if (stored.ContractsOf(state.Contracts) != expected.Contracts) Skip(Comparison.NotComparable);
