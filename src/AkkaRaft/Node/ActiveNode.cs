@@ -18,6 +18,9 @@ internal sealed class ActiveNode(RaftCore core, Func<Instant> clock, FeatureSet 
     /// <summary>The durable end of the log when the recovery ended.</summary>
     public LogIndex OpenedWith { get; } = core.State.Log.Durable;
 
+    /// <summary>Whether this node leads, and has applied all that earlier leaders committed (Raft 8).</summary>
+    public bool HasAppliedFirstEntry => State.Leadership is { } leader && State.Applied >= leader.FirstIndex;
+
     /// <summary>Whether the current step starts a leadership transfer, or began during one.</summary>
     public bool WasTransferring { get; private set; }
 

@@ -31,11 +31,11 @@ internal static class FeatureOrder
             + "PendingReads would send an answer from that state."),
         .. new[]
         {
-            typeof(ArchiveFeed), typeof(FragmentFeed), typeof(StateChecks), typeof(NodeActions), typeof(BuildHandover),
-            typeof(LeaderMigration), typeof(IndexUpkeep), typeof(Standby),
+            typeof(ArchiveFeed), typeof(FragmentFeed), typeof(StateChecks), typeof(NodeActions),
+            typeof(LeaderMigration), typeof(IndexUpkeep), typeof(PlacementHooks),
         }.Select(later => new OrderConstraint(nameof(INodeFeature.AfterMessage), typeof(MachineOutput), later,
             "It acts on the output that has just been released. In an idle group, the next message may come late.")),
-        OrderConstraint.Between<LeaderMigration, Standby>(nameof(INodeFeature.AfterMessage),
+        OrderConstraint.Between<LeaderMigration, PlacementHooks>(nameof(INodeFeature.AfterMessage),
             "The peers must learn that this node is in the steps before a step can end its process."),
         OrderConstraint.Last<LeaderEvaluation>(nameof(INodeFeature.AfterMessage),
             "Its batch takes what all other features have proposed.", typeof(ClientTraffic)),
@@ -44,7 +44,7 @@ internal static class FeatureOrder
 
         OrderConstraint.Between<GroupUpgrades, IndexUpkeep>(nameof(INodeFeature.AddTo),
             "It adds to the list of what a deployment holds up."),
-        OrderConstraint.Between<GroupUpgrades, Standby>(nameof(INodeFeature.AddTo),
+        OrderConstraint.Between<GroupUpgrades, PlacementHooks>(nameof(INodeFeature.AddTo),
             "It adds to the list of what a deployment holds up."),
         OrderConstraint.Between<NodeActions, ExtraSnapshots>(nameof(INodeFeature.DelayStop),
             "The outbox appends its last entries before the final snapshot is taken, so that snapshot covers them."),

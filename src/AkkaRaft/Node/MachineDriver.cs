@@ -13,11 +13,15 @@ internal sealed class MachineDriver(NodeContext context)
     const int MaxEntriesAtOnce = 2048;
 
     int _sent;
+    IActorRef? _migrating;
 
     /// <summary>What the current machine actor is doing.</summary>
     public MachineActivity Activity { get; private set; } = new();
 
     public bool IsBusy => Activity.Work != MachineWork.None || Activity.Taken != _sent;
+
+    /// <summary>Whether it has yet to answer an <see cref="EvaluateMigration"/>, even of a past leadership.</summary>
+    public bool IsEvaluatingMigration => _migrating?.Equals(Machine) == true;
 
     public Fitness Fitness => Activity.Fitness;
 
@@ -122,7 +126,16 @@ internal sealed class MachineDriver(NodeContext context)
 
     public void Evaluate(EvaluateBatch batch) => Send(batch);
 
-    public void Evaluate(EvaluateMigration migration) => Send(migration);
+    public void Evaluate(EvaluateMigration migration)
+    {
+        _migrating = Machine;
+        Send(migration);
+    }
+
+    public void OnMigrationEvaluated(IActorRef machine)
+    {
+        if (machine.Equals(_migrating)) _migrating = null;
+    }
 
     public void Run(RunTrial trial) => Send(trial);
 

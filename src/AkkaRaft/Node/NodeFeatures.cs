@@ -41,7 +41,7 @@ internal sealed class NodeFeatures
             retained.PeerMemory, ready.Recovered, fatal);
         Quiescence = new QuiescenceDriver(context, node, peers);
         Transfers = new TransferRequests(context, node, hints);
-        var handover = new BuildHandover(context, node, agreement, Transfers, types);
+        var handover = new BuildHandover(context, node, agreement);
         var clocks = new ClockWatch(context, node, peers);
         var clock = new MajorityClock(context, node, clocks);
         var indexes = new IndexUpkeep(context, node, proposals, clock, agreement, types.Machine);
@@ -49,10 +49,7 @@ internal sealed class NodeFeatures
         var trial = new TrialTurn(context, node, agreement, majority);
         var migration = new LeaderMigration(context, node, agreement, waiting, budget, Transfers, majority, fatal,
             trial);
-        Standby = new Standby(context, node, agreement, peers, fatal, majority, migration, trial,
-            new StandbyHandover(context, node, agreement, peers, Transfers, majority));
-        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration,
-            Standby);
+        Standby = new Standby(context, node, agreement, peers, fatal, majority, trial);
         var resync = new Resync(context, node, peers, hints, retained);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, resync, Transfers, retained);
         var digests = new ReplicaDigests(context, node);
@@ -65,12 +62,18 @@ internal sealed class NodeFeatures
         var reads = new PendingReads(context, node, replies, retained.Connections, handover, retained.HandlerStops,
             new QueryScheduler(context, node, () => waiting.Count + waiting.Buffered),
             new LongQueryScheduler(context, node, types.Machine));
+        var stalls = new StallWatch(context, node, peers, fatal, retained.HandlerStops, retained.StallBackoff);
+        var placement = new LeaderPlacement(context, node, peers, agreement, clocks, stalls, Standby, handover, reads,
+            Transfers);
+        var upgrades = new GroupUpgrades(context, node, agreement, peers, proposals, Transfers, handover, migration,
+            Standby, placement);
         var large = new LargeRequests(context, replies, budget);
         var admission = new Admission(context, types, retained.Connections, replies, writes, reads, large, upgrades);
         var fragments = new FragmentFeed(context, node, proposals, writes, budget);
         var unreadable = new UnreadableRows(context, node, types.Machine);
-        var health = new MachineHealth(context, node, deterministic, checks, Snapshots, reads, Transfers,
-            unreadable, fatal, peers, migration, Standby, indexes, retained.HandlerStops, retained.StallBackoff);
+        var health = new MachineHealth(context, node, deterministic, checks, stalls, Standby, fatal,
+            () => Standby.Problem ?? deterministic.Problem ?? Snapshots.Problem ?? fatal.Problem ?? unreadable.Problem
+                ?? reads.Problem ?? checks.Problem ?? indexes.Problem ?? retained.HandlerStops.Problem);
         var lookahead = new LogLookahead(retained.KnownCommitted, deterministic.OnCommitted);
 
         // Every hook runs in this order. FeatureOrder says where it matters, and why.
@@ -89,6 +92,7 @@ internal sealed class NodeFeatures
             members,
             upgrades,
             writes,
+            stalls,
             reads,
             new DirectQueries(context, node, agreement, peers, reads, types.Machine),
             large,
@@ -115,12 +119,9 @@ internal sealed class NodeFeatures
             indexes,
             new ExtraSnapshots(context, node, requests, deterministic),
             Snapshots,
-            handover,
             migration,
-            Standby,
             clocks,
-            new ClockHandover(context, node, clocks, agreement, Transfers, migration),
-            new LeaderBalancing(context, node, peers, agreement, Transfers, migration),
+            new PlacementHooks(Standby, handover, placement, migration),
             new LeaderEvaluation(context, node, waiting, budget, handover, fatal, migration, indexes),
             new ClientTraffic(context, node, proposals, hints, Transfers, upgrades, admission, writes, reads,
                 new WriteFlush(context, node, writes, proposals, upgrades, fragments, deterministic), replies,

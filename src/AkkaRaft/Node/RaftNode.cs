@@ -71,7 +71,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
     {
         base.PreStart();
         RaftMeter.Add(_context.Metrics);
-        _options.Rehearsals.Report(_settings.GroupId, hasPassed: false);
+        _options.Rehearsals.Report(_settings.GroupId, Rehearsal.Pending);
         if (_options.Marker is { LastCrash: { } crash } marker)
             _log.Log(marker.IsRepeated ? LogLevel.ErrorLevel : LogLevel.WarningLevel, null, "node {0}: {1}",
                 _settings.NodeId, crash);
@@ -86,7 +86,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
     {
         _active?.All.Close("it failed, or was stopped from outside");
         RaftMeter.Remove(_context.Metrics);
-        _options.Rehearsals.Report(_settings.GroupId, hasPassed: null);
+        _options.Rehearsals.Report(_settings.GroupId, Rehearsal.NotNeeded);
         base.PostStop();
     }
 

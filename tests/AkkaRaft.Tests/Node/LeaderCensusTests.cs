@@ -47,6 +47,19 @@ public sealed class LeaderCensusTests
     void Report(int group, string leader, string voters = "a b c") =>
         _census.Report(new GroupId($"{group}"), new(leader, voters), TimeSpan.FromSeconds(1));
 
-    string? Move(int group, int second, TimeSpan fitSince = default) => _census.TryMove(new GroupId($"{group}"),
-        [("b", fitSince), ("c", fitSince)], TimeSpan.FromSeconds(second), TimeSpan.FromSeconds(1));
+    string? Move(int group, int second, TimeSpan fitSince = default)
+    {
+        var (id, now) = (new GroupId($"{group}"), TimeSpan.FromSeconds(second));
+        var leader = new LeaderFacts
+            { MayRebalance = true, GroupsLed = _census.LedBy(id, "a", TimeSpan.MaxValue, now) };
+        var members = "bc".Select(name => new MemberFacts(new NodeId($"{name}"))
+        {
+            IsFit = true,
+            RunsSameBuild = true,
+            IsSettled = true,
+            GroupsLed = _census.LedBy(id, $"{name}", fitSince, now),
+        });
+        var target = PlacementPolicy.Decide(leader, [.. members])?.To.Value;
+        return target is not null && _census.TryMove(id, target, now, TimeSpan.FromSeconds(1)) ? target : null;
+    }
 }

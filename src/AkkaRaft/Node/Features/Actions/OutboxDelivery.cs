@@ -267,7 +267,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         try
         {
             var (message, outbox) = Decode(stored.Message);
-            if (message.Unknown is { } unknown && upgrades.Handover.IsInUse
+            if (message.Unknown is { } unknown && upgrades.HandlersRunOnLeader
                 && Withholds(delivery, BuildGap.Of(unknown))) return;
             // Never disposed: it has no timer, and a handler that has timed out may still use its token.
             var cancellation = new CancellationTokenSource();

@@ -3,7 +3,7 @@ namespace AkkaRaft.Node;
 /// <summary>Who leads each group of this process, as far as its node here knows. Thread-safe.</summary>
 /// <remarks>
 /// Only groups with the same voters are compared. Each of those processes takes part in all of these groups, so they
-/// count alike without exchanging a message. A move needs a difference of two, and so cannot call for its own reversal.
+/// count alike without exchanging a message.
 /// </remarks>
 internal sealed class LeaderCensus
 {
@@ -23,25 +23,36 @@ internal sealed class LeaderCensus
         }
     }
 
-    /// <summary>Picks the candidate that leads the fewest groups, if that is two fewer than this process.</summary>
-    /// <param name="group">A group that this process leads. It counts for its next leader from now on.</param>
-    /// <param name="candidates">The addresses of the voters that may take over. One is passed over if it has given up
-    /// a group after its time here: an operator may be draining it, or it may be about to stop.</param>
+    /// <summary>How many of the groups with this group's voters a process leads.</summary>
+    /// <param name="group">A group that this process leads.</param>
+    /// <param name="address">The process.</param>
+    /// <param name="unlessLostAfter">A process that has given up a group since then is passed over: an operator may be
+    /// draining it, or it may be about to stop.</param>
     /// <param name="now">The monotonic time.</param>
-    /// <param name="pause">The time until the next move, in which the other processes learn of this one.</param>
-    public string? TryMove(GroupId group, IEnumerable<(string Address, TimeSpan After)> candidates, TimeSpan now,
-        TimeSpan pause)
+    /// <returns>Null if the process is passed over, or if the group may not move now.</returns>
+    public int? LedBy(GroupId group, string address, TimeSpan unlessLostAfter, TimeSpan now)
     {
         lock (_lock)
         {
-            if (_seats.Count < 2 || now < _nextMoveAt || !_seats.TryGetValue(group, out var own)) return null;
-            var target = candidates.Where(one => !(_lostAt.TryGetValue(one.Address, out var at) && at > one.After))
-                .Select(one => one.Address).MinBy(LedBy);
-            if (target is null || LedBy(own.Leader) - LedBy(target) < 2) return null;
-            (_seats[group], _nextMoveAt) = (own with { Leader = target }, now + pause);
-            return target;
+            if (now < _nextMoveAt || !_seats.TryGetValue(group, out var own)) return null;
+            if (_lostAt.TryGetValue(address, out var lostAt) && lostAt > unlessLostAfter) return null;
+            return _seats.Values.Count(seat => seat == own with { Leader = address });
+        }
+    }
 
-            int LedBy(string address) => _seats.Values.Count(seat => seat == own with { Leader = address });
+    /// <summary>Counts a group that this process leads for its next leader, unless another has just moved.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="target">The address of its next leader.</param>
+    /// <param name="now">The monotonic time.</param>
+    /// <param name="pause">The time until the next move, in which the other processes learn of this one.</param>
+    public bool TryMove(GroupId group, string target, TimeSpan now, TimeSpan pause)
+    {
+        lock (_lock)
+        {
+            if (now < _nextMoveAt || !_seats.TryGetValue(group, out var own)) return false;
+            _seats[group] = own with { Leader = target };
+            _nextMoveAt = now + pause;
+            return true;
         }
     }
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
+using AkkaRaft.Settings;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
@@ -21,6 +22,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     readonly Dictionary<RequestCost, LoadShedder> _shedders = [];
     readonly List<LoadShedder> _busyShedders = [];
     bool _mayResume;
+    int _pauses = stops.Pauses;
 
     public int Count => _pending.Count;
 
@@ -85,10 +87,14 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         }
     }
 
-    /// <summary>Fails the waiting queries of a type that has just been paused.</summary>
-    public void FailPaused()
+    /// <summary>Fails the query in which the state machine of this leader is stuck, if it is one.</summary>
+    public void FailRunning(TimeSpan stalledFor)
     {
-        foreach (var query in _pending.Values.ToList()) FailsWhilePaused(query);
+        if (context.Machine.Activity is not { Work: MachineWork.Query } running) return;
+        OnAnswered(new QueryAnswered(running.Number, node.State.Applied, null,
+            $"The query failed: {running} has blocked the leader, node {context.Id}, for {Phrase.Time(stalledFor)}. "
+            + "Nothing was changed. Make the query do less, or raise "
+            + $"{context.Settings.PathOf(SettingKeys.StallTimeout)}."));
     }
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();
@@ -191,6 +197,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     {
         var now = context.Now.Monotonic;
         _mayResume = true;
+        FailNewlyPaused();
         replies.Lent.Expire();
         scheduler.RemoveWithdrawn();
         while (longQueries.CancelNext(now) is { } failure) OnAnswered(failure);
@@ -241,6 +248,13 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         }
 
         if (query.HasReservation) Schedule(run, now);
+    }
+
+    void FailNewlyPaused()
+    {
+        if (_pauses == stops.Pauses) return;
+        _pauses = stops.Pauses;
+        foreach (var query in _pending.Values.ToList()) FailsWhilePaused(query);
     }
 
     bool FailsWhilePaused(PendingRequest query)

@@ -49,6 +49,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <summary>As of the last applied entry. A new group is transactional before its first agreement.</summary>
     public bool IsTransactional { get; set; }
 
+    /// <summary>Whether this build runs its handlers on the leader at the group's version.</summary>
+    public bool HandlersRunOnLeader => TransactionsSince <= Version;
+
     /// <summary>The version of the state machine that the group has agreed on.</summary>
     public int Version => _agreed?.Version ?? 1;
 

@@ -9,11 +9,13 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
     ProposalQueue proposals, TransferRequests transfers, BuildHandover handover, LeaderMigration migration,
-    Standby standby) : INodeFeature
+    Standby standby, LeaderPlacement placement) : INodeFeature
 {
     readonly KeyRecorder _keys = new(context);
 
     public BuildHandover Handover => handover;
+
+    public bool HandlersRunOnLeader => agreement.HandlersRunOnLeader;
 
     /// <summary>A new leader knows earlier agreements once it has applied its first entry.</summary>
     bool KnowsTheLog => node.State is not { Leadership: { } leader } state || state.Applied >= leader.FirstIndex;
@@ -65,7 +67,8 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
         proposals.Submit();
     }
 
-    public bool AwaitsAgreement => !KnowsTheLog || migration.IsUnderWay || standby.HoldsRequests;
+    public bool AwaitsAgreement => !KnowsTheLog || migration.IsUnderWay || (context.Machine.Fitness.IsStandby
+        && node.State.Role == RaftRole.Leader && (!standby.IsStuck || placement.HasSuccessorOfStandby));
 
     /// <summary>Rewrites the command so that members with other versions of the application read the same.</summary>
     public (Payload? Command, string? WhyNot) ForAllMembers(Payload command, DecodedPayload decoded)
@@ -75,7 +78,7 @@ internal sealed class GroupUpgrades(NodeContext context, ActiveNode node, Agreem
             return (null, "This command was definitely not applied. No node can serve, and the leader, node "
                 + $"{context.Id}, is in standby, because {standby.WhyRefused}.");
         // In format 6, the first entry after the recovery of an empty log did not make a group transactional.
-        if (Handover.IsInUse && !proposals.Evaluates)
+        if (agreement.HandlersRunOnLeader && !proposals.Evaluates)
             return (null, "The group is not transactional yet: it switches when all members are up. This command was "
                 + "definitely not applied. Start the other members, or remove them.");
         // Only the leader runs a transactional group's commands, and no other member ever reads them.

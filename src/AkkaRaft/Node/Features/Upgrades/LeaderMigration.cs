@@ -24,7 +24,6 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     const int WindowBytes = 4 * 1024 * 1024;
 
     Attempt? _attempt;
-    IActorRef? _evaluator;
     bool _isAboutToBegin;
 
     /// <summary>Whether requests and further agreements must wait.</summary>
@@ -35,9 +34,6 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     /// describes the tables as they are before the steps.
     /// </summary>
     public bool BlocksBatches => _attempt is not null || (_isAboutToBegin && !waiting.HasAgreement);
-
-    /// <summary>Whether this node's machine is running the steps, perhaps for a leadership that has ended.</summary>
-    public bool IsEvaluating => _evaluator?.Equals(context.Children.Machine) == true;
 
     /// <summary>For the leader's status.</summary>
     public string? HeldUp => _attempt is { } running ? $"the migration to version {running.Version} is running" : null;
@@ -60,7 +56,7 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     public bool OnMessage(object message, IActorRef sender)
     {
         if (message is not MigrationEvaluated evaluated) return false;
-        if (sender.Equals(_evaluator)) _evaluator = null;
+        context.Machine.OnMigrationEvaluated(sender);
         if (_attempt is not { } attempt || !ReferenceEquals(attempt.Request, evaluated.Request)) return true;
 
         // Standby reports a failure.
@@ -74,13 +70,13 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     void BeginIfDue()
     {
         _isAboutToBegin = IsDue;
-        if (!_isAboutToBegin || IsEvaluating || waiting.HasAgreement || transfers.HoldsRequests
+        if (!_isAboutToBegin || context.Machine.IsEvaluatingMigration || waiting.HasAgreement || transfers.HoldsRequests
             || node.State.Leadership is not { Evaluating: null } || node.State.Applied < node.State.Log.Last.Index)
             return;
 
         if (Append(_ => []) is not { } basis || basis.First.Index != node.State.Applied.Next) return;
         var request = new EvaluateMigration(basis, majority.Shared, context.Settings.FragmentBytes);
-        (_attempt, _evaluator) = (new Attempt(request, context.Now.Monotonic), context.Children.Machine);
+        _attempt = new Attempt(request, context.Monotonic);
         context.Log.Info("node {0}: migrating from version {1} to {2}. Requests wait meanwhile.", context.Id,
             agreement.Version, _attempt.Version);
         context.Machine.Evaluate(request);

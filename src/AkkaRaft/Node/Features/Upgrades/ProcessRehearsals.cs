@@ -1,5 +1,17 @@
 namespace AkkaRaft.Node;
 
+/// <summary>How far a group's node is with the trial of its build.</summary>
+internal enum Rehearsal
+{
+    /// <summary>The node is known not to be in standby, or has stopped.</summary>
+    NotNeeded,
+
+    /// <summary>The node has not passed its trial, or cannot tell yet whether it needs one.</summary>
+    Pending,
+
+    Passed,
+}
+
 /// <summary>The groups of one process whose nodes are in standby, or cannot tell yet.</summary>
 /// <remarks>
 /// Once one group has migrated, the old build of the whole process cannot start. So no group may migrate while another
@@ -10,14 +22,12 @@ internal sealed class ProcessRehearsals
     readonly Lock _lock = new();
     readonly SortedDictionary<string, bool> _hasPassed = new(StringComparer.Ordinal);
 
-    /// <param name="group">The group.</param>
-    /// <param name="hasPassed">Null if its node is known not to be in standby, or has stopped.</param>
-    public void Report(GroupId group, bool? hasPassed)
+    public void Report(GroupId group, Rehearsal rehearsal)
     {
         lock (_lock)
         {
-            if (hasPassed is { } passed) _hasPassed[group.Value] = passed;
-            else _hasPassed.Remove(group.Value);
+            if (rehearsal == Rehearsal.NotNeeded) _hasPassed.Remove(group.Value);
+            else _hasPassed[group.Value] = rehearsal == Rehearsal.Passed;
         }
     }
 

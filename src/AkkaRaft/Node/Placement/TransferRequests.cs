@@ -60,7 +60,10 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
         BeginTransfer(_lastTransfer, request.To, isOptional: true);
     }
 
-    public void BeginTransfer(long id, NodeId? to, bool isOptional = false)
+    /// <summary>For <see cref="LeaderPlacement"/>. Nobody waits for the outcome.</summary>
+    public void BeginByItself(NodeId to) => BeginTransfer(TransferLeadership.ByItself, to);
+
+    void BeginTransfer(long id, NodeId? to, bool isOptional = false)
     {
         var before = node.State.Leadership?.Transfer;
         node.Step(new TransferLeadership(id, to) { IsOptional = isOptional });

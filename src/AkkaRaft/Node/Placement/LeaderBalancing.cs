@@ -1,10 +1,8 @@
-using Akka.Event;
-
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Transfers the leadership to a voter of higher priority, or to one of equal priority whose process leads fewer
-/// groups (<see cref="LeaderCensus"/>).
+/// Collects the facts by which the <see cref="PlacementPolicy"/> weighs priority and load: since when each voter has
+/// been fit to lead, and how many groups its process leads (<see cref="LeaderCensus"/>).
 /// </summary>
 /// <remarks>
 /// A transfer holds up requests, so three rules keep them rare. The target must have been fit to lead for a while. That
@@ -12,20 +10,29 @@ namespace AkkaRaft.Node;
 /// that was handed over on purpose stays for much longer, unless the purpose was the restart of the old leader.
 /// </remarks>
 internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, PeerLinks peers, Agreement agreement,
-    TransferRequests transfers, LeaderMigration migration) : INodeFeature
+    TransferBackoff backoff)
 {
     // In multiples of the setting rebalance-after.
     const int HoldAfterTransfer = 20;
     const int LongestWait = 32;
     const int ForgetMovesAfter = 4 * LongestWait;
+
     const int ChecksPerWait = 100;
 
     readonly Dictionary<NodeId, (PeerStart? Process, TimeSpan Since)> _fit = [];
+
     (Term Term, TimeSpan At, PeerStart? From)? _handedOver;
-    (int Factor, TimeSpan At) _backoff = (1, TimeSpan.Zero);
     TimeSpan _checkedAt;
     (Configuration? Of, string Addresses) _voters;
     NodeId? _reported;
+
+    /// <summary>Whether this node leads because of a transfer, and not of an ordinary election.</summary>
+    public bool WasHandedOver => _handedOver?.Term == node.State.Term;
+
+    public bool MayRebalance => context.Settings.Rebalance && !IsHeld();
+
+    /// <inheritdoc cref="LeaderFacts.GroupsLed" />
+    public int? OwnGroups => GroupsLedBy(context.Id, unlessLostAfter: TimeSpan.MaxValue);
 
     TimeSpan Now => node.State.Now.Monotonic;
 
@@ -33,10 +40,8 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
 
     bool HasNewVoters => !ReferenceEquals(_voters.Of, node.State.Configuration);
 
-    bool IsHeld => _handedOver is var (term, at, from) && term == node.State.Term && Now - at < HoldAfterTransfer * Wait
-        && (from is not { } old || peers.StartOf(old.Node) == old);
-
-    public void BeforeEffects(Input input, IReadOnlyList<Effect> effects)
+    /// <summary>Notices the inputs of the core that place the leadership here on purpose.</summary>
+    public void OnInput(Input input)
     {
         if (input is TimeoutNow call && node.State.Role == RaftRole.Candidate)
             _handedOver = (call.Term.Next, Now, peers.StartOf(call.From));
@@ -44,28 +49,54 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
             _handedOver = (node.State.Term, Now, null);
     }
 
-    public void OnTick()
+    /// <summary>Brings the facts up to date, if that is due. Call it at each tick.</summary>
+    /// <returns>Whether this node leads, and has new facts.</returns>
+    public bool TryRefresh()
     {
         if (node.State.Leadership is not { } leader)
         {
             // During an election, the last leader still counts.
             if (node.State.Leader is { } known && (known != _reported || HasNewVoters)) Report(known);
-            return;
+            return false;
         }
 
-        if (leader.Transfer is not null || Now - _checkedAt < Wait / ChecksPerWait) return;
+        if (leader.Transfer is not null || Now - _checkedAt < Wait / ChecksPerWait) return false;
+        _checkedAt = Now;
         UpdateFitness(leader);
         // A group that lacks a voter is missing from that voter's census. If it counted here, each of two processes
         // could take itself for the busier one.
         Report(_fit.Count == node.State.Quorum.Voters.Length - 1 ? context.Id : null);
-        if (Now - _backoff.At >= ForgetMovesAfter * Wait) _backoff.Factor = 1;
-        if (context.Settings.Rebalance && !IsHeld && leader.Change is null && !migration.IsUnderWay) MoveIfDue(leader);
-        _checkedAt = Now;
+        if (Now - backoff.LastAt >= ForgetMovesAfter * Wait) backoff.Forget(PlacementReason.Priority);
+        return true;
     }
 
-    public void OnLeadershipLost(string why) => _fit.Clear();
+    public MemberFacts AddTo(MemberFacts member)
+    {
+        var wait = Math.Min(backoff.FactorOf(PlacementReason.Priority), LongestWait) * Wait;
+        if (!_fit.TryGetValue(member.Id, out var fit) || Now - fit.Since < wait) return member;
+        // The groups that a process gave up before its restart do not count against it.
+        var holdBegan = Now - (HoldAfterTransfer * Wait);
+        var groups = GroupsLedBy(member.Id, unlessLostAfter: fit.Since > holdBegan ? fit.Since : holdBegan);
+        return member with { IsSettled = true, GroupsLed = groups };
+    }
 
-    public void Close(string why) => Report(null);
+    /// <summary>Counts the group for its next leader.</summary>
+    /// <returns>False if another group of this process has just moved, so that the counts are outdated.</returns>
+    public bool TryCountFor(NodeId target) => context.Options.Census.TryMove(context.Settings.GroupId,
+        AddressOf(target)!, Now, pause: 2 * context.Settings.HeartbeatInterval);
+
+    /// <summary>Every voter must prove its fitness again.</summary>
+    public void ForgetFitness() => _fit.Clear();
+
+    public void Close() => Report(null);
+
+    bool IsHeld()
+    {
+        if (_handedOver is not var (_, at, from) || !WasHandedOver) return false;
+        if (Now - at >= HoldAfterTransfer * Wait) return false;
+        var hasOldLeaderRestarted = from is { } old && peers.StartOf(old.Node) != old;
+        return !hasOldLeaderRestarted;
+    }
 
     void UpdateFitness(LeaderState leader)
     {
@@ -77,33 +108,11 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
         }
     }
 
-    // During a deployment, the leadership must stay with the build to which a request or an operator has moved it.
     bool IsFit(Progress peer) => LeaderFitness.IsFit(node.State, peer) && agreement.RunsThisBuild(peer.Node);
 
-    void MoveIfDue(LeaderState leader)
-    {
-        var ready = leader.Peers.Values.Where(peer => _fit.TryGetValue(peer.Node, out var fit)
-            && Now - fit.Since >= _backoff.Factor * Wait).ToList();
-        var own = context.Settings.ElectionPriority;
-        var highest = _fit.Keys.Select(id => leader.Peers[id].Priority).Append(own).Max();
-        ready.RemoveAll(peer => peer.Priority < highest);
-        if (ready.Count == 0) return;
-
-        var leastBusy = context.Options.Census.TryMove(context.Settings.GroupId,
-            ready.Select(CandidateOf), Now, 2 * context.Settings.HeartbeatInterval);
-        var target = ready.Find(peer => AddressOf(peer.Node) == leastBusy) ?? (highest > own ? ready[0] : null);
-        if (target is null) return;
-        context.Log.Info("node {0}: node {1} should lead, because it {2}", context.Id, target.Node,
-            highest > own ? "has a higher election-priority" : "leads fewer groups");
-        _backoff = (Math.Min(2 * _backoff.Factor, LongestWait), Now);
-        _fit.Clear();
-        context.Options.Observer?.Rebalances(target.Node);
-        transfers.BeginTransfer(TransferLeadership.ByItself, target.Node);
-    }
-
-    // The groups that a process gave up before its restart do not count against it.
-    (string, TimeSpan) CandidateOf(Progress peer) => (AddressOf(peer.Node)!,
-        new(Math.Max(_fit[peer.Node].Since.Ticks, (Now - (HoldAfterTransfer * Wait)).Ticks)));
+    int? GroupsLedBy(NodeId member, TimeSpan unlessLostAfter) => AddressOf(member) is { } address
+        ? context.Options.Census.LedBy(context.Settings.GroupId, address, unlessLostAfter, Now)
+        : null;
 
     void Report(NodeId? leader)
     {
