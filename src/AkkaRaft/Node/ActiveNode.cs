@@ -1,16 +1,28 @@
 namespace AkkaRaft.Node;
 
+/// <summary>Carries out the effects of one step of the core. In a node this is <c>NodeEffects</c>.</summary>
+internal interface IEffectExecutor
+{
+    void Execute(Input input, IReadOnlyList<Effect> effects);
+}
+
 /// <summary>
-/// Steps the core of a node that takes part in its group, and has the features execute the effects in order. It lives
+/// Steps the core of a node that takes part in its group, and has its effects executed in order. It lives
 /// from the end of a recovery until the node restarts or stops, and contains no rule of Raft.
 /// </summary>
-internal sealed class ActiveNode(RaftCore core, Func<Instant> clock, FeatureSet features)
+internal sealed class ActiveNode(RaftCore core, Func<Instant> clock, IEffectExecutor executor)
 {
     readonly Effects _effects = new();
     readonly Queue<Input> _queued = [];
     bool _isStepping;
 
     public NodeState State { get; } = core.State;
+
+    /// <summary>As of the start of this turn, or of the last applied batch.</summary>
+    public NodeCondition Condition { get; set; }
+
+    /// <summary>Whether a clean stop has begun, so that no further work should.</summary>
+    public bool IsStopping { get; set; }
 
     /// <summary>When the recovery ended, by the monotonic clock.</summary>
     public TimeSpan ReadySince { get; } = core.State.Now.Monotonic;
@@ -24,7 +36,7 @@ internal sealed class ActiveNode(RaftCore core, Func<Instant> clock, FeatureSet 
     /// <summary>Whether the current step starts a leadership transfer, or began during one.</summary>
     public bool WasTransferring { get; private set; }
 
-    /// <summary>The exit that a feature has requested, until the node actor takes it.</summary>
+    /// <summary>The exit that a part has requested, until the node actor takes it.</summary>
     public NodeExit? Exit { get; private set; }
 
     /// <summary>
@@ -35,7 +47,8 @@ internal sealed class ActiveNode(RaftCore core, Func<Instant> clock, FeatureSet 
 
     public NodeExit? TakeExit()
     {
-        (var exit, Exit) = (Exit, null);
+        var exit = Exit;
+        Exit = null;
         return exit;
     }
 
@@ -62,15 +75,7 @@ internal sealed class ActiveNode(RaftCore core, Func<Instant> clock, FeatureSet 
     {
         WasTransferring = input is TransferLeadership || State.Leadership is { Transfer: not null };
         core.Step(clock(), input, _effects);
-        features.BeforeEffects(input, _effects.All);
-        foreach (var effect in _effects.All)
-        {
-            features.OnEffect(effect);
-            if (effect is RoleChange { From: RaftRole.Leader, To: not RaftRole.Leader } steppedDown)
-                features.OnLeadershipLost(steppedDown.Reason);
-        }
-
+        executor.Execute(input, _effects.All);
         _effects.Clear();
-        features.AfterEffects();
     }
 }

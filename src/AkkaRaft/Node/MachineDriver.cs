@@ -25,10 +25,6 @@ internal sealed class MachineDriver(NodeContext context)
 
     public Fitness Fitness => Activity.Fitness;
 
-    /// <summary>Whether the stall that the node announces is only a standby, in which the machine responds.</summary>
-    public bool OnlyStandsBy =>
-        Fitness.IsStandby && Status.Condition == RaftMachineCondition.Healthy && !Activity.IsMigrating;
-
     /// <summary>The indexes, as the machine has last reported them. Metrics read them on other threads.</summary>
     public IReadOnlyList<RaftIndexStatus> Indexes { get; set; } = [];
 

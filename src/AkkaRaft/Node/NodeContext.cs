@@ -7,7 +7,7 @@ using AkkaRaft.Transport;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// A node's environment: settings, clock, log, timers, metrics and child actors. It holds no feature, lives as long as
+/// A node's environment: settings, clock, log, timers, metrics and child actors. It holds no part, lives as long as
 /// the node actor, and is used only on that actor's thread.
 /// </summary>
 internal sealed class NodeContext

@@ -2,7 +2,7 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Why a feature wants its node to leave the protocol. See <see cref="ActiveNode.RequestExit"/>.</summary>
+/// <summary>Why a part wants its node to leave the protocol. See <see cref="ActiveNode.RequestExit"/>.</summary>
 internal abstract record NodeExit
 {
     /// <summary>The node cannot continue.</summary>

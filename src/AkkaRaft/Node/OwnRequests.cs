@@ -1,10 +1,10 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Reads and snapshots that a feature requests from the core. Each ends with one effect, which is passed to its
-/// callback inside a step. Their ids are negative; those of <see cref="PendingReads"/> are positive.
+/// Reads and snapshots that the node itself requests from the core. Each ends with one effect, which is passed to its
+/// callback inside a step. Their ids are negative; those of clients' reads are positive.
 /// </summary>
-internal sealed class OwnRequests(ActiveNode node) : INodeFeature
+internal sealed class OwnRequests(ActiveNode node)
 {
     readonly Dictionary<long, Action<Effect>> _callbacks = [];
     long _lastId;
@@ -16,18 +16,9 @@ internal sealed class OwnRequests(ActiveNode node) : INodeFeature
     public void Snapshot(LogIndex atLeast, Action<StoredSnapshot?>? onEnded = null) =>
         node.Step(new RequestSnapshot(Add(ended => onEnded?.Invoke(((SnapshotRequestEnded)ended).Snapshot)), atLeast));
 
-    public bool OnEffect(Effect effect)
+    public void OnEnded(long id, Effect outcome)
     {
-        var id = effect switch
-        {
-            ReadReady ready => ready.ReadId,
-            ReadRefused refused => refused.ReadId,
-            SnapshotRequestEnded ended => ended.RequestId,
-            _ => 0,
-        };
-        if (id >= 0) return false;
-        if (_callbacks.Remove(id, out var callback)) callback(effect);
-        return true;
+        if (_callbacks.Remove(id, out var callback)) callback(outcome);
     }
 
     long Add(Action<Effect> onEnded)

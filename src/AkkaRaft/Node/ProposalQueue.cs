@@ -7,62 +7,53 @@ internal interface IProposer
 
     /// <summary>The proposal never was in the log, and never will be.</summary>
     void OnRefused(long proposalId, RequestRefusal reason);
+}
 
-    /// <summary>The client's request that a proposal stands for; null for the node's own proposals.</summary>
-    PendingRequest? RequestOf(long proposalId) => null;
+/// <summary>The proposer of one of the node's own entries.</summary>
+/// <param name="onDecided">Gets the appended entry, or null after a refusal.</param>
+internal sealed class OwnProposer(Action<EntryId?> onDecided) : IProposer
+{
+    public void OnAppended(long proposalId, EntryId entry) => onDecided(entry);
+
+    public void OnRefused(long proposalId, RequestRefusal reason) => onDecided(null);
 }
 
 /// <summary>
-/// The only way into the log for client writes, fragments of large commands and the node's own entries. Proposals are
-/// appended in the order in which they were added, in a transactional group by way of <see cref="WaitingProposals"/>.
-/// A callback reports each append or refusal; it may run before or after <see cref="Submit"/> returns, and callers must
-/// work either way.
+/// Has the core append entries, in the order in which they were added. A callback reports each append or refusal. It
+/// runs inside the core's step, and so before any later effect of that step, such as the end of the leadership.
 /// </summary>
-internal sealed class ProposalQueue(ActiveNode node, WaitingProposals waiting) : INodeFeature
+internal sealed class ProposalQueue(ActiveNode node)
 {
     readonly List<Proposal> _unsubmitted = [];
-    readonly Throttle _cleanups = new(TimeSpan.FromSeconds(1));
 
     // The core decides proposals in order, so no lookup is needed. Null if nobody waits for the outcome.
     readonly Queue<(long Id, IProposer? Proposer)> _undecided = [];
 
+    Action? _onBatchAppended;
+
     // Negative, to tell the node's own proposals from those of clients.
     long _lastOwnId;
 
-    /// <summary>Whether this node leads, has applied all that earlier leaders committed, and may append.</summary>
-    public bool MayPropose =>
-        node.State.Leadership is { Transfer: null } leader && node.State.Applied >= leader.FirstIndex;
+    /// <summary>Whether the core would append a proposal: this node leads, and is not handing over.</summary>
+    public bool MayPropose => node.State.Leadership is { Transfer: null };
 
-    /// <summary>Whether commands are evaluated here before they are appended.</summary>
-    public bool Evaluates => waiting.IsInUse && node.State.Role == RaftRole.Leader;
-
-    /// <summary>Adds proposals to the next batch, under ids that the proposer has chosen.</summary>
+    /// <summary>Adds proposals to the next <see cref="Submit"/>, under ids that the proposer has chosen.</summary>
     public void Add(ReadOnlySpan<Proposal> proposals, IProposer? proposer)
     {
         foreach (ref readonly var proposal in proposals)
         {
-            // A failure from before a group's switch holds back the machine's output until its record is in the log.
-            // No batch is evaluated meanwhile, so the record must not wait for one.
-            if (Evaluates && proposal.Note is not FailureRecord)
-            {
-                waiting.Add(proposal, proposer);
-                continue;
-            }
-
             _unsubmitted.Add(proposal);
             _undecided.Enqueue((proposal.ProposalId, proposer));
-            // No handler may run at apply after this entry.
-            if (proposal.Agreement is { IsTransactional: true }) waiting.IsInUse = true;
         }
     }
 
-    /// <summary>Adds an entry of the node's own to the next batch.</summary>
+    /// <summary>Adds an entry of the node's own to the next <see cref="Submit"/>.</summary>
     /// <param name="proposal">Its id is assigned here.</param>
     /// <param name="onDecided">Gets the appended entry, or null after a refusal.</param>
     public void Add(Proposal proposal, Action<EntryId?>? onDecided = null) =>
-        Add([proposal with { ProposalId = --_lastOwnId }], onDecided is null ? null : new Callback(onDecided));
+        Add([proposal with { ProposalId = --_lastOwnId }], onDecided is null ? null : new OwnProposer(onDecided));
 
-    /// <summary>Passes the batch to the core, which appends it in one journal write.</summary>
+    /// <summary>Passes what was added to the core, which appends it in one journal write.</summary>
     public void Submit()
     {
         if (_unsubmitted.Count == 0) return;
@@ -71,10 +62,7 @@ internal sealed class ProposalQueue(ActiveNode node, WaitingProposals waiting) :
         node.Step(batch);
     }
 
-    /// <summary>
-    /// Submits notes, the leader's own entries. No limit applies. If the last one is appended, all are; if it is
-    /// refused, some before it may have been appended.
-    /// </summary>
+    /// <summary>Adds and submits notes, the leader's own entries.</summary>
     /// <param name="notes">At least one.</param>
     /// <param name="onDecided">Gets the last appended entry, or null after a refusal.</param>
     public void Propose(IReadOnlyList<MachineNote> notes, Action<EntryId?>? onDecided = null)
@@ -84,29 +72,34 @@ internal sealed class ProposalQueue(ActiveNode node, WaitingProposals waiting) :
         Submit();
     }
 
-    public void OnTick()
+    /// <summary>Fixes the place and the time of a batch of transactions, before their handlers run.</summary>
+    /// <returns>Null if the node does not lead.</returns>
+    public BatchBasis? PrepareBatch()
     {
-        if (_cleanups.TryPass(node.State.Now.Monotonic)) waiting.RemoveWithdrawn(buffered: false);
+        node.Step(Consensus.PrepareBatch.Instance);
+        return node.State.Leadership?.Evaluating;
     }
 
-    public bool OnEffect(Effect effect)
+    /// <summary>Ends a prepared batch. The core drops it if the log has grown since, or a transfer has begun.</summary>
+    /// <param name="basis">From <see cref="PrepareBatch"/>.</param>
+    /// <param name="entries">The transactions; none to give the batch up.</param>
+    /// <param name="onAppended">Runs if the core appends them.</param>
+    public void AppendBatch(BatchBasis basis, IReadOnlyList<Proposal> entries, Action? onAppended = null)
     {
-        if (effect is ProposalAppended appended)
-            TakeProposer(appended.ProposalId)?.OnAppended(appended.ProposalId, appended.Entry);
-        else if (effect is ProposalRefused refused)
-            TakeProposer(refused.ProposalId)?.OnRefused(refused.ProposalId, refused.Reason);
-        else return false;
-        return true;
+        _onBatchAppended = onAppended;
+        node.Step(new AppendBatch(basis, entries));
+        _onBatchAppended = null;
     }
+
+    public void OnBatchAppended() => _onBatchAppended?.Invoke();
+
+    public void OnAppended(ProposalAppended appended) =>
+        TakeProposer(appended.ProposalId)?.OnAppended(appended.ProposalId, appended.Entry);
+
+    public void OnRefused(ProposalRefused refused) =>
+        TakeProposer(refused.ProposalId)?.OnRefused(refused.ProposalId, refused.Reason);
 
     IProposer? TakeProposer(long id) => _undecided.TryDequeue(out var next) && next.Id == id
         ? next.Proposer
         : throw new RaftInvariantException($"the core decided proposal {id} out of order");
-
-    sealed class Callback(Action<EntryId?> onDecided) : IProposer
-    {
-        public void OnAppended(long proposalId, EntryId entry) => onDecided(entry);
-
-        public void OnRefused(long proposalId, RequestRefusal reason) => onDecided(null);
-    }
 }

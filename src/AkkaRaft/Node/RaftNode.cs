@@ -19,8 +19,8 @@ internal sealed record NodeData(Startup? Startup)
 
 /// <summary>
 /// A Raft node as an actor. It owns the lifecycle: it recovers from its journals, runs its
-/// <see cref="NodeFeatures"/>, restarts from storage after a fault, and stops. While it runs, its FSM state mirrors the
-/// core's role. It contains no rule of Raft.
+/// <see cref="NodeParts"/>, restarts from storage after a fault, and stops. While it runs, its FSM state mirrors the
+/// core's role. It contains no rule of Raft. To follow a request, start at <see cref="Drive"/>.
 /// </summary>
 internal sealed class RaftNode : FSM<RaftRole, NodeData>
 {
@@ -40,7 +40,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
     readonly NodeReports _reports;
 
     // Null while the node recovers or stops.
-    NodeFeatures? _active;
+    NodeParts? _active;
 
     public RaftNode(RaftNodeOptions options)
     {
@@ -84,7 +84,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
     // After an exception, LeaveProtocol has not run.
     protected override void PostStop()
     {
-        _active?.All.Close("it failed, or was stopped from outside");
+        _active?.Close("it failed, or was stopped from outside");
         RaftMeter.Remove(_context.Metrics);
         _options.Rehearsals.Report(_settings.GroupId, Rehearsal.NotNeeded);
         base.PostStop();
@@ -154,8 +154,8 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
 
     State<RaftRole, NodeData> Join(StartupStep.Ready ready)
     {
-        _active = new NodeFeatures(_context, _retained, ready);
-        _active.All.Start();
+        _active = new NodeParts(_context, _retained, ready);
+        _active.Start();
         var state = _active.Node.State;
         var found = new RaftNodeReady(_settings.NodeId, _options.Address, state.Log.Last, state.Term);
         // During an outage, JournalFailures logs the recovery once the journals have proved to work.
@@ -171,7 +171,10 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
         return GoTo(state.Role).Using(NodeData.Idle);
     }
 
-    /// <summary>The features get each message, except for those that may restart or stop the node.</summary>
+    /// <summary>
+    /// One turn of a running node: <see cref="NodeInbox"/> handles the message, unless it may restart or stop the node,
+    /// and <see cref="NodeTurn"/> does what follows from it.
+    /// </summary>
     State<RaftRole, NodeData> Drive(Event<NodeData> e)
     {
         if (_active is not { Node: var node } active)
@@ -181,8 +184,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
         switch (e.FsmEvent)
         {
             case Tick:
-                node.Step(Tick.Instance);
-                active.All.OnTick();
+                active.Turn.Tick();
                 if (active.Transfers.JournalFault is null) _failures.EndOutageIfHealthy(node);
                 break;
             case Handshake handshake when active.PeerTraffic.WhyLeftBehind(handshake.Header) is { } why:
@@ -198,7 +200,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
             case IGroupRequest stray when _reports.IsStray(stray):
                 _reports.RefuseStray(stray, Sender, active);
                 break;
-            case var message when active.All.OnMessage(message, Sender):
+            case var message when active.Inbox.TryHandle(message, Sender):
                 break;
             case SnapshotUnreadable unreadable when Sender.Equals(_children.SnapshotStore):
                 var replaceable = unreadable.IsBeingRestored ? null : unreadable.Snapshot;
@@ -213,15 +215,15 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
             case RestartAfterTransfer when active.Transfers.JournalFault is { } fault:
                 return Restart(fault);
             case StopNode:
-                if (active.All.DelayStop(ResumeStop) is not { } delay) return BeginStopping(null);
+                if (active.DelayStop(ResumeStop) is not { } delay) return BeginStopping(null);
                 SetTimer(StopDelayTimer, StopNode.WithoutTransfer, delay, repeat: false);
                 break;
             default:
                 return InAnyState(e.FsmEvent);
         }
 
-        // A feature that has requested an exit may have changed the storage behind the core's back.
-        if (node.Exit is null) active.All.AfterMessage();
+        // A part that has requested an exit may have changed the storage behind the core's back.
+        if (node.Exit is null) active.Turn.Finish();
         var role = node.State is { Role: RaftRole.Follower, IsInstalling: true }
             ? RaftRole.InstallingSnapshot
             : node.State.Role;
@@ -358,7 +360,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>
             _context.Publish(new Events.RoleChanged(StateName, next, active?.LeaderHints.Nobody.Term ?? Term.Zero,
                 why));
         if (active is not null) _options.Observer?.Left();
-        active?.All.Close(why);
+        active?.Close(why);
         _children.Close();
         SetTimer(OverdueTimer, StopOverdue.Instance, _settings.StopTimeout, repeat: false);
     }

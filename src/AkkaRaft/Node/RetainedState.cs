@@ -1,8 +1,8 @@
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// State of features that survives an internal restart, in which the node reopens its journals and recreates its core
-/// and features. It lives as long as the node actor.
+/// State that survives an internal restart, in which the node reopens its journals and recreates its core and its
+/// other parts. It lives as long as the node actor.
 /// </summary>
 internal sealed class RetainedState(NodeContext context)
 {
@@ -26,12 +26,8 @@ internal sealed class RetainedState(NodeContext context)
 
     public DeterministicReplica.Retained Deterministic { get; } = new();
 
-    /// <summary>Why the last snapshot failed; null after one that succeeded.</summary>
-    public string? SnapshotError { get; set; }
+    public SnapshotOutcomes Snapshots { get; } = new();
 
     /// <summary>The commit point when the node last restarted to replay its log.</summary>
     public EntryId KnownCommitted { get; set; } = EntryId.Zero;
-
-    /// <summary>How the last resync ended. A successful one restarts the node.</summary>
-    public ResyncReply? LastResync { get; set; }
 }

@@ -19,9 +19,6 @@ internal sealed class WaitingProposals(ProposalBudget budget)
     int _agreements;
     bool _isOwnTurn;
 
-    /// <summary>Whether proposals are evaluated: the group is transactional, or its leader has proposed so.</summary>
-    public bool IsInUse { get; set; }
-
     public ProposalLane Openings { get; } = new(budget);
 
     /// <summary>The other proposals of clients.</summary>
@@ -41,13 +38,20 @@ internal sealed class WaitingProposals(ProposalBudget budget)
         LaneOf(proposal).Add(new(proposal, proposer) { Claim = request, Bytes = bytes, IsBuffered = true });
 
     /// <summary>Adds a proposal that is ready to be evaluated. No limit applies.</summary>
-    public void Add(Proposal proposal, IProposer? proposer)
+    public void Add(Proposal proposal, IProposer? proposer, PendingRequest? request = null)
     {
-        var request = proposer?.RequestOf(proposal.ProposalId);
         var added = new WaitingProposal(proposal, proposer) { Claim = request, Bytes = proposal.Command?.Size ?? 0 };
         added.SetDecoded(request?.TakeDecoded());
         LaneOf(proposal).Add(added);
         if (proposal.Agreement is not null) _agreements++;
+    }
+
+    /// <summary>The lane of the next buffered write that is not withdrawn; null if there is none.</summary>
+    public ProposalLane? NextBufferedLane()
+    {
+        if (Openings.BufferedCount > 0) return Openings;
+        while (Commands.NextBuffered is { IsWithdrawn: true }) Commands.TakeBuffered();
+        return Commands.BufferedCount > 0 ? Commands : null;
     }
 
     /// <summary>The candidates for the next batch. They stay here until they are appended.</summary>
@@ -62,11 +66,18 @@ internal sealed class WaitingProposals(ProposalBudget budget)
         _isOwnTurn = !_isOwnTurn;
         for (var isOwn = _isOwnTurn; (hasOwn || hasCommands) && offered.Count < MaxOffered; isOwn = !isOwn)
         {
-            if (isOwn && hasOwn && (hasOwn = own.MoveNext())) offered.Add(own.Current);
-            if (!isOwn && hasCommands && (hasCommands = commands.MoveNext())) offered.Add(commands.Current);
+            if (isOwn && hasOwn) hasOwn = TryOffer(own);
+            else if (!isOwn && hasCommands) hasCommands = TryOffer(commands);
         }
 
         return offered;
+
+        bool TryOffer(IEnumerator<WaitingProposal> lane)
+        {
+            if (!lane.MoveNext()) return false;
+            offered.Add(lane.Current);
+            return true;
+        }
     }
 
     public void OnAppended(long proposalId, EntryId entry)
@@ -110,14 +121,18 @@ internal sealed class WaitingProposals(ProposalBudget budget)
     static void Refuse(List<WaitingProposal> proposals, RequestRefusal reason) =>
         proposals.ForEach(each => each.Proposer?.OnRefused(each.Proposal.ProposalId, reason));
 
-    ProposalLane LaneOf(in Proposal added) =>
-        added.ProposalId < 0 ? _own : added.Session is OpenSession ? Openings : Commands;
+    ProposalLane LaneOf(in Proposal added)
+    {
+        if (added.ProposalId < 0) return _own;
+        return added.Session is OpenSession ? Openings : Commands;
+    }
 
     /// <summary>The lane at whose head an evaluated proposal must be.</summary>
     ProposalLane LaneOf(long proposalId)
     {
         SkipWithdrawn();
-        return proposalId < 0 ? _own : Openings.NextReady?.Proposal.ProposalId == proposalId ? Openings : Commands;
+        if (proposalId < 0) return _own;
+        return Openings.NextReady?.Proposal.ProposalId == proposalId ? Openings : Commands;
     }
 
     void SkipWithdrawn()

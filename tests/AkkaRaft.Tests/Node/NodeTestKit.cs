@@ -1,4 +1,3 @@
-using System.Reflection;
 using Akka.TestKit.Configs;
 using Akka.TestKit.Xunit2;
 using AkkaRaft.Serialization;
@@ -104,19 +103,6 @@ public abstract class NodeTestKit : TestKit
         TermJournal.Send(Child("term-journal"), new TermJournalRecovered(identity, new Term(term), null));
         LogJournal.Send(Child("log-journal"), new LogJournalRecovered(identity.Storage, log));
         MachineStarts();
-    }
-
-    /// <summary>Starts a node, and returns the classes of its features, in the order of their hooks.</summary>
-    private protected List<Type> FeaturesOfANode()
-    {
-        const BindingFlags Hidden = BindingFlags.Instance | BindingFlags.NonPublic;
-        var cell = ((ActorRefWithCell)StartNode(Settings(3))).Underlying;
-        OpenChildren();
-        Recover(Settings(3));
-        Group.ExpectMsg<NodeIsReady>();
-        var node = typeof(ActorCell).GetProperty("Actor", Hidden)!.GetValue(cell);
-        var active = (NodeFeatures)typeof(RaftNode).GetField("_active", Hidden)!.GetValue(node)!;
-        return [.. active.All.Features.Select(feature => feature.GetType())];
     }
 
     private protected void MachineStarts()

@@ -1,19 +1,16 @@
 namespace AkkaRaft.Tests.Node;
 
-/// <summary>The core of a single voter, with a feature that records each effect that no other one handles.</summary>
-internal sealed class SteppedNode : INodeFeature
+/// <summary>The core of a single voter, which records each effect other than the outcome of a proposal.</summary>
+internal sealed class SteppedNode : IEffectExecutor
 {
     public SteppedNode(int maxPendingProposals = 100)
     {
         var now = new Instant(TimeSpan.Zero, Entries.Epoch);
         var core = new RaftCore(Entries.Node(1), new CoreOptions { MaxPendingProposals = maxPendingProposals },
             new RecoveredState(Term.Zero, null, Entries.Voters(1), []), 1, now);
-        Node = new ActiveNode(core, () => now, Features);
-        Proposals = new ProposalQueue(Node, new WaitingProposals(new ProposalBudget(long.MaxValue)));
-        Features.Register(Proposals, this);
+        Node = new ActiveNode(core, () => now, this);
+        Proposals = new ProposalQueue(Node);
     }
-
-    public FeatureSet Features { get; } = new();
 
     public ActiveNode Node { get; }
 
@@ -21,7 +18,7 @@ internal sealed class SteppedNode : INodeFeature
 
     public List<Effect> Effects { get; } = [];
 
-    /// <summary>The hooks of each step, and the types of its effects.</summary>
+    /// <summary>The beginning and end of each step, and the types of its effects.</summary>
     public List<string> Calls { get; } = [];
 
     /// <summary>Runs once, inside a step, at the next recorded effect.</summary>
@@ -38,21 +35,24 @@ internal sealed class SteppedNode : INodeFeature
         return this;
     }
 
-    public void BeforeEffects(Input input, IReadOnlyList<Effect> effects) => Calls.Add($"begin {input.GetType().Name}");
-
-    public bool OnEffect(Effect effect)
+    public void Execute(Input input, IReadOnlyList<Effect> effects)
     {
-        if (effect is ProposalAppended or ProposalRefused) return false;
+        Calls.Add($"begin {input.GetType().Name}");
+        foreach (var effect in effects)
+        {
+            if (effect is ProposalAppended appended) Proposals.OnAppended(appended);
+            else if (effect is ProposalRefused refused) Proposals.OnRefused(refused);
+            else Record(effect);
+        }
+
+        Calls.Add("end");
+    }
+
+    void Record(Effect effect)
+    {
         Effects.Add(effect);
         (var action, AtNextEffect) = (AtNextEffect, null);
         action?.Invoke();
         Calls.Add(effect.GetType().Name);
-        return true;
     }
-
-    public void AfterEffects() => Calls.Add("end");
-
-    public void OnLeadershipLost(string why) => Calls.Add("lost");
-
-    public void Close(string why) => Calls.Add("closed");
 }

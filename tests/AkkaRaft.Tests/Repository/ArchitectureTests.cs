@@ -36,7 +36,7 @@ public sealed partial class ArchitectureTests
     /// <summary>The only types of the folders named Deterministic that code outside them may use.</summary>
     static readonly string[] DeterministicFacade =
     [
-        nameof(DeterministicReplica), nameof(CommandApplier),
+        nameof(DeterministicReplica), nameof(OutputGate), nameof(CommandApplier),
         // What CommandApplier returns and throws.
         nameof(CommandReport), nameof(ThrownCommand), nameof(ReplayRequiredException),
     ];

@@ -57,6 +57,7 @@ public sealed class LocalMessagesTests
         "NodeIdentity", "OutboxView", "PeerHeader", "QueryOptions", "RaftNodeOptions", "SegmentLogOptions",
         "SessionResult", "SnapshotDirectory", "SnapshotOptions", "SnapshotSlot", "StoredRow", "TableFlush",
         "TableImage", "TableVersion", "TermChanged", "TimerView", "VoteCopy",
+        "LeaderFacts", "MemberFacts",
         "BuildGap", "EvaluationRules", "FailedEvaluation", "IdempotencyLimits", "RepeatedCommand",
         "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint", "FailedStep", "SchemaRecording",
         "ServiceParameter", "BegunIndex", "IndexHalt", "IndexSlice", "GroupIndex", "RunningHandler",

@@ -1,7 +1,7 @@
 namespace AkkaRaft.Node;
 
 /// <summary>Reports the core's steps to metrics, traces, the observer and the event stream.</summary>
-internal sealed class NodeTelemetry(NodeContext context, RaftCore core, MembershipEvents membership) : INodeFeature
+internal sealed class NodeTelemetry(NodeContext context, RaftCore core, MembershipEvents membership)
 {
     public void Start()
     {
@@ -9,14 +9,14 @@ internal sealed class NodeTelemetry(NodeContext context, RaftCore core, Membersh
         context.Options.Observer?.Joined(core);
     }
 
-    public void BeforeEffects(Input input, IReadOnlyList<Effect> effects)
+    public void OnStepped(Input input, IReadOnlyList<Effect> effects)
     {
         context.Metrics.Stepped(core.State);
         context.Traced.Committed(core.State.CommitIndex);
         context.Options.Observer?.Stepped(core, input, effects);
     }
 
-    public void AfterEffects() => membership.ReportConfiguration(core.State);
+    public void ReportConfiguration() => membership.ReportConfiguration(core.State);
 
     public void OnTick()
     {

@@ -6,7 +6,7 @@ namespace AkkaRaft.Node;
 
 /// <summary>Sends the core's writes to the journals, and passes all storage acknowledgments to the core.</summary>
 internal sealed class StorageDriver(NodeContext context, ActiveNode node, PeerAdmission admission, Resync resync,
-    SnapshotTraffic snapshots, StartupStep.Ready ready) : INodeFeature
+    SnapshotTraffic snapshots, StartupStep.Ready ready)
 {
     readonly JournalLatency _latency = new() { Metrics = context.Metrics };
 
@@ -16,37 +16,29 @@ internal sealed class StorageDriver(NodeContext context, ActiveNode node, PeerAd
 
     public void OnTick() => context.Repairs.UpdateBasis(node.State, admission.OwnHistory ?? 0);
 
-    public bool OnEffect(Effect effect)
+    /// <summary>The journal answers with <see cref="Written"/> when the entries are durable.</summary>
+    public void Append(AppendToLog append)
     {
-        switch (effect)
-        {
-            case AppendToLog append:
-                _latency.Began(append.WriteId, Now);
-                context.Metrics.Appended(append, node.State);
-                context.Children.LogJournal.Tell(new Write(append));
-                return true;
-            case RestartLog restart:
-                _latency.Began(restart.WriteId, Now);
-                context.Children.LogJournal.Tell(new Write(restart));
-                return true;
-            case CompactLog compact:
-                context.Children.LogJournal.Tell(new Write(compact));
-                return true;
-            case PersistTerm persist:
-                context.Children.TermJournal.Tell(new Write(persist));
-                return true;
-            case PersistFloor floor:
-                context.Repairs.Store(floor, node.State.Log.Last);
-                return true;
-            default:
-                return false;
-        }
+        _latency.Began(append.WriteId, Now);
+        context.Metrics.Appended(append, node.State);
+        context.Children.LogJournal.Tell(new Write(append));
     }
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void Restart(RestartLog restart)
     {
-        if (message is not Written written || !context.Children.IsStorage(sender)) return false;
-        if (resync.OnWritten(written.Input)) return true;
+        _latency.Began(restart.WriteId, Now);
+        context.Children.LogJournal.Tell(new Write(restart));
+    }
+
+    public void Compact(CompactLog compact) => context.Children.LogJournal.Tell(new Write(compact));
+
+    public void Persist(PersistTerm term) => context.Children.TermJournal.Tell(new Write(term));
+
+    public void Persist(PersistFloor floor) => context.Repairs.Store(floor, node.State.Log.Last);
+
+    public void OnWritten(Written written)
+    {
+        if (resync.OnWritten(written.Input)) return;
         if (written.Event is { } stored) context.Options.Observer?.Stored(stored);
         if (written.Input is SnapshotStored taken) snapshots.OnTaken(taken.Snapshot);
         if (written.Input is EntriesPersisted persisted)
@@ -56,7 +48,6 @@ internal sealed class StorageDriver(NodeContext context, ActiveNode node, PeerAd
         }
 
         node.Step(written.Input);
-        return true;
     }
 
     public RaftStatus AddTo(RaftStatus status) => status with { Journal = _latency.StatusAt(Now) };

@@ -5,14 +5,14 @@ using AkkaRaft.Diagnostics;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Answers status requests in every state, and refuses the requests that no feature has accepted. The features are
+/// Answers status requests in every state, and refuses the requests that no part has accepted. The parts are
 /// null while the node recovers or stops.
 /// </summary>
 internal sealed class NodeReports(NodeContext context, RetainedState retained, JournalOutage outage)
 {
     readonly RaftSettings _settings = context.Settings;
 
-    public void Answer(object message, IActorRef sender, RaftRole role, NodeFeatures? active)
+    public void Answer(object message, IActorRef sender, RaftRole role, NodeParts? active)
     {
         switch (message)
         {
@@ -60,7 +60,7 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
     /// <summary>Whether the request is meant for another cluster or group.</summary>
     public bool IsStray(IGroupRequest request) => StrayRequest.Is(request, _settings.ClusterId, _settings.GroupId);
 
-    public void RefuseStray(IGroupRequest request, IActorRef sender, NodeFeatures? active)
+    public void RefuseStray(IGroupRequest request, IActorRef sender, NodeParts? active)
     {
         active?.Peers.Drop("request for another cluster",
             $"{StrayRequest.What(request)}, sent by {sender}, was refused: this is node {context.Id} of group "
@@ -70,11 +70,11 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
             sender.Tell(answer);
     }
 
-    RaftStatus Status(RaftRole role, NodeFeatures? active)
+    RaftStatus Status(RaftRole role, NodeParts? active)
     {
         var (now, repairs) = (context.Now.Monotonic, context.Repairs);
         var status = active is not null
-            ? active.All.AddTo(StatusReport.Of(role, active.Node.State, now, active.Peers.HeardAt))
+            ? StatusOfRunning(role, active, now)
             : new RaftStatus(context.Id, role, Term.Zero, null, EntryId.Zero, LogIndex.Zero, LogIndex.Zero,
                 LogIndex.Zero) { Journal = new JournalLatency().StatusAt(now) };
         return status with
@@ -92,7 +92,7 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
             StateCheck = context.Machine.Check,
             Machine = context.Machine.Status,
             Actions = context.Machine.ActionStatus with { NeededKeyBytes = status.Actions.NeededKeyBytes },
-            Snapshot = status.Snapshot with { Trouble = retained.SnapshotError },
+            Snapshot = status.Snapshot with { Trouble = retained.Snapshots.Error },
             Journal = outage.AddTo(status.Journal, now),
             Repair = status.Repair with
             {
@@ -100,6 +100,24 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
                 LastFault = repairs.LastFault is { } fault ? QuotedError.Short($"{fault}") : null,
             },
         };
+    }
+
+    static RaftStatus StatusOfRunning(RaftRole role, NodeParts parts, TimeSpan now)
+    {
+        var (state, agreement) = (parts.Node.State, parts.Agreement);
+        var status = StatusReport.Of(role, state, now, parts.Peers.HeardAt) with
+        {
+            Upgrade = new RaftUpgradeStatus(state.LastMoment.Format, agreement.Version)
+                { IsTransactional = agreement.IsTransactional },
+        };
+        status = parts.Storage.AddTo(status);
+        status = parts.AutoJoin.AddTo(status);
+        status = parts.PeerTraffic.AddTo(status);
+        status = parts.CutOffWatch.AddTo(status);
+        status = parts.Indexes.AddTo(status);
+        if (parts.Leadership is { } leadership) status = leadership.AddTo(status);
+        // After the leadership, whose list of what a deployment holds up it extends.
+        return parts.Standby.AddTo(status);
     }
 
     RaftExplanation Explanation(RaftStatus status, NodeState? state) => state is not null

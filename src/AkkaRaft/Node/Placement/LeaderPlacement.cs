@@ -55,7 +55,7 @@ internal sealed class LeaderPlacement
     {
         _leadRequest.SendIfDue(FirstPause);
         if (_node.State.Leadership is not { Transfer: null }) return;
-        var cannotServe = _node.State.IsStateSuspect || _stalls.IsIntolerable || MustLeaveStandby(isMigrating);
+        var cannotServe = _node.Condition.IsSuspect || _stalls.IsIntolerable || MustLeaveStandby(isMigrating);
         if (cannotServe || _builds.Wanted is not null) Place(isMigrating, weighsLoad: false);
     }
 
@@ -94,7 +94,7 @@ internal sealed class LeaderPlacement
         var isInStandby = MustLeaveStandby(isMigrating);
         return new LeaderFacts
         {
-            IsSuspect = _node.State.IsStateSuspect,
+            IsSuspect = _node.Condition.IsSuspect,
             IsStalled = _stalls.IsIntolerable,
             IsInStandby = isInStandby,
             OthersMayMigrate = isInStandby && _standby.OthersMayMigrate,

@@ -4,8 +4,11 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Transfers leadership for a client, before a stop, or after a journal failure.</summary>
-internal sealed class TransferRequests(NodeContext context, ActiveNode node, LeaderHints hints) : INodeFeature
+/// <summary>
+/// Begins every transfer of the leadership: for a client, before a stop, after a journal failure, and when the
+/// <see cref="LeaderPlacement"/> has decided on one.
+/// </summary>
+internal sealed class TransferRequests(NodeContext context, ActiveNode node, LeaderHints hints)
 {
     const string TransferTimer = "transfer";
 
@@ -30,24 +33,7 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
     public bool HoldsRequests => node.State.Leadership is { Transfer: not null } || (_heldUntil is { } until
         && node.State is { Role: not RaftRole.Leader, Leader: null } && context.Now.Monotonic < until);
 
-    public bool OnMessage(object message, IActorRef sender)
-    {
-        if (message is TransferRequest request) OnRequest(request, sender);
-        else if (message is StopNode { MayTransfer: true } && LeadsOthers) OnTransferBeforeStop(null);
-        else if (message is TransferBeforeStop transfer && LeadsOthers) OnTransferBeforeStop(transfer.Done);
-        else if (message is TransferOverdue) EndTransferBeforeStop();
-        else return false;
-        return true;
-    }
-
-    public bool OnEffect(Effect effect)
-    {
-        if (effect is not TransferEnded ended) return false;
-        OnEnded(ended);
-        return true;
-    }
-
-    void OnRequest(TransferRequest request, IActorRef sender)
+    public void OnRequest(TransferRequest request, IActorRef sender)
     {
         if (_transfers.Count >= context.Settings.MaxPendingReads)
         {
@@ -72,7 +58,7 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
                 context.Id, begun.Target);
     }
 
-    void OnEnded(TransferEnded ended)
+    public void OnEnded(TransferEnded ended)
     {
         if (ended.Outcome == TransferOutcome.Transferred)
             _heldUntil = context.Now.Monotonic + context.Settings.ElectionTimeoutMin;
@@ -88,7 +74,7 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
     }
 
     /// <summary>Transfers leadership, then completes <paramref name="done"/>, or stops if that is null.</summary>
-    void OnTransferBeforeStop(TaskCompletionSource? done)
+    public void OnTransferBeforeStop(TaskCompletionSource? done)
     {
         var began = !TransfersBeforeStop;
         if (done is null) _stopsAfterTransfer = true;
@@ -112,13 +98,13 @@ internal sealed class TransferRequests(NodeContext context, ActiveNode node, Lea
 
     public bool LeadsOthers => node.State is { Role: RaftRole.Leader, IsOnlyVoter: false };
 
-    public void AfterMessage()
+    public void StopIfHandedOver()
     {
         if (TransfersBeforeStop && node.State is { Role: not RaftRole.Leader, Leader: not null })
             EndTransferBeforeStop();
     }
 
-    void EndTransferBeforeStop()
+    public void EndTransferBeforeStop()
     {
         context.Timers.CancelTimer(TransferTimer);
         foreach (var done in _transfersAwaited) done.TrySetResult();

@@ -16,6 +16,10 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
 
     readonly List<(ChangesRequest Request, IActorRef Reader, TimeSpan Since)> _waiting = [];
     (Term Term, TimeSpan At) _notified;
+    TimeSpan _followersWaitUntil = TimeSpan.MinValue;
+
+    /// <summary>Whether a follower has recently reported readers, for whom a leader announces its commits.</summary>
+    public bool AreWaitingAtFollowers => context.Monotonic < _followersWaitUntil;
 
     /// <summary>Whether a leader is active. A removed node still names one, and would keep its readers.</summary>
     bool HasLiveLeader => node.State.Role == RaftRole.Leader
@@ -25,7 +29,7 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     /// A suspect feed may lack a change, which a reader would then never see. One that precedes the node's history may
     /// have a change that the reader's history has not.
     /// </summary>
-    bool MayServe => !node.State.IsStateSuspect && !context.Machine.Actions.PrecedesHistoryOf(node.State);
+    bool MayServe => !node.Condition.IsSuspect && !context.Machine.Actions.PrecedesHistoryOf(node.State);
 
     public void OnRequest(ChangesRequest request, IActorRef reader)
     {
@@ -35,6 +39,9 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
         if (_waiting.Count < context.Settings.MaxPendingReads) _waiting.Add((request, reader, context.Now.Monotonic));
         else Reply(request, reader, ChangesOutcome.Unavailable);
     }
+
+    // Long enough to survive a lost notice. If more are lost, a reader only waits for the next heartbeat.
+    public void OnWaitingAtFollower() => _followersWaitUntil = context.Monotonic + (5 * FeedProtocol.LongestWait);
 
     public void OnChanged() => _waiting.RemoveAll(waiting => TryAnswer(waiting.Request, waiting.Reader));
 

@@ -11,10 +11,6 @@ internal sealed class MajorityClock(NodeContext context, ActiveNode node, ClockW
     /// <summary>The latest time that has come, in UTC ticks; -1 if too few voters have reported.</summary>
     public long Reached => OfMajority(context.Now.Monotonic, isEstimate: false);
 
-    public void OnReply(ClockReply reply) => clocks.OnReply(reply);
-
-    public void Forget() => _askedAt = null;
-
     /// <summary>Asks the voters for readings, if that may show that a time has come.</summary>
     /// <returns>When to call it again, by the monotonic clock.</returns>
     public TimeSpan Await(long time)

@@ -7,7 +7,6 @@ namespace AkkaRaft.Node;
 /// how far they may compact.
 /// </summary>
 internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnRequests requests, PeerLinks peers)
-    : INodeFeature
 {
     /// <summary>The most that the archiver gets as its node steps down. The next leader archives the rest.</summary>
     const int MaxLastBytes = 32 * 1024 * 1024;
@@ -18,17 +17,10 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
     Action<ulong, IReadOnlyList<LogEntry>>? _onStepDown;
     (ulong History, LogIndex Applied) _settled;
 
-    public bool OnMessage(object message, IActorRef sender)
-    {
-        if (message is ReadCommitted read) OnRead(read);
-        else if (message is ArchiveProgress progress) node.Step(new Archived(progress.Last));
-        else if (message is SegmentStored stored) OnStored(stored.Last);
-        else return false;
-        return true;
-    }
+    public void OnProgress(LogIndex archived) => node.Step(new Archived(archived));
 
-    // Not in the read's callback: the machine's history is known only after all features have seen the applied batch.
-    public void AfterMessage()
+    // Not in the read's callback: the machine's history is known only after all parts have seen the applied batch.
+    public void Advance()
     {
         if (_onStepDown is null) return;
         var state = node.State;
@@ -48,7 +40,7 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
         });
     }
 
-    public void OnLeadershipLost(string why)
+    public void OnLeadershipLost()
     {
         var log = node.State.Log;
         var from = LogIndex.Max(node.State.Archive.Last, log.Base.Index.Next);
@@ -57,7 +49,7 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
         Answer(null);
     }
 
-    void OnRead(ReadCommitted read)
+    public void OnRead(ReadCommitted read)
     {
         Answer(null);
         (_read, _isReady, _onStepDown) = (read, !read.IsLinearizable, read.OnStepDown);
@@ -72,7 +64,7 @@ internal sealed class ArchiveFeed(NodeContext context, ActiveNode node, OwnReque
         else Answer(null);
     }
 
-    void OnStored(LogIndex last)
+    public void OnStored(LogIndex last)
     {
         node.Step(new Archived(last));
         var progress = new ArchiveProgress(context.Settings.ClusterId, context.Settings.GroupId, last);

@@ -5,20 +5,11 @@ namespace AkkaRaft.Node;
 
 /// <summary>Connects <see cref="BackupRequests"/> to the core and the snapshot store, on any node.</summary>
 internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnRequests requests, LeaderHints hints,
-    DeterministicReplica deterministic) : INodeFeature
+    DeterministicReplica deterministic)
 {
     readonly BackupRequests _backups = new(context.Id, context.Settings.SnapshotChunkBytes);
 
-    public bool OnMessage(object message, IActorRef sender)
-    {
-        if (message is BackupRequest request) OnRequest(request, sender);
-        else if (message is BackupChunkRequest chunk) OnRequest(chunk, sender);
-        else if (message is BackupChunkRead read && sender.Equals(context.Children.SnapshotStore)) OnChunkRead(read);
-        else return false;
-        return true;
-    }
-
-    public void AfterMessage()
+    public void RequestSnapshots()
     {
         while (_backups.TakeWanted() is var (id, atLeast)) RequestSnapshot(id, atLeast);
     }
@@ -28,7 +19,7 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
     public void Close(string why) =>
         _backups.RefuseAll($"node {context.Id} leaves its group: {QuotedError.Short(why)}", context.Self);
 
-    void OnRequest(BackupRequest request, IActorRef sender)
+    public void OnRequest(BackupRequest request, IActorRef sender)
     {
         if (!request.IsForAnyNode) deterministic.KeepState();
         if (!node.State.Options.TakesSnapshots)
@@ -40,7 +31,7 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
             requests.Read(outcome => OnRead(id, outcome));
     }
 
-    void OnRequest(BackupChunkRequest request, IActorRef sender)
+    public void OnRequest(BackupChunkRequest request, IActorRef sender)
     {
         if (!node.State.Options.TakesSnapshots) sender.Tell(BackupChunk.Gone(context.Id, request), context.Self);
         else context.Children.SnapshotStore.Tell(
@@ -48,18 +39,17 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
                 context.Self);
     }
 
-    void OnChunkRead(BackupChunkRead read) => read.Client.Tell(
+    public void OnChunkRead(BackupChunkRead read) => read.Client.Tell(
         read.Bytes is { } bytes
             ? new BackupChunk(context.Id, read.Request.RequestId, false, read.Request.Offset, bytes)
             : BackupChunk.Gone(context.Id, read.Request), context.Self);
 
-    bool IsUnfitFor(BackupRequest request) => node.State.Machine switch
+    bool IsUnfitFor(BackupRequest request)
     {
-        RaftMachineCondition.InDoubt or RaftMachineCondition.Diverged => request.IsForAnyNode,
-        RaftMachineCondition.Stalled => request.IsForAnyNode && node.State.Role != RaftRole.Leader
-            && !context.Machine.OnlyStandsBy,
-        _ => false,
-    };
+        // An operator who names this node wants its state, whatever that is.
+        if (!request.IsForAnyNode) return false;
+        return node.Condition.IsSuspect || (node.Condition.IsStalled && node.State.Role != RaftRole.Leader);
+    }
 
     void RequestSnapshot(long id, LogIndex atLeast) => requests.Snapshot(atLeast, stored => OnSnapshot(id, stored));
 

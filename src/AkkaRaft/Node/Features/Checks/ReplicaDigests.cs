@@ -7,7 +7,7 @@ namespace AkkaRaft.Node;
 /// A member's part in a check, which compares the replicas' states at one log entry (<c>StateChecks</c> is the leader's
 /// part). It keeps the state captured at that entry, and sends its hashes to the leader.
 /// </summary>
-internal sealed class ReplicaDigests(NodeContext context, ActiveNode node) : INodeFeature
+internal sealed class ReplicaDigests(NodeContext context, ActiveNode node)
 {
     CapturedState? _captured;
     (DigestRange Range, IActorRef Leader)? _asked;
@@ -30,21 +30,13 @@ internal sealed class ReplicaDigests(NodeContext context, ActiveNode node) : INo
         Answer();
     }
 
-    public bool OnMessage(object message, IActorRef sender)
-    {
-        if (message is DigestRequest request) OnRequest(request.Range, sender);
-        else if (message is DigestMade { IsOfReplay: false } made) OnMade(made);
-        else return false;
-        return true;
-    }
-
     public void OnRequest(DigestRange range, IActorRef leader)
     {
         _asked = (range, leader);
         Answer();
     }
 
-    void OnMade(DigestMade made)
+    public void OnMade(DigestMade made)
     {
         (_made, Took) = (made.Digest, Took + made.Took);
         Answer();
@@ -53,22 +45,27 @@ internal sealed class ReplicaDigests(NodeContext context, ActiveNode node) : INo
     void Answer()
     {
         if (_asked is not var (range, leader) || node.State.Applied < range.Check.Index) return;
-        var empty = new DigestReply(context.Id, range);
-        var reply = _made?.Range == range ? _made
-            : _captured is not { } captured || captured.Check != range.Check
-                ? empty with { WhyNone = "passed the check's entry by a snapshot" }
-            : captured.State is null ? empty with { WhyNone = QuotedError.Short(captured.WhyNone!) }
-            : null;
-        if (reply is not null)
+        if (ReplyTo(range) is { } reply)
         {
             _asked = null;
-            WasChecked |= _captured?.Check == range.Check;
+            if (_captured?.Check == range.Check) WasChecked = true;
             context.Bundler.TellNow(leader, reply, context.Self);
         }
         else if (_making != range)
         {
             _making = range;
-            context.Children.OpenDigester().Tell(new MakeDigest(empty, _captured!.Value.State!.Value), context.Self);
+            var make = new MakeDigest(new DigestReply(context.Id, range), _captured!.Value.State!.Value);
+            context.Children.OpenDigester().Tell(make, context.Self);
         }
+    }
+
+    /// <returns>Null if the captured state has yet to be hashed.</returns>
+    DigestReply? ReplyTo(DigestRange range)
+    {
+        if (_made?.Range == range) return _made;
+        var empty = new DigestReply(context.Id, range);
+        if (_captured is not { } captured || captured.Check != range.Check)
+            return empty with { WhyNone = "passed the check's entry by a snapshot" };
+        return captured.State is null ? empty with { WhyNone = QuotedError.Short(captured.WhyNone!) } : null;
     }
 }

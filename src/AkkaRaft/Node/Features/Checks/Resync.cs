@@ -13,7 +13,7 @@ namespace AkkaRaft.Node;
 /// this history, of no later term than the stored one, and the log continues it.
 /// </remarks>
 internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks peers, LeaderHints hints,
-    RetainedState retained) : INodeFeature
+    SnapshotOutcomes outcomes)
 {
     const int Window = 8;
 
@@ -34,18 +34,9 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
 
     TimeSpan Now => context.Now.Monotonic;
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnRequest(ResyncRequest request, IActorRef client)
     {
-        if (message is ResyncRequest request) OnRequest(request, sender);
-        else if (message is BackupReply reply) OnReply(reply);
-        else if (message is BackupChunk chunk) OnChunk(chunk);
-        else return false;
-        return true;
-    }
-
-    void OnRequest(ResyncRequest request, IActorRef client)
-    {
-        if (retained.LastResync?.RequestId != request.RequestId && _request?.RequestId != request.RequestId)
+        if (outcomes.LastResync?.RequestId != request.RequestId && _request?.RequestId != request.RequestId)
         {
             if (WhyNot(request) is { } why)
             {
@@ -59,13 +50,17 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
             OnTick();
         }
 
-        client.Tell(retained.LastResync is { } ended && ended.RequestId == request.RequestId
+        client.Tell(outcomes.LastResync is { } ended && ended.RequestId == request.RequestId
             ? ended
             : request.Refuse(context.Id, hints.Current, $"It has received {_copy?.Pull.Received ?? 0} bytes."));
     }
 
     /// <returns>Whether the snapshot waits for the end of a resync.</returns>
-    public bool Defers(SnapshotMeta at) => (_deferred = _request is null ? null : at) is not null;
+    public bool Defers(SnapshotMeta at)
+    {
+        _deferred = IsRunning ? at : null;
+        return IsRunning;
+    }
 
     public void OnTick()
     {
@@ -80,7 +75,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
         }
     }
 
-    void OnReply(BackupReply reply)
+    public void OnReply(BackupReply reply)
     {
         if (_request is not { } request || _copy is not null || reply.RequestId != request.RequestId) return;
         if (reply.Outcome == BackupOutcome.Working) _progressAt = Now;
@@ -99,7 +94,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
         Pull(request);
     }
 
-    void OnChunk(BackupChunk chunk)
+    public void OnChunk(BackupChunk chunk)
     {
         if (_request is not { } request || _copy is not var (_, pull) || pull.IsComplete
             || chunk.RequestId != request.RequestId) return;
@@ -132,7 +127,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
                 // The core does not know that snapshot.
                 node.RequestExit(new NodeExit.Replay("its state was replaced by another node's"));
                 if (received.Transfer == current)
-                    retained.LastResync = new ResyncReply(context.Id, _request!.RequestId, ResyncOutcome.Done, "");
+                    outcomes.LastResync = new ResyncReply(context.Id, _request!.RequestId, ResyncOutcome.Done, "");
                 return true;
             default:
                 return false;
@@ -141,13 +136,15 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
 
     static TransferId TransferOf(ResyncRequest request) => new(Term.Zero, request.RequestId);
 
-    string? WhyNot(ResyncRequest request) =>
-        _request is not null ? "another resync is running"
-        : !node.State.Options.TakesSnapshots ? "its state machine takes no snapshots"
-        : node.State.Repair is not null ? "it is repairing its log"
-        : request.Source == context.Id || node.State.Configuration.Find(request.Source) is null
-            ? $"node {request.Source} is not another member"
-        : null;
+    string? WhyNot(ResyncRequest request)
+    {
+        if (_request is not null) return "another resync is running";
+        if (!node.State.Options.TakesSnapshots) return "its state machine takes no snapshots";
+        if (node.State.Repair is not null) return "it is repairing its log";
+        if (request.Source == context.Id || node.State.Configuration.Find(request.Source) is null)
+            return $"node {request.Source} is not another member";
+        return null;
+    }
 
     void Pull(ResyncRequest request)
     {
@@ -164,7 +161,7 @@ internal sealed class Resync(NodeContext context, ActiveNode node, PeerLinks pee
     void Fail(string why)
     {
         context.Log.Warning("node {0}: the resync failed, and its state is as it was: {1}", context.Id, why);
-        retained.LastResync = new ResyncReply(context.Id, _request!.RequestId, ResyncOutcome.Failed, why);
+        outcomes.LastResync = new ResyncReply(context.Id, _request!.RequestId, ResyncOutcome.Failed, why);
         context.Children.SnapshotStore.Tell(new AbandonReceiving(TransferOf(_request)));
         var deferred = _deferred;
         (_request, _copy, _deferred) = (null, null, null);

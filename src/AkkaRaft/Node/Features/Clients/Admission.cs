@@ -10,9 +10,9 @@ namespace AkkaRaft.Node;
 /// Admission control: decodes each client request and checks it against the limits. It refuses the request, or adds it
 /// to <see cref="PendingWrites"/> or <see cref="PendingReads"/>.
 /// </summary>
-internal sealed class Admission(NodeContext context, MachineTypes types, ClientConnections connections,
-    ClientReplies replies, PendingWrites writes, PendingReads reads, LargeRequests large, GroupUpgrades upgrades)
-    : INodeFeature
+internal sealed class Admission(NodeContext context, ActiveNode node, MachineTypes types, Agreement agreement,
+    BuildHandover builds, ClientConnections connections, ClientReplies replies, PendingWrites writes,
+    PendingReads reads, LargeRequests large)
 {
     const string UnknownRequest = "The node cannot read the request. Use the tool of its release.";
 
@@ -22,12 +22,10 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     long _lastId;
     TimeSpan _now;
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnPiece(Piece piece, IActorRef client)
     {
-        if (message is not Piece piece) return false;
-        // If this node has lost its leadership during the download, the core refuses the request.
-        if (large.OnPiece(piece, sender) is { } complete) Admit(complete, sender);
-        return true;
+        // If this node has lost its leadership during the download, the next flush refuses the request.
+        if (large.OnPiece(piece, client) is { } complete) Admit(complete, client);
     }
 
     public void Admit(IClientBatch batch, IActorRef client)
@@ -50,7 +48,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
             else if (Decode(command, isQuery: false, out var decoded) is { } error)
             {
                 if (Defers(client, request, error, decoded, isQuery: false)) continue;
-                if (upgrades.WhyNotYet(request.Body) is { } notYet)
+                if (agreement.WhyNotYet(request.Body, node.State.Configuration) is { } notYet)
                     replies.Refuse(client, request.RequestId, notYet, ClientOutcome.NotAgreed);
                 else replies.Refuse(client, request.RequestId, error);
             }
@@ -60,7 +58,7 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
                     + $"{decoded.Value.GetType()}. This one was definitely not applied. Send the command that replaces "
                     + "it.");
             // Only an evaluation can find out whether a command sends a message, and then still roll it back.
-            else if (!writes.AreEvaluated && context.Machine.Actions.Outbox.IsFullUnder(_settings))
+            else if (!agreement.IsTransactional && context.Machine.Actions.Outbox.IsFullUnder(_settings))
                 replies.Batches.AddOrDrop(client, replies.OutboxFull(request.RequestId, copies: default));
             else AdmitIfRoom(batch, request, client, decoded);
         }
@@ -92,9 +90,9 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     /// <summary>Refuses an ordered command that would not be evaluated, since only that checks the order.</summary>
     bool KeepsOrder(ProposeBatch batch, ClientRequest request, IActorRef client)
     {
-        if (!batch.IsOrdered || writes.AreEvaluated) return true;
+        if (!batch.IsOrdered || agreement.IsTransactional) return true;
         replies.Refuse(client, request.RequestId, $"Node {context.Id} does not lead a transactional group yet. The "
-            + "command was not appended.", ClientOutcome.NotLeader);
+            + "command was not appended.", Redirection.NotTransactional.ToOutcome());
         return false;
     }
 
@@ -146,9 +144,9 @@ internal sealed class Admission(NodeContext context, MachineTypes types, ClientC
     {
         var body = IdempotentPayload.In(request.Body)?.Command ?? request.Body;
         var gap = BuildGap.OfRequest(body, error, decoded.Unknown, isQuery);
-        var retry = new ClientReply(request.RequestId, ClientOutcome.NotLeader, LogIndex.Zero, null,
+        var retry = new ClientReply(request.RequestId, Redirection.OtherBuild.ToOutcome(), LogIndex.Zero, null,
             QuotedError.Short(gap.Why));
-        return upgrades.Handover.TryDefer(gap, () => replies.Batches.AddOrDrop(client, retry));
+        return builds.TryDefer(gap, () => replies.Batches.AddOrDrop(client, retry));
     }
 
     PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, RequestCost cost,

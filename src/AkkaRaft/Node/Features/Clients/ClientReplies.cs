@@ -68,13 +68,17 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         Batches.AddOrDrop(request.Client, reply);
     }
 
+    /// <summary>For a request that another node, or this one later, may serve.</summary>
+    public void Redirect(PendingRequest request, Redirection reason, string why, LogIndex applied = default) =>
+        Fail(request, reason.ToOutcome(), why, applied);
+
     /// <summary>For a request that was admitted, but never reached the log or the state machine.</summary>
     public void Refuse(PendingRequest request, RequestRefusal reason)
     {
         var why = reason == RequestRefusal.NotLeader ? "does not lead" : "is transferring leadership";
         if (reason is RequestRefusal.NotLeader or RequestRefusal.Transferring)
-            Fail(request, new ClientReply(request.RequestId, ClientOutcome.NotLeader, LogIndex.Zero, null,
-                $"Node {context.Id} {why}. The request was not appended.") { Refused = request.Copies });
+            Fail(request, request.Refusal(Redirection.NotLeading.ToOutcome(),
+                $"Node {context.Id} {why}. The request was not appended.") with { Refused = request.Copies });
         else if (reason == RequestRefusal.OutboxFull) Fail(request, OutboxFull(request.RequestId, request.Copies));
         else if (reason == RequestRefusal.HeapFull)
             Fail(request, Overloaded(request.RequestId, request.Copies, isQuery: false,

@@ -3,88 +3,95 @@ using Akka.Remote;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Receives commands and queries, passes them to the core in batches, and sends the replies.</summary>
-internal sealed class ClientTraffic(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints,
-    TransferRequests transfers, GroupUpgrades upgrades, Admission admission, PendingWrites writes, PendingReads reads,
-    WriteFlush flush, ClientReplies replies, ClientConnections connections, QuiescenceDriver quiescence) : INodeFeature
+/// <summary>Receives clients' commands and queries, schedules the flush that passes them on, and sends the replies.</summary>
+internal sealed class ClientTraffic(NodeContext context, ActiveNode node, LeaderHints hints, Admission admission,
+    PendingWrites writes, PendingReads reads, ClientReplies replies, ClientConnections connections,
+    QuiescenceDriver quiescence)
 {
     bool _watchesConnections;
     bool _isFlushScheduled;
 
-    bool IsHeld => transfers.HoldsRequests || upgrades.AwaitsAgreement;
+    public bool NeedsFlush => !_isFlushScheduled && writes.NextBatchCount + reads.BatchCount > 0;
 
-    public bool OnMessage(object message, IActorRef sender)
-    {
-        if (message is QueryBatch { Canceled: [_, ..] canceled }) reads.Cancel(sender, canceled);
-        else if (message is IClientBatch batch) OnRequests(batch, sender);
-        else if (message is Flush) OnFlush();
-        else return false;
-        return true;
-    }
-
-    public void AfterMessage()
-    {
-        reads.Advance();
-        // Requests behind a slow handler do not wake an idle group, but must be refused before their deadlines.
-        if (reads.Count + writes.Count > 0) quiescence.RequestTick();
-        ScheduleFlush();
-        // If another process has taken over this node's journal, a read could be stale.
-        if (context.Options.Claim.IsCurrent) SendReplies(hints.Current);
-        if (reads.ResumeDelayed()) ScheduleFlush();
-    }
-
-    public void Close(string why)
-    {
-        if (!context.Options.Claim.IsCurrent) replies.Batches.WithdrawAnswers();
-        SendReplies(hints.Nobody);
-        connections.Clear();
-    }
-
-    void OnRequests(IClientBatch batch, IActorRef sender)
+    /// <param name="batch">Commands or queries.</param>
+    /// <param name="client">Gets the replies.</param>
+    /// <param name="isTransferring">Whether this node holds requests until the next leader is known.</param>
+    public void OnRequests(IClientBatch batch, IActorRef client, bool isTransferring)
     {
         if (batch.IsOfUnsupportedClient)
-            sender.Tell(ClientReplyBatch.Refusal(context.Id, hints.Current, batch, ClientOutcome.Rejected,
+        {
+            client.Tell(ClientReplyBatch.Refusal(context.Id, hints.Current, batch, ClientOutcome.Rejected,
                 $"The client runs {UnsupportedRelease.Name}. Nothing was done. {UnsupportedRelease.UpgradeClient}"));
-        else if (node.State.Role != RaftRole.Leader && !transfers.HoldsRequests
-            && batch is not QueryBatch { Options.AnyNode: true })
-            sender.Tell(batch.Refuse(context.Id, hints.Current, $"Node {context.Id} does not lead."));
-        else if (node.State.Role != RaftRole.Leader && context.Machine.Fitness is { IsStandby: true, Why: var why }
-            && batch is not QueryBatch { Options.Inspects: true })
-            sender.Tell(batch.Refuse(context.Id, hints.Current, QuotedError.Short(
-                $"Node {context.Id} is in standby, because {why}.")));
-        // The client can ask another node, and its retries must not pile up behind the stalled handler.
-        else if (node.State is { Role: not RaftRole.Leader, Machine: RaftMachineCondition.Stalled }
-            && !context.Machine.OnlyStandsBy)
-            sender.Tell(batch.Refuse(context.Id, hints.Current, $"The state machine of node {context.Id} is stalled."));
-        // A repair of the state would change what this leader had acknowledged.
-        else if (node.State.IsStateSuspect && batch is ProposeBatch)
-            sender.Tell(batch.Refuse(context.Id, hints.Nobody, $"Node {context.Id}: {context.Machine.Status}"));
-        else admission.Admit(batch, sender);
+        }
+        else if (WhyNotHere(batch, isTransferring) is { } reason)
+        {
+            // A suspect leader is about to hand over, so it must not name itself.
+            var leader = reason == Redirection.SuspectState ? hints.Nobody : hints.Current;
+            client.Tell(ClientReplyBatch.Refusal(context.Id, leader, batch, reason.ToOutcome(),
+                $"{TextOf(reason)} The request was not appended."));
+        }
+        else
+        {
+            admission.Admit(batch, client);
+        }
     }
 
-    // The flush queues up behind the requests that are in the mailbox already, so they all become one batch.
-    void ScheduleFlush()
+    public void OnPieceRequest(PieceRequest request, IActorRef client) =>
+        client.Tell(replies.Lent.Read(request, client));
+
+    /// <summary>The flush queues up behind the requests that are in the mailbox, so they all become one batch.</summary>
+    public void ScheduleFlush()
     {
-        if (_isFlushScheduled || writes.NextBatchCount + reads.BatchCount == 0 || IsHeld) return;
         _isFlushScheduled = true;
         context.Self.Tell(Flush.Instance);
     }
 
-    void OnFlush()
+    public void OnFlush() => _isFlushScheduled = false;
+
+    /// <summary>Sends the replies that this turn has produced, in one batch for each client.</summary>
+    public void SendReplies()
     {
-        _isFlushScheduled = false;
-        if (IsHeld) return;
-        flush.Run();
-        var queries = reads.TakeBatch();
-        proposals.Submit();
-        foreach (var read in queries) node.Step(read);
+        // Requests behind a slow handler do not wake an idle group, but must be refused before their deadlines.
+        if (reads.Count + writes.Count > 0) quiescence.RequestTick();
+        // If another process has taken over this node's journal, a read could be stale.
+        if (!node.Condition.IsDisplaced) Send(hints.Current);
     }
 
-    void SendReplies(LeaderHint leader)
+    public void Close()
     {
-        var hasProbed = replies.Batches.Send(leader, context.Bundler, context.Self, context.Now.Monotonic);
-        if (!hasProbed || _watchesConnections) return;
+        if (!context.Options.Claim.IsCurrent) replies.Batches.WithdrawAnswers();
+        Send(hints.Nobody);
+        connections.Clear();
+    }
 
+    Redirection? WhyNotHere(IClientBatch batch, bool isTransferring)
+    {
+        var isLeader = node.State.Role == RaftRole.Leader;
+        var needsLeader = batch is not QueryBatch { Options.AnyNode: true };
+        if (needsLeader && !isLeader && !isTransferring) return Redirection.NotLeading;
+        // A repair of the state would change what this leader had acknowledged. The core judges each read itself.
+        if (node.Condition.IsSuspect && batch is ProposeBatch) return Redirection.SuspectState;
+        // A leader keeps its requests while it recovers or hands over, because no other node would take them.
+        if (isLeader) return null;
+        // An operator's inspection runs no handler.
+        if (node.Condition.IsStandby && batch is not QueryBatch { Options.Inspects: true }) return Redirection.Standby;
+        // The client can ask another node, and its retries must not pile up behind the stalled handler.
+        return node.Condition.IsStalled ? Redirection.Stalled : null;
+    }
+
+    string TextOf(Redirection reason) => reason switch
+    {
+        Redirection.SuspectState => $"Node {context.Id}: {context.Machine.Status}",
+        Redirection.Standby =>
+            QuotedError.Short($"Node {context.Id} is in standby, because {node.Condition.WhyStandby}."),
+        Redirection.Stalled => $"The state machine of node {context.Id} is stalled.",
+        _ => $"Node {context.Id} does not lead.",
+    };
+
+    void Send(LeaderHint leader)
+    {
+        var hasProbed = replies.Batches.Send(leader, context.Bundler, context.Self, context.Monotonic);
+        if (!hasProbed || _watchesConnections) return;
         // Subscribed late: few nodes ever have so many answers in flight that a lost connection matters.
         _watchesConnections = true;
         context.System.EventStream.Subscribe(context.Self, typeof(DisassociatedEvent));

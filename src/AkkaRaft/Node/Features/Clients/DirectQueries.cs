@@ -7,7 +7,7 @@ namespace AkkaRaft.Node;
 /// linearizable, so the choice affects only how soon they come, and which build's handler runs.
 /// </summary>
 internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreement agreement, PeerLinks peers,
-    PendingReads reads, MachineStarted machine) : INodeFeature
+    PendingReads reads, MachineStarted machine)
 {
     TimeSpan _pausedUntil;
 
@@ -24,7 +24,7 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
         replica.Serving = now >= _pausedUntil && CanAnswer(now) ? context.Self : null;
     }
 
-    public void Close(string why) => context.Options.Replica?.Serving = null;
+    public void Close() => context.Options.Replica?.Serving = null;
 
     void ReturnLate(TimeSpan now)
     {
@@ -33,10 +33,10 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
         // Long queries wait for their own threads, which says nothing about the other queries.
         if (late.Exists(query => !machine.LongQueries.Contains(query.Decoded.Value.GetType())))
             _pausedUntil = now + (5 * Patience);
+        var outcome = Redirection.SlowReplica.ToOutcome();
         // They all have the same client. Ordinary replies are held back while the claim on the journal is in doubt.
         first.Client.Tell(new ClientReplyBatch(context.Id, LeaderHint.Nobody(),
-            late.ConvertAll(query => new ClientReply(query.RequestId, ClientOutcome.NotLeader, default, null, null))),
-            context.Self);
+            late.ConvertAll(query => new ClientReply(query.RequestId, outcome, default, null, null))), context.Self);
     }
 
     // A caller with a short timeout must have most of it left for the leader.
@@ -48,9 +48,11 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
         && query.BeganAt is not null
         && !(context.Machine.Activity is { Work: MachineWork.Query } running && running.Number == query.Id);
 
-    // Another build than the leader's could misread its rows, for example if only one of them normalizes keys.
-    bool CanAnswer(TimeSpan now) =>
-        node.State is { Machine: RaftMachineCondition.Healthy, IsInstalling: false, Leader: { } leader }
-        && agreement.RunsThisBuild(leader) && context.Options.Claim.IsCurrent && !context.Machine.Fitness.IsStandby
-        && now - LocalReads.FreshAt(node.State) <= context.Settings.ElectionTimeoutMin;
+    bool CanAnswer(TimeSpan now)
+    {
+        if (!node.Condition.IsServing || node.State is not { IsInstalling: false, Leader: { } leader }) return false;
+        // Another build than the leader's could misread its rows, for example if only one of them normalizes keys.
+        if (!agreement.RunsThisBuild(leader)) return false;
+        return now - LocalReads.FreshAt(node.State) <= context.Settings.ElectionTimeoutMin;
+    }
 }

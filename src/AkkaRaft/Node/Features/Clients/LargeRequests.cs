@@ -7,7 +7,7 @@ namespace AkkaRaft.Node;
 /// Downloads large commands and queries from their clients in pieces. A complete one is admitted like any other
 /// request. Nothing reaches the log before, so a dead client only holds memory for some seconds.
 /// </summary>
-internal sealed class LargeRequests(NodeContext context, ClientReplies replies, ProposalBudget budget) : INodeFeature
+internal sealed class LargeRequests(NodeContext context, ClientReplies replies, ProposalBudget budget)
 {
     static readonly TimeSpan PieceTimeout = TimeSpan.FromSeconds(10);
 

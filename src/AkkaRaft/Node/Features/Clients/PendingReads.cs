@@ -12,7 +12,7 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientReplies replies,
     ClientConnections connections, BuildHandover handover, HandlerStops stops, QueryScheduler scheduler,
-    LongQueryScheduler longQueries) : INodeFeature
+    LongQueryScheduler longQueries)
 {
     readonly ReadBatch _batch = new();
     readonly Dictionary<long, PendingRequest> _pending = replies.NewBacklog<long>();
@@ -99,36 +99,17 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
     public IReadOnlyList<Input> TakeBatch() => _batch.Take();
 
-    public bool OnEffect(Effect effect)
+    /// <summary>A client has answered a probe, and so has received the answers before it.</summary>
+    public void OnAcknowledged(string probe)
     {
-        if (effect is ReadReady { ReadId: > 0 } ready) OnReady(ready.ReadId);
-        else if (effect is ReadRefused { ReadId: > 0 } refused) OnRefused(refused);
-        else return false;
-        return true;
+        connections.OnAcknowledged(probe, context.Monotonic);
+        _mayResume = true;
     }
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnDisconnected(Address client)
     {
-        switch (message)
-        {
-            case PieceRequest request:
-                sender.Tell(replies.Lent.Read(request, sender));
-                return true;
-            case ActorIdentity { MessageId: string probe } when ClientConnections.IsProbe(probe):
-                connections.OnAcknowledged(probe, context.Now.Monotonic);
-                break;
-            case AssociationEvent lost:
-                Abandon(connections.OnDisconnected(lost.RemoteAddress), null);
-                break;
-            case QuarantinedEvent quarantined:
-                Abandon(connections.OnDisconnected(quarantined.Address), null);
-                break;
-            default:
-                return false;
-        }
-
+        Abandon(connections.OnDisconnected(client), null);
         _mayResume = true;
-        return true;
     }
 
     public void OnAnswered(QueriesAnswered batch)
@@ -147,12 +128,12 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         _mayResume = true;
         if (!_pending.Remove(answered.ReadId, out var query)) return;
         connections.Release(connections.Of(query.Client));
-        if (node.State.IsStateSuspect && !query.Options!.AcceptsAnyState)
-            replies.Fail(query, ClientOutcome.NotLeader, $"The state of node {context.Id} may lack acknowledged "
+        if (node.Condition.IsSuspect && !query.Options!.AcceptsAnyState)
+            replies.Redirect(query, Redirection.SuspectState, $"The state of node {context.Id} may lack acknowledged "
                 + "writes. The query was not answered. Ask another node; akkaraft explain says what is wrong.");
         else if (answered.IsInStandby)
-            replies.Fail(query, node.State.Role == RaftRole.Leader && !query.Options!.AnyNode ? ClientOutcome.NotAgreed
-                : ClientOutcome.NotLeader, answered.Error!);
+            replies.Redirect(query, node.State.Role == RaftRole.Leader && !query.Options!.AnyNode
+                ? Redirection.AllInStandby : Redirection.Standby, answered.Error!);
         else if (answered.Gap is { } gap) OnGap(query, gap, answered.Error!);
         else if (answered.IsInterrupted && query.Options!.IsDirect) replies.Refuse(query, RequestRefusal.NotLeader);
         else if (answered.Shared is { } shared)
@@ -217,22 +198,22 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         connections.RemoveIdle();
     }
 
-    public void Close(string why)
+    public void Close()
     {
         longQueries.CancelAll();
         replies.RefuseAll(_pending);
     }
 
-    // Another node's build may read the row. A client that may ask any node tries the next one after TooStale.
+    // Another node's build may read the row.
     void OnGap(PendingRequest query, BuildGap gap, string error)
     {
         if (gap.AwaitsIndex) replies.Postpone(query, gap.Cause!.Message);
-        else if (query.Options!.AnyNode) replies.Fail(query, ClientOutcome.TooStale, error);
-        else if (!handover.TryDefer(gap, () => replies.Fail(query, ClientOutcome.NotLeader, error)))
+        else if (query.Options!.AnyNode) replies.Redirect(query, Redirection.UnreadableRow, error);
+        else if (!handover.TryDefer(gap, () => replies.Redirect(query, Redirection.OtherBuild, error)))
             replies.Fail(query, ClientOutcome.QueryFailed, error);
     }
 
-    void OnReady(long id)
+    public void OnReady(long id)
     {
         if (!_pending.TryGetValue(id, out var query) || FailsWhilePaused(query)) return;
         var run = new RunQuery(id, query.Options!.Inspects
@@ -291,7 +272,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         return true;
     }
 
-    void OnRefused(ReadRefused refused)
+    public void OnRefused(ReadRefused refused)
     {
         if (!_pending.TryGetValue(refused.ReadId, out var query)) return;
         if (refused.Reason == RequestRefusal.NotLeader && node.WasTransferring)
@@ -308,16 +289,16 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             return;
         }
 
-        var (outcome, why) = refused.Reason switch
+        var (reason, why) = refused.Reason switch
         {
-            RequestRefusal.NotApplied => (ClientOutcome.TooStale,
+            RequestRefusal.NotApplied => (Redirection.Lagging,
                 $"has applied the log up to index {refused.Applied}, and did not reach the query's index in time"),
-            RequestRefusal.TooStale => (ClientOutcome.TooStale,
+            RequestRefusal.TooStale => (Redirection.Lagging,
                 $"has applied the log up to index {refused.Applied}, and could not confirm with a leader in time that "
                 + "this is as recent as the query requires"),
-            _ => (ClientOutcome.NotLeader, "has heard no leader for an election timeout"),
+            _ => (Redirection.NoLeader, "has heard no leader for an election timeout"),
         };
-        replies.Fail(query, outcome,
+        replies.Redirect(query, reason,
             $"Node {context.Id} {why}. The query was not answered. Ask again, or another node.", refused.Applied);
     }
 

@@ -49,6 +49,8 @@ internal sealed class PendingRequest(long id, IActorRef client, long requestId, 
     /// <summary>Whether the node has given the request up, usually with an error for its client.</summary>
     public bool HasFailed { get; set; }
 
+    public ClientReply Refusal(ClientOutcome outcome, string why) => new(RequestId, outcome, LogIndex.Zero, null, why);
+
     /// <summary>Gives up the decoded command, which then belongs to the state machine.</summary>
     public object? TakeDecoded()
     {

@@ -6,17 +6,18 @@ namespace AkkaRaft.Node;
 /// Tracks commands and session calls from admission to reply. Each ends exactly once: refused before it was appended,
 /// applied, or with an unknown outcome.
 /// </summary>
-internal sealed class PendingWrites(NodeContext context, ClientReplies replies, ClientConnections connections,
-    WaitingProposals waiting, DeterministicReplica deterministic) : INodeFeature, IProposer
+/// <remarks>A write may arrive before a leadership begins, and its entry may be committed after that has ended.</remarks>
+internal sealed class PendingWrites(NodeContext context, Agreement agreement, ClientReplies replies,
+    ClientConnections connections, WaitingProposals waiting, DeterministicReplica deterministic) : IProposer
 {
-    // Always empty in a transactional group, where a command waits for its evaluation instead.
-    readonly ApplyWindow _window = new();
-
     readonly Throttle _cleanups = new(TimeSpan.FromMilliseconds(100));
     readonly Dictionary<long, PendingRequest> _unappended = replies.NewBacklog<long>();
 
     // By index and term: another leader may commit another entry at the same index (B51).
     readonly Dictionary<EntryId, PendingRequest> _appended = replies.NewBacklog<EntryId>();
+
+    // Only while this node leads a deterministic group.
+    ApplyWindow? _window;
 
     /// <summary>The writes that count toward <c>max-pending-proposals</c>.</summary>
     public int Count => _appended.Count + _unappended.Count;
@@ -24,9 +25,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
     /// <summary>The most writes that a flush would propose now.</summary>
     public int NextBatchCount => NextFitsWindow ? waiting.Buffered : waiting.Openings.BufferedCount;
 
-    public bool AreEvaluated => waiting.IsInUse;
-
-    bool NextFitsWindow => waiting.Commands.NextBuffered is { } next && _window.HasRoomFor(next.Request!);
+    bool NextFitsWindow => waiting.Commands.NextBuffered is { } next && _window?.HasRoomFor(next.Request!) != false;
 
     public LoadShedder Shedder => field ??= new LoadShedder(late =>
     {
@@ -43,24 +42,20 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         if (proposal.Stamp is not null) replies.Batches.Retried.Add(request);
     }
 
-    /// <summary>The lane of the next write that a flush proposes; null if there is none.</summary>
-    /// <param name="isFinal">Whether it goes straight into the log, from which it cannot be withdrawn.</param>
-    /// <param name="now">The time of the flush.</param>
-    public ProposalLane? NextToFlush(bool isFinal, TimeSpan now)
+    /// <summary>From now on, a command that ends here makes room in this window.</summary>
+    public ApplyWindow OpenWindow()
     {
-        if (waiting.Openings.BufferedCount > 0) return waiting.Openings;
-        while ((!isFinal || NextFitsWindow) && waiting.Commands.NextBuffered is { Request: { } next })
-        {
-            if (isFinal ? next.TryBegin(now) : !next.IsWithdrawn)
-            {
-                if (isFinal) _window.Enter(next);
-                return waiting.Commands;
-            }
+        _window = new ApplyWindow();
+        return _window;
+    }
 
-            waiting.Commands.TakeBuffered();
-        }
+    public void CloseWindow() => _window = null;
 
-        return null;
+    /// <summary>The flush of a node that does not lead.</summary>
+    public void RefuseBuffered()
+    {
+        while (waiting.NextBufferedLane() is { } lane)
+            OnRefused(lane.TakeBuffered().Proposal.ProposalId, RequestRefusal.NotLeader);
     }
 
     /// <summary>Ends a command that the flush cannot propose.</summary>
@@ -71,7 +66,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         replies.Fail(request, reply);
     }
 
-    public void AfterMessage()
+    public void RefuseLate()
     {
         if (!Shedder.IsIdle) Shedder.Shed(context.Monotonic);
     }
@@ -111,6 +106,7 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         return entries;
     }
 
+    /// <summary>Answers the writes of a batch. The replies leave at the end of the turn.</summary>
     public void OnApplied(EntriesApplied applied)
     {
         // All of them in a transactional group, where a failure is an entry like any other.
@@ -121,24 +117,9 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
         {
             if (!_appended.Remove(result.Entry, out var request)) continue;
             if (request.WindowShare > TimeSpan.Zero) request.Cost?.OnApplied(applied.UpTo, request.ApplyTime);
-            _window.Leave(request);
+            _window?.Leave(request);
             request.Cost?.OnAnswered(request.BeganAt, now);
-            var index = result.AppliedAt ?? result.Entry.Index;
-            if (SessionReplies.Refusal(result) is { } refusal)
-                replies.Fail(request, refusal.Outcome, refusal.Error, result.Entry.Index);
-            else if (result.Failure is { } failure)
-            {
-                if (IdempotencyFailures.IsFull(failure)) context.Metrics.Refused(ClientOutcome.Overloaded);
-                replies.Fail(request, SessionReplies.Failed(request.RequestId, index, failure));
-            }
-            else if (result.Error is { } error) replies.Fail(request, ClientOutcome.ResultUnavailable, error, index);
-            else if (result.Opened is { } opened)
-                replies.Batches.AddOrDrop(request.Client,
-                    SessionReplies.Opened(request.RequestId, opened.Session, opened.Limits));
-            else if (result.Value is { } value && !connections.HasRoomFor(connections.Of(request.Client),
-                Math.Min(value.Size, context.Settings.AppendMaxBytes)))
-                replies.WithholdResult(request, result.Entry.Index);
-            else replies.Succeed(request, index, result.Value);
+            Answer(request, result);
         }
     }
 
@@ -151,21 +132,43 @@ internal sealed class PendingWrites(NodeContext context, ClientReplies replies, 
                 $"Node {context.Id} appended the command, and then lost its leadership: "
                 + $"{QuotedError.WithoutOutcome(why).TrimEnd('.')}. It may or may not be committed. Read the state "
                 + "before you try again.");
-        foreach (var request in _appended.Values) _window.Leave(request);
         _appended.Clear();
         context.Traced.LeadershipLost();
     }
 
-    public void Close(string why) => replies.RefuseAll(_unappended);
+    public void Close() => replies.RefuseAll(_unappended);
 
-    // A large command of a deterministic group does not stay in the queue, and LargeRequests bounds its bytes.
-    long BytesOf(Payload? command) =>
-        command is null || (!AreEvaluated && command.Bytes.Length > context.Settings.MaxCommandSize) ? 0
-        : command.Size;
+    void Answer(PendingRequest request, EntryResult result)
+    {
+        var index = result.AppliedAt ?? result.Entry.Index;
+        if (SessionReplies.Refusal(result) is { } refusal)
+            replies.Fail(request, refusal.Outcome, refusal.Error, result.Entry.Index);
+        else if (result.Failure is { } failure)
+        {
+            if (IdempotencyFailures.IsFull(failure)) context.Metrics.Refused(ClientOutcome.Overloaded);
+            replies.Fail(request, SessionReplies.Failed(request.RequestId, index, failure));
+        }
+        else if (result.Error is { } error) replies.Fail(request, ClientOutcome.ResultUnavailable, error, index);
+        else if (result.Opened is { } opened)
+            replies.Batches.AddOrDrop(request.Client,
+                SessionReplies.Opened(request.RequestId, opened.Session, opened.Limits));
+        else if (result.Value is { } value && !connections.HasRoomFor(connections.Of(request.Client),
+            Math.Min(value.Size, context.Settings.AppendMaxBytes)))
+            replies.WithholdResult(request, result.Entry.Index);
+        else replies.Succeed(request, index, result.Value);
+    }
+
+    long BytesOf(Payload? command)
+    {
+        if (command is null) return 0;
+        // A large command of a deterministic group does not stay in the queue, and LargeRequests bounds its bytes.
+        var isSplit = !agreement.IsTransactional && command.Bytes.Length > context.Settings.MaxCommandSize;
+        return isSplit ? 0 : command.Size;
+    }
 
     PendingRequest? Remove(long proposalId)
     {
-        if (_unappended.Remove(proposalId, out var request)) _window.Leave(request);
+        if (_unappended.Remove(proposalId, out var request)) _window?.Leave(request);
         return request;
     }
 }

@@ -1,3 +1,5 @@
+using Akka.Actor;
+
 namespace AkkaRaft.Node;
 
 /// <summary>
@@ -9,7 +11,7 @@ namespace AkkaRaft.Node;
 /// not passed. Each majority has a right clock, so a minority of wrong ones cannot move that range away from the right
 /// time. They can widen it while a voter is down: of two clocks that differ, nobody knows which is right.
 /// </remarks>
-internal sealed class ClockWatch(NodeContext context, ActiveNode node, PeerLinks peers) : INodeFeature
+internal sealed class ClockWatch(NodeContext context, ActiveNode node, PeerLinks peers)
 {
     static readonly TimeSpan CompareInterval = TimeSpan.FromSeconds(1);
 
@@ -44,12 +46,12 @@ internal sealed class ClockWatch(NodeContext context, ActiveNode node, PeerLinks
     }
 
     /// <summary>A node may be elected within a tick of first hearing its peers, and needs their time by then.</summary>
-    public void AfterMessage()
+    public void AskWhileTimeIsUnknown()
     {
         if (node.State.Clocks.Offset is null) AskIfDue(node.State.Now.Monotonic);
     }
 
-    public void Close(string why) => context.ClockStatus = RaftClockStatus.Unknown;
+    public void Close() => context.ClockStatus = RaftClockStatus.Unknown;
 
     public void Ask(NodeId voter)
     {
@@ -57,6 +59,9 @@ internal sealed class ClockWatch(NodeContext context, ActiveNode node, PeerLinks
         ClockOf(voter).OnAsked(now, peers.StartOf(voter));
         context.Tell(peers.AddressOf(voter), new ClockRequest(settings.ClusterId, settings.GroupId, now.Ticks));
     }
+
+    public void OnRequest(ClockRequest request, IActorRef asker) => context.Bundler.TellNow(asker,
+        new ClockReply(context.Id, context.Now.Utc.UtcTicks, request.AskedAt), context.Self);
 
     public void OnReply(ClockReply reply)
     {

@@ -13,7 +13,7 @@ namespace AkkaRaft.Node;
 /// without a record. So the node takes a snapshot that covers the entry, and asks for a state check.</para>
 /// </remarks>
 internal sealed class CommandFailures(NodeContext context, ActiveNode node, ProposalQueue proposals,
-    StateChecks checks) : INodeFeature
+    CheckSchedule checks)
 {
     /// <summary>Half of the smallest frame that Akka.Remote allows.</summary>
     const int MaxRecordBytes = 16_000;
@@ -68,7 +68,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
         return ready;
     }
 
-    public void AfterMessage()
+    public void RecordIfDue()
     {
         if (_awaitsCommands || _toRecord.Count == 0) return;
         AddRecords();
@@ -89,7 +89,7 @@ internal sealed class CommandFailures(NodeContext context, ActiveNode node, Prop
     }
 
     /// <summary>Callers get an unknown outcome, and those with a session retry at the next leader.</summary>
-    public void OnLeadershipLost(string why)
+    public void OnLeadershipLost()
     {
         _toRecord.Clear();
         _answers.Clear();

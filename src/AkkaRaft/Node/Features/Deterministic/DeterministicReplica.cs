@@ -19,48 +19,24 @@ internal sealed class DeterministicReplica
     readonly StateDoubt _doubt;
     readonly ReplayCheck _replay;
     readonly FailureConfirmations _confirmations;
+    readonly FailureWitness _witness;
     readonly RecordedFailures _recorded = new();
 
     public DeterministicReplica(NodeContext context, ActiveNode node, Retained retained, MachineTypes types,
-        ProposalQueue proposals, OwnRequests requests, PeerLinks peers, StateChecks checks, ReplicaDigests digests,
-        Resync resync, TransferRequests transfers)
+        ProposalQueue proposals, OwnRequests requests, PeerLinks peers, CheckSchedule checks, ReplicaDigests digests,
+        Resync resync)
     {
         (_node, _replays) = (node, retained.Replays);
         _failures = new CommandFailures(context, node, proposals, checks);
-        _doubt = new StateDoubt(context, node, checks, resync, transfers, _replays);
+        _doubt = new StateDoubt(context, node, checks, resync, _replays);
         _replay = new ReplayCheck(context, node, requests, checks, digests, _doubt,
             new ReplayDigests(context.Options.Machine.Type, types));
         _confirmations = new FailureConfirmations(context, node, peers, _failures, _doubt, _replays);
-        var witness = new FailureWitness(context, node, peers, _confirmations, _doubt);
-        (Witness, Gate) = (witness, new OutputGate(_confirmations, witness, _doubt, _replay));
+        _witness = new FailureWitness(context, node, peers, _confirmations, _doubt);
+        Gate = new OutputGate(_confirmations, _witness, _doubt, _replay);
     }
 
-    /// <summary>The part of <see cref="FeatureOrder"/> that concerns these features.</summary>
-    public static IEnumerable<OrderConstraint> Order =>
-    [
-        OrderConstraint.Between<FailureConfirmations, MachineHealth>(nameof(INodeFeature.AfterMessage),
-            "Safety: a failure that is not confirmed puts the replica in doubt. The core must learn that from the "
-            + "same message, before the output behind the failure is released."),
-        OrderConstraint.Between<FailureConfirmations, CommandFailures>(nameof(INodeFeature.AfterMessage),
-            "A failure that has just been accepted gets its record without waiting for another message."),
-        OrderConstraint.Between<MachineOutput, CommandFailures>(nameof(INodeFeature.AfterMessage),
-            "The released batch decides whether a record is proposed now, or waits for the next commands."),
-        OrderConstraint.Between<MachineOutput, StateDoubt>(nameof(INodeFeature.AfterMessage),
-            "The first exit counts. A node whose output has made it refuse to start must not replay instead."),
-    ];
-
-    // The features, for their registration.
-    public INodeFeature Confirmations => _confirmations;
-
-    public INodeFeature Witness { get; }
-
-    public INodeFeature Failures => _failures;
-
-    public INodeFeature Replay => _replay;
-
-    public INodeFeature Doubt => _doubt;
-
-    public IOutputGate Gate { get; }
+    public OutputGate Gate { get; }
 
     /// <summary>Why the state may lack a write that other replicas have; null if there is no such doubt.</summary>
     public string? WhyInDoubt => _doubt.Problem;
@@ -87,6 +63,44 @@ internal sealed class DeterministicReplica
     /// <inheritdoc cref="ReplayDigests.ContractsOf" />
     public static ulong ContractsOf(ComparableState state, Type machine, MachineTypes types) =>
         new ReplayDigests(machine, types).ContractsOf(state.Contracts);
+
+    public void Start() => _replay.Start();
+
+    /// <summary>Decides the failures that other replicas have answered for. That may put the state in doubt.</summary>
+    public void ConfirmFailures() => _confirmations.Advance();
+
+    /// <summary>Acts on the output that has just been released.</summary>
+    /// <param name="isTransferring">Whether this node has handed over, and its successor may need its vote.</param>
+    public void Advance(bool isTransferring)
+    {
+        _witness.AnswerWaiting();
+        // The released batch has decided whether a record is proposed now, or waits for the next commands.
+        _failures.RecordIfDue();
+        // The first exit counts, and a node whose output has made it refuse to start must not replay instead.
+        _doubt.ReplayIfDue(isTransferring);
+    }
+
+    public void OnTick()
+    {
+        _confirmations.OnTick();
+        _failures.OnTick();
+    }
+
+    public void OnApplied(EntriesApplied applied)
+    {
+        _replay.OnApplied(applied);
+        _doubt.OnApplied(applied);
+    }
+
+    public void OnRestored(SnapshotRestored restored) => _replay.OnRestored(restored);
+
+    public void OnLeadershipLost() => _failures.OnLeadershipLost();
+
+    public void OnRequest(OutcomeRequest request) => _witness.OnRequest(request);
+
+    public void OnReply(OutcomeReply reply) => _confirmations.OnReply(reply);
+
+    public void OnDigestOfReplay(DigestReply digest) => _replay.OnDigest(digest);
 
     /// <summary>Takes each committed note before the entries that precede it go to the machine.</summary>
     public void OnCommitted(MachineNote note)

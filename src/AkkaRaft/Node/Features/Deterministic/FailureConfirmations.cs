@@ -15,7 +15,7 @@ namespace AkkaRaft.Node;
 /// and a replay could still undo it. Any other command must fail again in a replay.</para>
 /// </remarks>
 internal sealed class FailureConfirmations(NodeContext context, ActiveNode node, PeerLinks peers,
-    CommandFailures failures, StateDoubt doubt, ReplayHistory replays) : INodeFeature
+    CommandFailures failures, StateDoubt doubt, ReplayHistory replays)
 {
     /// <summary>The most commands per request, so that it and its reply fit Akka.Remote's smallest frame.</summary>
     const int MaxAsked = 2000;
@@ -70,19 +70,17 @@ internal sealed class FailureConfirmations(NodeContext context, ActiveNode node,
         _followed = upTo;
     }
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnReply(OutcomeReply reply)
     {
-        if (message is not OutcomeReply reply) return false;
-        if (reply.Term != _askedUnder.Term) return true;
+        if (reply.Term != _askedUnder.Term) return;
         foreach (var (index, outcome) in reply.Outcomes)
             _byIndex.GetValueOrDefault(index)?.Answers[reply.From] = outcome;
         _mustDecide = true;
-        return true;
     }
 
     public void OnTick() => _mustDecide = true;
 
-    public void AfterMessage()
+    public void Advance()
     {
         if (_open.Count == 0) return;
         if (_askedUnder != (node.State.Term, node.State.Leader))

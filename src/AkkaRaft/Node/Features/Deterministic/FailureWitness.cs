@@ -7,7 +7,7 @@ namespace AkkaRaft.Node;
 /// Tells a peer whether the commands that threw there changed the state here (<see cref="FailureConfirmations"/>).
 /// </summary>
 internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerLinks peers,
-    FailureConfirmations confirmations, StateDoubt doubt) : INodeFeature
+    FailureConfirmations confirmations, StateDoubt doubt)
 {
     // The latest request of each member, until all of it is answered.
     readonly List<(OutcomeRequest Request, int Answered)> _waiting = [];
@@ -18,15 +18,13 @@ internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerL
     /// <summary>Records the machine's progress, held-back output included, or replicas could deadlock.</summary>
     public void OnProgress(LogIndex upTo, RecentWrites? writes) => (_applied, _writes) = (upTo, writes);
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnRequest(OutcomeRequest request)
     {
-        if (message is not OutcomeRequest request) return false;
         _waiting.RemoveAll(old => old.Request.From == request.From);
         if (peers.AddressOf(request.From) is not null) _waiting.Add((request, 0));
-        return true;
     }
 
-    public void AfterMessage()
+    public void AnswerWaiting()
     {
         for (var i = _waiting.Count - 1; i >= 0; i--)
         {
@@ -42,7 +40,7 @@ internal sealed class FailureWitness(NodeContext context, ActiveNode node, PeerL
         // A replica whose own state may lack a write (is in doubt) answers after it has replayed its log. Abstaining
         // would let the leader decide alone.
         if (doubt is { IsInDoubt: true, IsPersistent: false }) return answered;
-        var abstains = node.State.IsStateSuspect;
+        var abstains = node.Condition.IsSuspect;
         if (answered == request.Commands.Count || (!abstains && request.Commands[answered] > _applied)) return answered;
         // After an unconfirmed failure this state proves nothing, unless the asking leader has that failure too: it
         // decides in log order. A leader vouches only for what it has decided.

@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Decides when <see cref="MachineOutput"/> must hold back the state machine's output: after a failure that may be
-/// local to this replica, or while a replay is not verified.
+/// Decides when the node must hold back the state machine's output: after a failure that may be local to this replica,
+/// or while a replay is not verified. In a transactional group it is always open.
 /// </summary>
 /// <remarks>
 /// <para>A command that threw here may have succeeded elsewhere, and been acknowledged. Then every later result,
@@ -16,10 +16,12 @@ namespace AkkaRaft.Node;
 /// not get that far. They report only progress, and their answers and snapshots are set aside.</para>
 /// </remarks>
 internal sealed class OutputGate(FailureConfirmations confirmations, FailureWitness witness, StateDoubt doubt,
-    ReplayCheck replay) : IOutputGate
+    ReplayCheck replay)
 {
+    /// <summary>Whether the answers of queries must wait, although the output behind them may pass.</summary>
     public bool HoldsAnswers => replay.IsUnverified;
 
+    /// <summary>The same for a captured snapshot.</summary>
     public bool HoldsSnapshots => replay.IsUnverified || doubt.HoldsSnapshots;
 
     public void OnReceived(EntriesApplied applied)
@@ -35,6 +37,7 @@ internal sealed class OutputGate(FailureConfirmations confirmations, FailureWitn
         witness.OnProgress(restored.Last.Index, null);
     }
 
+    /// <summary>Whether the oldest output must wait, and with it all later output.</summary>
     public bool Holds(object next) => doubt.HoldsOutput
         || (next is EntriesApplied batch && (confirmations.FirstUnconfirmed <= batch.UpTo || replay.Holds(batch)));
 

@@ -16,8 +16,8 @@ namespace AkkaRaft.Node;
 /// <para>A member that was away verifies only the log that it had. If it computes another state from the entries that
 /// it missed, the next check finds it in the minority, and it stays up for a resync.</para>
 /// </remarks>
-internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnRequests requests, StateChecks checks,
-    ReplicaDigests digests, StateDoubt doubt, ReplayDigests stored) : INodeFeature
+internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnRequests requests, CheckSchedule checks,
+    ReplicaDigests digests, StateDoubt doubt, ReplayDigests stored)
 {
     // The check to verify, and whether the machine has been told to capture its state there.
     CheckEnded? _expected;
@@ -96,11 +96,9 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
         return _hasRefused;
     }
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnDigest(DigestReply digest)
     {
-        if (message is not DigestMade { IsOfReplay: true } made) return false;
-        if (made.Digest.Range.Check.Index == _expected?.Status.CheckedAt) _found = made.Digest;
-        return true;
+        if (digest.Range.Check.Index == _expected?.Status.CheckedAt) _found = digest;
     }
 
     // With a snapshot of an accepted result, the next start needs no setting.
@@ -127,7 +125,8 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
         context.Children.OpenReplayDigester().Tell(
             new MakeDigest(new DigestReply(context.Id, DigestRange.All(check)), state) { IsOfReplay = true },
             context.Self);
-        return _isHashing = true;
+        _isHashing = true;
+        return true;
     }
 
     void Skip(string? why) => context.Log.Info("node {0}: its replay is not verified, since it {1}", context.Id, why);

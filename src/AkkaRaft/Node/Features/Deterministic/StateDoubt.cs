@@ -12,8 +12,8 @@ namespace AkkaRaft.Node;
 /// applies entries, so that a state check can name the difference, and an operator can copy a state in either
 /// direction. A leader never does: it would acknowledge results of that state.
 /// </remarks>
-internal sealed class StateDoubt(NodeContext context, ActiveNode node, StateChecks checks, Resync resync,
-    TransferRequests transfers, ReplayHistory replays) : INodeFeature
+internal sealed class StateDoubt(NodeContext context, ActiveNode node, CheckSchedule checks, Resync resync,
+    ReplayHistory replays)
 {
     LogIndex _command;
     TimeSpan _replayAt;
@@ -70,22 +70,31 @@ internal sealed class StateDoubt(NodeContext context, ActiveNode node, StateChec
         Problem = null;
     }
 
-    public void AfterMessage()
+    public void ReplayIfDue(bool isTransferring)
     {
-        if (WhyReplay() is { } why) node.RequestExit(new NodeExit.Replay(why));
+        if (WhyReplay(isTransferring) is { } why) node.RequestExit(new NodeExit.Replay(why));
     }
 
     /// <returns>Why the node must restart and replay now; otherwise null.</returns>
-    string? WhyReplay()
+    string? WhyReplay(bool isTransferring)
     {
         if (_hasObsoleteOutput) return "a leader's snapshot has replaced a state with an unconfirmed failure";
-        if (!IsInDoubt) return null;
+        if (!IsInDoubt || !IsReplayDue(isTransferring)) return null;
+        return $"the command at index {_command} may have failed on this replica alone";
+    }
+
+    bool IsReplayDue(bool isTransferring)
+    {
         // A leader first tries to transfer its leadership, and stays up until its successor has its vote.
-        _leadsSince = node.State.Role == RaftRole.Leader ? _leadsSince ?? Now : null;
-        var isDue = _leadsSince is { } since
-            ? node.State.IsOnlyVoter || Now - since >= 2 * context.Settings.ElectionTimeoutMax
-            : Now >= _replayAt && !_isKept && !resync.IsRunning && !node.State.IsInstalling
-                && !transfers.HoldsRequests;
-        return isDue ? $"the command at index {_command} may have failed on this replica alone" : null;
+        if (node.State.Role == RaftRole.Leader)
+        {
+            _leadsSince ??= Now;
+            return node.State.IsOnlyVoter || Now - _leadsSince >= 2 * context.Settings.ElectionTimeoutMax;
+        }
+
+        _leadsSince = null;
+        if (isTransferring || _isKept) return false;
+        var isBeingReplaced = resync.IsRunning || node.State.IsInstalling;
+        return !isBeingReplaced && Now >= _replayAt;
     }
 }

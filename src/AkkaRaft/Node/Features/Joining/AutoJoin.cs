@@ -11,7 +11,7 @@ namespace AkkaRaft.Node;
 /// Nodes without auto-join answer probes too, because any node that has data must prevent a new group from forming.
 /// </summary>
 internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
-    LeaderHints hints, StartupStep.Ready start, AutoBootstrap bootstrap, JoinRequests requests) : INodeFeature
+    LeaderHints hints, StartupStep.Ready start, AutoBootstrap bootstrap, JoinRequests requests)
 {
     /// <summary>Akka.Remote logs each failed connection, so a silent address is probed less often.</summary>
     const int RoundsPerSilentProbe = 5;
@@ -29,11 +29,17 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
     long _round;
 
     /// <summary>Describes why this node is not a member yet; null for a member.</summary>
-    string? Waiting => IsMember ? null
-        : _verdict is var (leader, text, round) && _round - round <= RoundsPerSilentProbe
-            ? $"the leader, node {leader}, does not add it: {text}"
-        : node.State is { Leader: { } known, LeaderWasHeard: true } ? $"it gets the log from node {known}"
-        : bootstrap.Waiting;
+    string? Waiting
+    {
+        get
+        {
+            if (IsMember) return null;
+            if (_verdict is var (leader, text, round) && _round - round <= RoundsPerSilentProbe)
+                return $"the leader, node {leader}, does not add it: {text}";
+            if (node.State is { Leader: { } known, LeaderWasHeard: true }) return $"it gets the log from node {known}";
+            return bootstrap.Waiting;
+        }
+    }
 
     // The first configuration has no storage ids (ids of disks). Then it suffices that this node is an initial member.
     bool IsMember => admission.HasData && node.State.Configuration.Find(context.Id) is { } self
@@ -53,15 +59,6 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
     }
 
     public void Start() => bootstrap.Start();
-
-    public bool OnMessage(object message, IActorRef sender)
-    {
-        if (message is JoinProbe probe) OnProbe(probe);
-        else if (message is Discovered found) OnDiscovered(found.Addresses);
-        else if (message is AttemptsStored stored && sender.Equals(context.Children.TermJournal)) OnStored(stored);
-        else return false;
-        return true;
-    }
 
     public RaftStatus AddTo(RaftStatus status)
     {
@@ -92,7 +89,7 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
                 _logged = waiting);
     }
 
-    void OnDiscovered(IReadOnlyList<string> addresses)
+    public void OnDiscovered(IReadOnlyList<string> addresses)
     {
         var found = addresses.Except(_discovered).ToList();
         _discovered = addresses;
@@ -112,13 +109,13 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         _senders.Add(header.FromAddress);
     }
 
-    void OnStored(AttemptsStored stored)
+    public void OnStored(AttemptsStored stored)
     {
         bootstrap.OnStored(stored);
         Probe(all: false);
     }
 
-    void OnProbe(JoinProbe probe)
+    public void OnProbe(JoinProbe probe)
     {
         var header = probe.Header;
         if (header.Cluster != context.Settings.ClusterId || header.Group != context.Settings.GroupId)

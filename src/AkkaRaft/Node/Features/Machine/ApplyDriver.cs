@@ -3,22 +3,20 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>Sends committed entries to the state machine, and its progress to the core.</summary>
-internal sealed class ApplyDriver(NodeContext context, ActiveNode node, PendingWrites writes, LogLookahead lookahead,
-    DeterministicReplica deterministic) : INodeFeature
+internal sealed class ApplyDriver(NodeContext context, ActiveNode node, LogLookahead lookahead,
+    DeterministicReplica deterministic)
 {
-    public bool OnEffect(Effect effect)
+    /// <summary>The machine answers with <see cref="EntriesApplied"/>.</summary>
+    public void SendToMachine(CommittedEntry[] entries)
     {
-        if (effect is not ApplyCommitted apply) return false;
-        var entries = writes.Annotate(apply.Entries);
         lookahead.Annotate(entries, node.State);
         // Always 0 in a transactional group, whose entries go to the machine as one batch.
         var checkedPart = deterministic.Prepare(entries);
         if (checkedPart > 0) context.Machine.Apply(entries[..checkedPart]);
         if (checkedPart < entries.Length) context.Machine.Apply(checkedPart == 0 ? entries : entries[checkedPart..]);
-        return true;
     }
 
-    public void OnApplied(EntriesApplied applied)
+    public void ReportToCore(EntriesApplied applied)
     {
         context.Machine.TimePerEntry = applied.TimePerEntry;
         context.Metrics.Applied(applied.UpTo - node.State.Applied);

@@ -7,7 +7,7 @@ namespace AkkaRaft.Node;
 /// which a later build must not replay; after tables on disk have shrunk; and before a clean stop.
 /// </summary>
 internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRequests requests,
-    DeterministicReplica deterministic) : INodeFeature
+    DeterministicReplica deterministic)
 {
     /// <summary>
     /// Tables up to this size, about a second of writing, get a snapshot at a stop: the tool reads a stopped node's
@@ -44,8 +44,7 @@ internal sealed class ExtraSnapshots(NodeContext context, ActiveNode node, OwnRe
     {
         var wanted = LogIndex.Max(Wanted, deterministic.LastUnrecorded);
         if (_bytes + _actions?.Bytes <= SmallTables) wanted = LogIndex.Max(wanted, _lastRun);
-        if (_isStopping || !IsUncovered(wanted)
-            || (node.State.Machine != RaftMachineCondition.Healthy && !context.Machine.OnlyStandsBy)) return null;
+        if (_isStopping || !IsUncovered(wanted) || node.Condition.IsSuspect || node.Condition.IsStalled) return null;
         _isStopping = true;
         requests.Snapshot(wanted, _ => resume());
         return context.Settings.StopTimeout;

@@ -3,23 +3,24 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Judges the state machine's health, and tells the core, the status and the log.</summary>
+/// <summary>
+/// Judges the state machine's health. It sets the <see cref="NodeCondition"/>, and tells the core, the status and the
+/// log.
+/// </summary>
 /// <param name="context">The node's environment.</param>
 /// <param name="node">The node.</param>
 /// <param name="deterministic">Knows whether the state is in doubt.</param>
-/// <param name="checks">Knows whether the state has diverged.</param>
+/// <param name="divergence">Knows whether the state has diverged.</param>
 /// <param name="stalls">Knows whether the machine is stuck.</param>
 /// <param name="standby">Knows whether the build fits the data.</param>
 /// <param name="fatal">Knows the command types that the group holds.</param>
 /// <param name="warning">The gravest trouble of a machine that is healthy otherwise; null if there is none.</param>
 internal sealed class MachineHealth(NodeContext context, ActiveNode node, DeterministicReplica deterministic,
-    StateChecks checks, StallWatch stalls, Standby standby, FatalHandlers fatal, Func<string?> warning) : INodeFeature
+    DivergenceWatch divergence, StallWatch stalls, Standby standby, FatalHandlers fatal, Func<string?> warning)
 {
     public void OnTick() => Report(Judge());
 
-    public void AfterMessage() => Update();
-
-    /// <summary>Reports a new condition to the core, which announces it to the leader.</summary>
+    /// <summary>Computes the condition. The core announces a new one to the leader.</summary>
     public void Update()
     {
         stalls.CountDeathIfDeposed();
@@ -28,15 +29,29 @@ internal sealed class MachineHealth(NodeContext context, ActiveNode node, Determ
         var announced = condition == RaftMachineCondition.Healthy && ShouldNotLead()
             ? RaftMachineCondition.Stalled
             : condition;
+        node.Condition = ConditionOf(condition, announced);
         if (announced == node.State.Machine) return;
         node.Step(new MachineChanged(announced));
         Report(condition);
     }
 
+    NodeCondition ConditionOf(RaftMachineCondition judged, RaftMachineCondition announced)
+    {
+        var fitness = context.Machine.Fitness;
+        // Such a machine responds, although its node announces a stall.
+        var onlyStandsBy =
+            fitness.IsStandby && judged == RaftMachineCondition.Healthy && !context.Machine.Activity.IsMigrating;
+        return new NodeCondition(
+            IsSuspect: judged is RaftMachineCondition.InDoubt or RaftMachineCondition.Diverged,
+            WhyStandby: fitness.IsStandby ? fitness.Why ?? "" : null,
+            IsStalled: announced == RaftMachineCondition.Stalled && !onlyStandsBy,
+            IsDisplaced: !context.Options.Claim.IsCurrent);
+    }
+
     RaftMachineCondition Judge()
     {
         if (deterministic.WhyInDoubt is not null) return RaftMachineCondition.InDoubt;
-        if (checks.IsInMinority) return RaftMachineCondition.Diverged;
+        if (divergence.IsInMinority) return RaftMachineCondition.Diverged;
         return stalls.IsStalled ? RaftMachineCondition.Stalled : RaftMachineCondition.Healthy;
     }
 

@@ -5,11 +5,10 @@ using AkkaRaft.Storage;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Passes on what the state machine produces, in order: applied entries to all features, the answers of queries to
-/// <see cref="PendingReads"/>, and snapshots to their store.
+/// The queue of what the state machine has produced: applied entries, the answers of queries, and snapshots. They leave
+/// it in order. Only in a deterministic group does the <see cref="OutputGate"/> ever hold them back.
 /// </summary>
-internal sealed class MachineOutput(NodeContext context, FeatureSet features, IOutputGate gate, MachineHealth health,
-    PendingReads reads) : INodeFeature
+internal sealed class MachineOutput(NodeContext context, OutputGate gate)
 {
     readonly Queue<object> _received = [];
     readonly Queue<QueriesAnswered> _heldAnswers = [];
@@ -17,72 +16,35 @@ internal sealed class MachineOutput(NodeContext context, FeatureSet features, IO
     // The core begins no other snapshot until this one is stored.
     WriteSnapshot? _snapshot;
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void Add(object output)
     {
-        if (message is not (EntriesApplied or QueriesAnswered or WriteSnapshot or SnapshotRestored)
-            || !sender.Equals(context.Children.Machine)) return false;
-        if (message is SnapshotRestored restored)
-        {
-            gate.OnReceived(restored, _received.Count > 0 || _heldAnswers.Count > 0 || _snapshot is not null);
-            features.OnRestored(restored);
-            return true;
-        }
-
-        if (message is EntriesApplied applied) gate.OnReceived(applied);
-        _received.Enqueue(message);
-        return true;
+        if (output is EntriesApplied applied) gate.OnReceived(applied);
+        _received.Enqueue(output);
     }
 
-    public void AfterMessage()
+    public void OnRestored(SnapshotRestored restored) => gate.OnReceived(restored,
+        hasHeldOutput: _received.Count > 0 || _heldAnswers.Count > 0 || _snapshot is not null);
+
+    /// <summary>Takes the next output that the node may act on. A snapshot goes straight to its store.</summary>
+    /// <returns>An <see cref="EntriesApplied"/> or a <see cref="QueriesAnswered"/>; null if there is none.</returns>
+    public object? TakeNext()
     {
-        while (_received.TryPeek(out var next) && !gate.Holds(next)) Release(_received.Dequeue());
-        while (_heldAnswers.Count > 0 && !gate.HoldsAnswers) Release(_heldAnswers.Dequeue());
-        if (_snapshot is null || gate.HoldsSnapshots) return;
-        context.Children.SnapshotStore.Tell(_snapshot, context.Self);
-        _snapshot = null;
+        while (_received.TryPeek(out var next) && !gate.Holds(next))
+        {
+            _received.Dequeue();
+            if (next is EntriesApplied applied) return gate.VerifiedPartOf(applied);
+            if (next is WriteSnapshot snapshot) _snapshot = snapshot;
+            else if (gate.HoldsAnswers) _heldAnswers.Enqueue((QueriesAnswered)next);
+            else return next;
+        }
+
+        if (_heldAnswers.Count > 0 && !gate.HoldsAnswers) return _heldAnswers.Dequeue();
+        if (_snapshot is not null && !gate.HoldsSnapshots)
+        {
+            context.Children.SnapshotStore.Tell(_snapshot, context.Self);
+            _snapshot = null;
+        }
+
+        return null;
     }
-
-    void Release(object output)
-    {
-        if (output is EntriesApplied applied)
-        {
-            features.OnApplied(gate.VerifiedPartOf(applied));
-            // The batch may have revealed that replicas differ. The core must know before more output is released.
-            health.Update();
-        }
-        else if (output is QueriesAnswered answered)
-        {
-            if (gate.HoldsAnswers) _heldAnswers.Enqueue(answered);
-            else reads.OnAnswered(answered);
-        }
-        else
-        {
-            _snapshot = (WriteSnapshot)output;
-        }
-    }
-}
-
-/// <summary>
-/// Holds back output that may come from a wrong state. Only handlers that run on every replica can cause such a state,
-/// so in a transactional group the gate is always open.
-/// </summary>
-internal interface IOutputGate
-{
-    /// <summary>Whether the answers of queries must wait, although the output behind them may pass.</summary>
-    bool HoldsAnswers { get; }
-
-    /// <summary>The same for a captured snapshot.</summary>
-    bool HoldsSnapshots { get; }
-
-    void OnReceived(EntriesApplied applied);
-
-    /// <param name="restored">The snapshot that has replaced the state.</param>
-    /// <param name="hasHeldOutput">Whether output of the replaced state is still waiting.</param>
-    void OnReceived(SnapshotRestored restored, bool hasHeldOutput);
-
-    /// <summary>Whether the oldest output must wait, and with it all later output.</summary>
-    bool Holds(object next);
-
-    /// <summary>The batch without what the features must not act on yet.</summary>
-    EntriesApplied VerifiedPartOf(EntriesApplied applied);
 }

@@ -11,7 +11,7 @@ namespace AkkaRaft.Node;
 /// over, and the stall counts as a death in <see cref="FatalHandlers"/> until the handler returns.
 /// </remarks>
 internal sealed class StallWatch(NodeContext context, ActiveNode node, PeerLinks peers, FatalHandlers fatal,
-    HandlerStops stops, StallBackoff backoff) : INodeFeature
+    HandlerStops stops, StallBackoff backoff)
 {
     int _steps;
     TimeSpan _checkedAt = context.Monotonic;

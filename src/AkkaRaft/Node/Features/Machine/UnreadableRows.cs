@@ -4,7 +4,7 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>Paces the <see cref="RowAudit"/> of this node's tables, and keeps its latest result.</summary>
-internal sealed class UnreadableRows(NodeContext context, ActiveNode node, MachineStarted machine) : INodeFeature
+internal sealed class UnreadableRows(NodeContext context, ActiveNode node, MachineStarted machine)
 {
     static readonly TimeSpan RoundInterval = TimeSpan.FromSeconds(1);
 
@@ -18,7 +18,7 @@ internal sealed class UnreadableRows(NodeContext context, ActiveNode node, Machi
     /// <inheritdoc cref="RowAudit.Problem" />
     public string? Problem { get; private set; }
 
-    public void OnRestored(SnapshotRestored restored) => _audit = null;
+    public void OnRestored() => _audit = null;
 
     public void OnTick()
     {

@@ -8,7 +8,6 @@ namespace AkkaRaft.Node;
 /// Passes membership changes to the core: those that clients request, and addresses that an operator changed offline.
 /// </summary>
 internal sealed class MembershipRequests(NodeContext context, ActiveNode node, PeerLinks peers, LeaderHints hints)
-    : INodeFeature
 {
     // By the core's request id.
     readonly Dictionary<long, (IActorRef Client, long RequestId)> _changes = [];
@@ -16,22 +15,18 @@ internal sealed class MembershipRequests(NodeContext context, ActiveNode node, P
     long _lastChange;
     TimeSpan? _movedAt;
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnRequest(MembershipRequest request, IActorRef sender)
     {
-        if (message is not MembershipRequest request) return false;
         _changes.Add(++_lastChange, (sender, request.RequestId));
         node.Step(new ChangeMembership(_lastChange, request.Voters, request.Learners)
             { Expected = request.Expected, Joint = request.Joint, Force = request.Force });
-        return true;
     }
 
-    public bool OnEffect(Effect effect)
+    public void OnEnded(MembershipEnded ended)
     {
-        if (effect is not MembershipEnded ended) return false;
         if (_changes.Remove(ended.RequestId, out var asker))
             asker.Client.Tell(new MembershipReply(context.Id, hints.Current, asker.RequestId, ended.Outcome,
                 ended.Index, ended.Why), context.Self);
-        return true;
     }
 
     /// <summary>Answers pending changes as interrupted: their outcome is unknown here.</summary>

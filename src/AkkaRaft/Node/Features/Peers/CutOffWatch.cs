@@ -10,7 +10,7 @@ namespace AkkaRaft.Node;
 /// It asks the peers for their status, which every release answers. Refused pre-votes would not do: a learner sends
 /// none, and a voter that has just started refuses them without having a leader.
 /// </remarks>
-internal sealed class CutOffWatch(NodeContext context, ActiveNode node, PeerLinks peers) : INodeFeature
+internal sealed class CutOffWatch(NodeContext context, ActiveNode node, PeerLinks peers)
 {
     readonly RaftSettings _settings = context.Settings;
     TimeSpan? _askedAt;
@@ -37,17 +37,15 @@ internal sealed class CutOffWatch(NodeContext context, ActiveNode node, PeerLink
             context.Tell(peers.AddressOf(voter), new StatusRequest(_settings.ClusterId, _settings.GroupId));
     }
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnStatus(RaftStatus peer)
     {
-        if (message is not StatusReply { Status: var peer }) return false;
         // A peer that may not campaign keeps the name of a dead leader, so the time of its last message decides.
         if (IsSearching && peer.Leader is { } leader && leader != context.Id
             && (leader == peer.Node || peer.LeaderHeardAgo < _settings.ElectionTimeoutMax))
             _found = (leader, context.Monotonic);
-        return true;
     }
 
-    public void Close(string why) => context.Leaderless = null;
+    public void Close() => context.Leaderless = null;
 
     public RaftStatus AddTo(RaftStatus status) => status with { Leaderless = Status };
 }

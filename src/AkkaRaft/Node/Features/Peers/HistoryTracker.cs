@@ -8,7 +8,7 @@ namespace AkkaRaft.Node;
 /// node's <em>history</em>: the epoch of the bootstrap or forced recovery from which its data descends.
 /// </summary>
 internal sealed class HistoryTracker(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
-    StartupStep.Ready ready) : INodeFeature
+    StartupStep.Ready ready)
 {
     Configuration? _followed;
     ulong? _durableHistory = ready.History;
@@ -20,15 +20,7 @@ internal sealed class HistoryTracker(NodeContext context, ActiveNode node, PeerL
         FollowConfiguration();
     }
 
-    public bool OnMessage(object message, IActorRef sender)
-    {
-        if (message is not HistoryKept kept || !sender.Equals(context.Children.LogJournal)) return false;
-        _durableHistory = kept.History;
-        return true;
-    }
-
-    // The step's messages must go to the members that it has decided on.
-    public void BeforeEffects(Input input, IReadOnlyList<Effect> effects) => FollowConfiguration();
+    public void OnKept(HistoryKept kept) => _durableHistory = kept.History;
 
     /// <summary>
     /// An empty node adopts the history of the leader that replicates to it. The entries may not show it, since a
@@ -51,7 +43,7 @@ internal sealed class HistoryTracker(NodeContext context, ActiveNode node, PeerL
         context.Children.LogJournal.Tell(new KeepHistory(history));
     }
 
-    void FollowConfiguration()
+    public void FollowConfiguration()
     {
         var state = node.State;
         if (!ReferenceEquals(_followed, state.Configuration))

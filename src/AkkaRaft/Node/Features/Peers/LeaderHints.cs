@@ -5,9 +5,8 @@ namespace AkkaRaft.Node;
 
 /// <summary>Tells clients who leads, and logs and publishes changes of role and leader.</summary>
 internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLinks peers, Agreement agreement,
-    LeaderSubscribers subscribers) : INodeFeature
+    LeaderSubscribers subscribers)
 {
-    // Admission may refuse ordered batches a little longer, until a restarted node has applied its first entry.
     public LeaderHint Current => node.State.Leader is { } leader
         ? new LeaderHint(node.State.Term, leader, peers.AddressOf(leader)) { KeepsOrder = agreement.IsTransactional }
         : Nobody;
@@ -21,24 +20,14 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
             new RaftMember(member.Id, peers.HostAndPortOf(member.Id) ?? member.Address))],
     };
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnWhoLeads(IActorRef client)
     {
-        if (message is not WhoLeadsRequest) return false;
         node.Step(CheckLeadership.Instance);
-        sender.Tell(Reply);
-        subscribers.Add(sender, context.Now.Monotonic);
-        return true;
+        client.Tell(Reply);
+        subscribers.Add(client, context.Now.Monotonic);
     }
 
-    public bool OnEffect(Effect effect)
-    {
-        if (effect is RoleChange role) OnRoleChanged(role);
-        else if (effect is LeaderChange leader) OnLeaderChanged(leader);
-        else return false;
-        return true;
-    }
-
-    void OnRoleChanged(RoleChange changed)
+    public void OnRoleChanged(RoleChange changed)
     {
         if (changed.From == changed.To) return;
         context.Log.Info("node {0}: {1} -> {2} in term {3}: {4}", context.Id, changed.From, changed.To, changed.Term,
@@ -49,7 +38,7 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
         if (changed.From == RaftRole.Leader) context.Bundler.Run();
     }
 
-    void OnLeaderChanged(LeaderChange changed)
+    public void OnLeaderChanged(LeaderChange changed)
     {
         if (changed.Leader is not { } leader)
         {

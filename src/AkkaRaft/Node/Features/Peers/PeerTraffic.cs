@@ -8,7 +8,7 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLinks peers, PeerAdmission admission,
     HistoryTracker history, Agreement agreement, AutoJoin autoJoin, PeerMemory memory, RecoveredState recovered,
-    FatalHandlers fatal) : INodeFeature
+    FatalHandlers fatal)
 {
     /// <summary>After this many election timeouts without a leader, a node is not in a live majority.</summary>
     const int ElectionsBeforeGivingUp = 4;
@@ -21,21 +21,10 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
         var isCandidate = state.Role is RaftRole.PreCandidate or RaftRole.Candidate;
         peers.OnTick(now, state.Role == RaftRole.Leader, isCandidate ? now - state.LeaderContact : TimeSpan.Zero,
             context.Self);
-    }
-
-    public bool OnMessage(object message, IActorRef sender)
-    {
-        if (message is not PeerMessage peer)
-            return message is ActorIdentity answer && peers.OnProbeAnswered(answer.MessageId);
-        Receive(peer.Header, peer.Message);
-        return true;
-    }
-
-    public bool OnEffect(Effect effect)
-    {
-        if (effect is not Send send) return false;
-        Send(send.To, send.Message);
-        return true;
+        // A leader needs each member's capabilities, for its agreements and to find a successor.
+        if (state.Role != RaftRole.Leader) return;
+        foreach (var member in agreement.Unannounced(state.Configuration))
+            peers.RequestHandshake(member, now, context.Self);
     }
 
     public void Send(NodeId to, RaftMessage message)
@@ -56,7 +45,7 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
             .Select(kind => new RaftDroppedMessages(kind.Key, kind.Value))],
     };
 
-    void Receive(PeerHeader header, RaftMessage message)
+    public void Receive(PeerHeader header, RaftMessage message)
     {
         if (!Accepts(header) || message.From != header.From) return;
         agreement.OnMessage(header);
@@ -138,15 +127,20 @@ internal sealed class PeerTraffic(NodeContext context, ActiveNode node, PeerLink
     string? WhatIsMissing(Handshake handshake)
     {
         if (handshake.Confirmed is not { } confirmed || confirmed.Incarnation != context.Incarnation) return null;
-        var (begun, last) = (recovered, node.OpenedWith);
-        var what = confirmed.Term > begun.Term ? $"term {confirmed.Term}; term {begun.Term} is what it started with"
-            : confirmed.Term < begun.Term ? null
-            : confirmed.IsVote && begun.VotedFor != handshake.Header.From ? $"its vote of term {confirmed.Term}"
-            : confirmed.Stored > LogIndex.Max(last, begun.Floor?.Last.Index ?? last)
-                ? $"entry {confirmed.Stored}; its log ended at entry {last} when it started"
-            : null;
-        if (what is null) return null;
-        context.Options.Claim.Lose(new LostRows(confirmed.Term, LogIndex.Max(confirmed.Stored, last)));
+        if (LostOf(confirmed, handshake.Header.From) is not { } what) return null;
+        context.Options.Claim.Lose(new LostRows(confirmed.Term, LogIndex.Max(confirmed.Stored, node.OpenedWith)));
         return $"node {handshake.Header.From} had heard it confirm {what}";
+    }
+
+    string? LostOf(Confirmed confirmed, NodeId witness)
+    {
+        if (confirmed.Term > recovered.Term)
+            return $"term {confirmed.Term}; term {recovered.Term} is what it started with";
+        if (confirmed.Term < recovered.Term) return null;
+        if (confirmed.IsVote && recovered.VotedFor != witness) return $"its vote of term {confirmed.Term}";
+        var last = node.OpenedWith;
+        if (confirmed.Stored > LogIndex.Max(last, recovered.Floor?.Last.Index ?? last))
+            return $"entry {confirmed.Stored}; its log ended at entry {last} when it started";
+        return null;
     }
 }

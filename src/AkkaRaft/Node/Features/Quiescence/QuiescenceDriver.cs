@@ -6,7 +6,7 @@ namespace AkkaRaft.Node;
 /// Owns the node's tick timer. While its group is quiescent (<see cref="Quiescence"/>), the timer is off, and <see
 /// cref="HeartbeatActor"/> sends a tick once per second, and when a peer falls silent or wakes.
 /// </summary>
-internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, PeerLinks peers) : INodeFeature
+internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, PeerLinks peers)
 {
     const string TickTimer = "tick";
 
@@ -41,7 +41,7 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
     }
 
     /// <summary>Once the node has woken and sends messages, no heartbeat may list it as quiescent.</summary>
-    public void BeforeEffects(Input input, IReadOnlyList<Effect> effects)
+    public void OnStepped()
     {
         var state = node.State;
         if (_quiescent is null || !(state.Quiescence.IsAnnounced || _isAdvertised)) return;
@@ -69,7 +69,7 @@ internal sealed class QuiescenceDriver(NodeContext context, ActiveNode node, Pee
         context.Timers.CancelTimer(TickTimer);
     }
 
-    public void Close(string why)
+    public void Close()
     {
         context.Timers.CancelTimer(TickTimer);
         if (_quiescent is not null) context.Options.Heartbeats!.Leave(_quiescent);

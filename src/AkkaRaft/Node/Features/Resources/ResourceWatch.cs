@@ -5,7 +5,7 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>Keeps <see cref="NodeContext.Resources"/> current, and warns in the log as the heap fills.</summary>
-internal sealed class ResourceWatch(NodeContext context) : INodeFeature
+internal sealed class ResourceWatch(NodeContext context)
 {
     readonly Throttle _high = new(TimeSpan.FromHours(1));
     readonly Throttle _full = new(TimeSpan.FromMinutes(10));
@@ -55,14 +55,7 @@ internal sealed class ResourceWatch(NodeContext context) : INodeFeature
             context.Id, loaded.HeapBytes >> 20, loaded.HeapLimit >> 20, ProcessFaults.MemoryAdvice);
     }
 
-    public void Start() => Measure();
-
-    public void OnTick() => Measure();
-
-    // Under load the tables can grow by much between two ticks.
-    public void OnApplied(EntriesApplied applied) => Measure();
-
-    void Measure()
+    public void Measure()
     {
         var now = context.Resources = context.Options.Resources();
         if (!now.IsHeapHigh || !(now.IsHeapFull ? _full : _high).TryPass(context.Monotonic)) return;

@@ -10,7 +10,7 @@ namespace AkkaRaft.Node;
 /// them.
 /// </summary>
 internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, PeerTraffic peers, Resync resync,
-    TransferRequests transfers, RetainedState retained) : INodeFeature
+    SnapshotOutcomes outcomes)
 {
     static readonly TimeSpan Overdue = TimeSpan.FromMinutes(10);
 
@@ -25,15 +25,14 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
 
     public void OnTick() => _pacing.OnTick();
 
-    // Another node may be able to serve.
-    public void AfterEffects()
+    public void ExitIfTablesAreStuck()
     {
-        if (node.State.Buffers.AreStuck && transfers is { LeadsOthers: true, JournalFault: null })
-            node.RequestExit(new NodeExit.StorageFault(
-                new NodeFault(JournalKind.Snapshots, FaultType.Transient, "it cannot flush its tables")));
+        if (!node.State.Buffers.AreStuck) return;
+        node.RequestExit(new NodeExit.StorageFault(
+            new NodeFault(JournalKind.Snapshots, FaultType.Transient, "it cannot flush its tables")));
     }
 
-    public bool OnEffect(Effect effect)
+    public void Execute(Effect effect)
     {
         switch (effect)
         {
@@ -54,49 +53,39 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
             case RetainSnapshots or SendSnapshotChunk or StoreSnapshotChunk or AbandonReceiving:
                 context.Children.SnapshotStore.Tell(effect);
                 break;
-            default:
-                return false;
         }
-
-        return true;
     }
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnNotCaptured(SnapshotNotCaptured failed)
     {
-        switch (message)
-        {
-            case SnapshotNotCaptured failed when sender.Equals(context.Children.Machine):
-                context.Log.Error(failed.Cause,
-                    "node {0}: its state machine could not take a snapshot at {1} ({2}); the node "
-                    + "continues, and its log grows until a snapshot succeeds",
-                    context.Id, failed.At.Last, failed.Cause.Message);
-                context.Publish(new Events.SnapshotFailed(failed.At.Last, "the state machine could not take it",
-                    failed.Cause));
-                retained.SnapshotError = $"the state machine could not take it: {failed.Cause.Message}";
-                node.Step(new SnapshotNotStored(failed.At));
-                return true;
-            case SnapshotChunkRead read when sender.Equals(context.Children.SnapshotStore):
-                // A chunk that was read in an earlier term must not be sent.
-                if (node.State is { Role: RaftRole.Leader } state && state.Term == read.Message.Term)
-                    peers.Send(read.To, read.Message);
-                return true;
-            case SnapshotWarning trouble when sender.Equals(context.Children.SnapshotStore):
-                context.Log.Warning("node {0}: {1}{2}", context.Id, trouble.What,
-                    trouble.Cause is { } cause ? $": {cause.Message}" : "");
-                if (trouble.Snapshot is not { } last) return true;
-                context.Publish(new Events.SnapshotFailed(last, trouble.What, trouble.Cause));
-                retained.SnapshotError = trouble.Cause is null ? trouble.What
-                    : $"{trouble.What}: {trouble.Cause.Message}";
-                return true;
-            case CompactionFailed failed when sender.Equals(context.Children.LogJournal):
-                context.Log.Warning("node {0}: events up to {1} of its log, which a snapshot replaces, could not be "
-                    + "deleted; they use disk space until the next deletion: {2}",
-                    context.Id, failed.ToSequenceNr, failed.Cause.Message);
-                return true;
-            default:
-                return false;
-        }
+        context.Log.Error(failed.Cause, "node {0}: its state machine could not take a snapshot at {1} ({2}); the node "
+            + "continues, and its log grows until a snapshot succeeds",
+            context.Id, failed.At.Last, failed.Cause.Message);
+        context.Publish(new Events.SnapshotFailed(failed.At.Last, "the state machine could not take it", failed.Cause));
+        outcomes.Error = $"the state machine could not take it: {failed.Cause.Message}";
+        node.Step(new SnapshotNotStored(failed.At));
     }
+
+    public void OnChunkRead(SnapshotChunkRead read)
+    {
+        // A chunk that was read in an earlier term must not be sent.
+        if (node.State is { Role: RaftRole.Leader } state && state.Term == read.Message.Term)
+            peers.Send(read.To, read.Message);
+    }
+
+    public void OnWarning(SnapshotWarning trouble)
+    {
+        var what = trouble.Cause is null ? trouble.What : $"{trouble.What}: {trouble.Cause.Message}";
+        context.Log.Warning("node {0}: {1}", context.Id, what);
+        if (trouble.Snapshot is not { } last) return;
+        context.Publish(new Events.SnapshotFailed(last, trouble.What, trouble.Cause));
+        outcomes.Error = what;
+    }
+
+    public void OnCompactionFailed(CompactionFailed failed) =>
+        context.Log.Warning("node {0}: events up to {1} of its log, which a snapshot replaces, could not be deleted; "
+            + "they use disk space until the next deletion: {2}",
+            context.Id, failed.ToSequenceNr, failed.Cause.Message);
 
     public void OnRestored(SnapshotRestored restored)
     {
@@ -112,7 +101,7 @@ internal sealed class SnapshotTraffic(NodeContext context, ActiveNode node, Peer
 
     public void OnTaken(StoredSnapshot taken)
     {
-        retained.SnapshotError = null;
+        outcomes.Error = null;
         // Under load there is a flush every few seconds.
         context.Log.Log(node.State.Options.TablesOnDisk ? LogLevel.DebugLevel : LogLevel.InfoLevel, null,
             "node {0}: snapshot at {1}, {2} bytes", context.Id, taken.Last, taken.Length);

@@ -55,6 +55,13 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     /// <summary>The version of the state machine that the group has agreed on.</summary>
     public int Version => _agreed?.Version ?? 1;
 
+    /// <summary>Takes over what the state machine has applied or restored.</summary>
+    public void Adopt(Capabilities? agreed, bool isTransactional)
+    {
+        Agreed = agreed;
+        IsTransactional = isTransactional;
+    }
+
     public void OnHandshake(PeerHeader from, Capabilities? capabilities, ulong build = 0, BuildState state = default)
     {
         _announced[from.From] = (from.Incarnation, InOwnNames(capabilities), build, state);
@@ -236,9 +243,10 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
         AnnouncedBy(node) is { } known
         && (!mine.NamesOf(type).Any(known.Commands.Contains) || known.Version < mine.VersionOf(type));
 
-    string Lack(NodeId node, Type type) =>
-        AnnouncedBy(node) is not { } known ? $"node {node} has not said whether it has a handler for it"
-        : mine.NamesOf(type).Any(known.Commands.Contains) ? $"node {node} has version {known.Version} of the state "
-        + $"machine, and it needs {mine.VersionOf(type)}"
-        : $"node {node} has no handler for it";
+    string Lack(NodeId node, Type type)
+    {
+        if (AnnouncedBy(node) is not { } known) return $"node {node} has not said whether it has a handler for it";
+        if (!mine.NamesOf(type).Any(known.Commands.Contains)) return $"node {node} has no handler for it";
+        return $"node {node} has version {known.Version} of the state machine, and it needs {mine.VersionOf(type)}";
+    }
 }

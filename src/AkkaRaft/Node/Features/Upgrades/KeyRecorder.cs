@@ -20,14 +20,15 @@ internal sealed class KeyRecorder(NodeContext context)
         _review = review;
     }
 
-    public bool IsDue(NodeState state) => _review?.Unrecorded is not null && state.Role == RaftRole.Leader
-        && !(_proposed.Term == state.Term && ReferenceEquals(_proposed.Review, _review));
+    /// <summary>Whether the leader of this term has keys to propose.</summary>
+    public bool IsDue(Term term) =>
+        _review?.Unrecorded is not null && !(_proposed.Term == term && ReferenceEquals(_proposed.Review, _review));
 
     /// <summary>The agreement to propose, with the keys that are due; null if there is nothing to propose.</summary>
-    public Capabilities? AddTo(Capabilities? gained, NodeState state)
+    public Capabilities? AddTo(Capabilities? gained, Term term)
     {
-        if (!IsDue(state)) return gained;
-        _proposed = (state.Term, _review);
+        if (!IsDue(term)) return gained;
+        _proposed = (term, _review);
         return (gained ?? Capabilities.None).With(_review!.Unrecorded!);
     }
 }

@@ -17,12 +17,18 @@ internal sealed class MigrationMajority(NodeContext context, ActiveNode node, Ag
     public bool HasAskedAll => Now - _askingSince >= context.Settings.LongestSilence;
 
     /// <summary>What the migration waits for, other than for this node; null if a leader may begin it now.</summary>
-    public string? WaitsFor => !IsReached ? $"a majority of the voters to have version {agreement.Mine.Version}"
-        : Unreported is [var silent, ..] ? $"the handshake of node {silent}"
-        : InSteps is [var busy, ..] ? $"node {busy} to finish the steps"
-        : context.Options.Rehearsals.Unfinished(except: context.Settings.GroupId) is { } group
-            ? $"the rehearsal of group {group} in this process"
-            : null;
+    public string? WaitsFor
+    {
+        get
+        {
+            if (!IsReached) return $"a majority of the voters to have version {agreement.Mine.Version}";
+            if (Unreported is [var silent, ..]) return $"the handshake of node {silent}";
+            if (InSteps is [var busy, ..]) return $"node {busy} to finish the steps";
+            if (context.Options.Rehearsals.Unfinished(except: context.Settings.GroupId) is { } group)
+                return $"the rehearsal of group {group} in this process";
+            return null;
+        }
+    }
 
     /// <summary>The members that report running steps. One that has died in them stays here until it is back.</summary>
     public List<NodeId> InSteps => [.. Others.Where(peer => agreement.StateOf(peer) == BuildState.InSteps)];

@@ -149,7 +149,7 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
         get
         {
             var state = node.State;
-            if (state.IsMachineRestoring || state.IsStateSuspect) return false;
+            if (state.IsMachineRestoring || node.Condition.IsSuspect) return false;
             if (state.Role == RaftRole.Leader) return node.HasAppliedFirstEntry;
             return state.Leader is not null && Now - LocalReads.FreshAt(state) <= NodeProgress.OldestState;
         }

@@ -22,29 +22,43 @@ internal sealed class TrialTurn(NodeContext context, ActiveNode node, Agreement 
     public void Advance(bool isWanted)
     {
         if (IsRunning) return;
-        var (others, now) = (isWanted ? majority.InSteps : [], context.Now.Monotonic);
-        // Only steps are so dangerous that they wait for a member which has died in them.
-        if (!context.Machine.Fitness.NeedsMigration) others.RemoveAll(peer => !majority.Answers(peer));
-        if (!isWanted || (_claimedAt is null ? others.Count > 0 : others.Exists(GoesFirst)))
+        var rivals = isWanted ? Rivals() : [];
+        var mustYield = _claimedAt is null ? rivals.Count > 0 : rivals.Exists(GoesFirst);
+        if (!isWanted || mustYield)
         {
             _claimedAt = null;
             return;
         }
 
-        _claimedAt ??= now;
-        if (others.Count > 0 || (now < _claimedAt + (2 * context.Settings.HeartbeatInterval)
-            && node.State.Configuration.Members.Length > 1)) return;
-        (_claimedAt, _machine) = (null, context.Children.Machine);
+        _claimedAt ??= context.Monotonic;
+        if (rivals.Count > 0 || MayStillHearOfRival()) return;
+        _claimedAt = null;
+        _machine = context.Children.Machine;
         context.Machine.Run(new RunTrial(agreement.Mine));
     }
 
     /// <summary>Makes the build untried again.</summary>
-    public void Forget() => (_machine = context.Children.Machine).Tell(new ForgetTrial(), context.Self);
+    public void Forget()
+    {
+        _machine = context.Children.Machine;
+        _machine.Tell(new ForgetTrial(), context.Self);
+    }
 
     public void OnEnded(IActorRef machine)
     {
         if (machine.Equals(_machine)) _machine = null;
     }
+
+    List<NodeId> Rivals()
+    {
+        var rivals = majority.InSteps;
+        // Only steps are so dangerous that they wait for a member which has died in them.
+        if (!context.Machine.Fitness.NeedsMigration) rivals.RemoveAll(peer => !majority.Answers(peer));
+        return rivals;
+    }
+
+    bool MayStillHearOfRival() => node.State.Configuration.Members.Length > 1
+        && context.Monotonic < _claimedAt + (2 * context.Settings.HeartbeatInterval);
 
     bool GoesFirst(NodeId other) =>
         other == node.State.Leader || (node.State.Role != RaftRole.Leader && other.CompareTo(context.Id) < 0);

@@ -3,12 +3,12 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Within one leadership: appends an entry for each timer that is due.</summary>
+/// <summary>Appends an entry for each timer that is due.</summary>
 /// <remarks>
 /// A delay has passed when the group clock has, and that clock is never early (<see cref="GroupClock"/>). A time of day
 /// has come when the <see cref="MajorityClock"/> says so.
 /// </remarks>
-internal sealed class TimerFiring(NodeContext context, ActiveNode node, ProposalQueue proposals,
+internal sealed class TimerFiring(NodeContext context, ActiveNode node, LeaderWrites writes,
     MajorityClock wallClock, FatalHandlers fatal)
 {
     /// <summary>The most unapplied firings. It bounds memory, and leaves room for clients' commands.</summary>
@@ -88,7 +88,7 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, Proposal
     void Append(List<TimerFired> due)
     {
         if (due.Count == 0) return;
-        proposals.Propose(due, appended =>
+        writes.Propose(due, appended =>
         {
             if (appended is { } last)
             {

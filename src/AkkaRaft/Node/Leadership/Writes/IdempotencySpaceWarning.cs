@@ -33,6 +33,6 @@ internal sealed class IdempotencySpaceWarning(NodeContext context)
         else context.Log.Warning("{0}", text);
     }
 
-    public RaftStatus AddTo(RaftStatus status) => status.Role != RaftRole.Leader ? status
-        : status with { Actions = status.Actions with { NeededKeyBytes = NeededBytes } };
+    public RaftStatus AddTo(RaftStatus status) =>
+        status with { Actions = status.Actions with { NeededKeyBytes = NeededBytes } };
 }

@@ -9,7 +9,7 @@ namespace AkkaRaft.Node;
 /// <summary>
 /// Serves operators on a leader: it lists timers and outbox messages, and appends an entry to resume or drop some.
 /// </summary>
-internal sealed class ActionRequests(NodeContext context, ActiveNode node, ProposalQueue proposals, LeaderHints hints)
+internal sealed class ActionRequests(NodeContext context, ActiveNode node, LeaderWrites writes, LeaderHints hints)
 {
     const int MaxShownBytes = 2048;
 
@@ -17,14 +17,14 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Propo
 
     public void OnRequest(ActionsRequest request, IActorRef client)
     {
-        if (!proposals.MayPropose || _orders.Count >= context.Settings.MaxPendingReads)
+        if (!writes.MayPropose || _orders.Count >= context.Settings.MaxPendingReads)
         {
             client.Tell(request.Refuse(context.Id, hints.Current, ""));
         }
         else if (request.Order is { } order)
         {
             // A deterministic group has no holds that the plain order would end too.
-            proposals.Propose([proposals.Evaluates ? order : order.Releasing ?? order], appended =>
+            writes.Propose([writes.AreEvaluated ? order : order.Releasing ?? order], appended =>
             {
                 if (appended is { } entry) _orders.Add(entry, (client, request.RequestId));
                 else client.Tell(request.Refuse(context.Id, hints.Nobody, ""), context.Self);
@@ -50,7 +50,7 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Propo
         }
     }
 
-    public void OnLeadershipLost()
+    public void End()
     {
         foreach (var (client, requestId) in _orders.Values)
             client.Tell(new ActionsReply(context.Id, hints.Nobody, requestId) { IsRefused = true }, context.Self);

@@ -5,7 +5,7 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Raises the version of a transactional group. The leader's machine evaluates the pending steps, this feature appends
+/// Raises the version of a transactional group. The leader's machine evaluates the pending steps, this class appends
 /// their writes as <see cref="MigrationPieces"/>, and then the agreement at which every replica applies them.
 /// </summary>
 /// <remarks>
@@ -16,9 +16,9 @@ namespace AkkaRaft.Node;
 /// so does a leader that abandons an attempt. Without the agreement, the pieces change nothing that a handler can see,
 /// and the old build can still start.
 /// </remarks>
-internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agreement agreement,
-    WaitingProposals waiting, ProposalBudget budget, TransferRequests transfers, MigrationMajority majority,
-    FatalHandlers fatal, TrialTurn trial) : INodeFeature
+internal sealed class LeaderMigration(NodeContext context, ActiveNode node, ProposalQueue proposals,
+    Agreement agreement, WaitingProposals waiting, ProposalBudget budget, MigrationMajority majority,
+    FatalHandlers fatal, TrialTurn trial)
 {
     /// <summary>The most bytes of pieces that are appended and not yet applied, so that followers keep up.</summary>
     const int WindowBytes = 4 * 1024 * 1024;
@@ -38,41 +38,53 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     /// <summary>For the leader's status.</summary>
     public string? HeldUp => _attempt is { } running ? $"the migration to version {running.Version} is running" : null;
 
-    // The attempt itself serves as the rehearsal, unless several groups of the process wait for each other's.
-    bool IsRehearsed => context.Machine.Fitness is { NeedsMigration: true, Kind: var kind }
-        && (kind == FitnessKind.Rehearsed
-            || (kind == FitnessKind.Untried && !context.Options.Rehearsals.HasOthers(context.Settings.GroupId)));
-
-    bool IsDue => IsRehearsed && node.State is { Leadership: { } leader, IsStateSuspect: false } state
-        && state.Applied >= leader.FirstIndex && agreement.Version < agreement.Mine.Version && !fatal.IsMigrationFatal
-        && !trial.IsClaimed && majority.WaitsFor is null;
-
-    public void AfterMessage()
+    public void Advance()
     {
         if (_attempt is { } attempt) Advance(attempt);
         if (_attempt is null) BeginIfDue();
     }
 
-    public bool OnMessage(object message, IActorRef sender)
+    public void OnEvaluated(MigrationEvaluated evaluated)
     {
-        if (message is not MigrationEvaluated evaluated) return false;
-        context.Machine.OnMigrationEvaluated(sender);
-        if (_attempt is not { } attempt || !ReferenceEquals(attempt.Request, evaluated.Request)) return true;
-
+        if (_attempt is not { } attempt || !ReferenceEquals(attempt.Request, evaluated.Request)) return;
         // Standby reports a failure.
         if (evaluated.Failure is null) attempt.Pieces = evaluated.Pieces;
         else _attempt = null;
-        return true;
     }
 
-    public void OnLeadershipLost(string why) => (_attempt, _isAboutToBegin) = (null, false);
+    public void End()
+    {
+        _attempt = null;
+        _isAboutToBegin = false;
+    }
+
+    bool IsDue()
+    {
+        if (!IsRehearsed() || agreement.Version >= agreement.Mine.Version) return false;
+        if (node.State.Leadership is null || node.Condition.IsSuspect) return false;
+        return !fatal.IsMigrationFatal && !trial.IsClaimed && majority.WaitsFor is null;
+    }
+
+    bool IsRehearsed()
+    {
+        if (context.Machine.Fitness is not { NeedsMigration: true, Kind: var kind }) return false;
+        if (kind == FitnessKind.Rehearsed) return true;
+        // The attempt itself serves as the rehearsal, unless several groups of the process wait for each other's.
+        return kind == FitnessKind.Untried && !context.Options.Rehearsals.HasOthers(context.Settings.GroupId);
+    }
+
+    /// <summary>Whether the state has the leader's whole log, and nothing is on its way into that log.</summary>
+    bool IsAtRest()
+    {
+        if (context.Machine.IsEvaluatingMigration || waiting.HasAgreement) return false;
+        return node.State.Leadership is { Transfer: null, Evaluating: null }
+            && node.State.Applied >= node.State.Log.Last.Index;
+    }
 
     void BeginIfDue()
     {
-        _isAboutToBegin = IsDue;
-        if (!_isAboutToBegin || context.Machine.IsEvaluatingMigration || waiting.HasAgreement || transfers.HoldsRequests
-            || node.State.Leadership is not { Evaluating: null } || node.State.Applied < node.State.Log.Last.Index)
-            return;
+        _isAboutToBegin = IsDue();
+        if (!_isAboutToBegin || !IsAtRest()) return;
 
         if (Append(_ => []) is not { } basis || basis.First.Index != node.State.Applied.Next) return;
         var request = new EvaluateMigration(basis, majority.Shared, context.Settings.FragmentBytes);
@@ -104,7 +116,7 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
         List<Proposal> entries = [];
         // The steps have followed the rules of their format. And a suspect state may lack writes.
         var isValid = majority.IsReached
-            && basis.Moment.Format == attempt.Request.Basis.Moment.Format && !node.State.IsStateSuspect;
+            && basis.Moment.Format == attempt.Request.Basis.Moment.Format && !node.Condition.IsSuspect;
         while (isValid && room > 0 && pieces.TryDequeue(out var piece))
         {
             entries.Add(new Proposal(0, piece));
@@ -120,12 +132,12 @@ internal sealed class LeaderMigration(NodeContext context, ActiveNode node, Agre
     /// <returns>The basis of the batch; null if the leader may not append now.</returns>
     BatchBasis? Append(Func<BatchBasis, List<Proposal>> entries)
     {
-        node.Step(PrepareBatch.Instance);
-        if (node.State.Leadership is not { Evaluating: { } basis } leader) return null;
+        if (proposals.PrepareBatch() is not { } basis) return null;
+        var leader = node.State.Leadership!;
         // The step may have begun a transfer, or appended an entry. The core would then drop the batch.
         var isCurrent = leader.Transfer is null && basis.First.Index == node.State.Log.Last.Index.Next;
         var batch = isCurrent ? entries(basis) : [];
-        node.Step(new AppendBatch(basis, batch));
+        proposals.AppendBatch(basis, batch);
         if (node.State.Leadership != leader) return null;
         Invariant.Holds(batch.Count == 0 || node.State.Log.Last.Index >= basis.IdAt(batch.Count - 1).Index);
         return isCurrent ? basis : null;

@@ -5,7 +5,7 @@ namespace AkkaRaft.Node;
 /// can interleave. The command's own entry comes last, and only in the same term, so it is applied atomically.
 /// </summary>
 internal sealed class FragmentFeed(NodeContext context, ActiveNode node, ProposalQueue proposals, PendingWrites writes,
-    ProposalBudget budget) : INodeFeature
+    ProposalBudget budget)
 {
     const int MaxInFlight = 16;
 
@@ -16,16 +16,14 @@ internal sealed class FragmentFeed(NodeContext context, ActiveNode node, Proposa
 
     int FragmentBytes => context.Settings.FragmentBytes;
 
-    /// <summary>Whether a proposal goes straight into the log, and does not fit into one entry.</summary>
-    public bool Takes(Proposal proposal) => proposal.Command?.Bytes.Length > context.Settings.MaxCommandSize
-        && context.Settings.MaxPayloadSize > 0 && node.State.Role == RaftRole.Leader && !proposals.Evaluates;
+    /// <summary>Whether a proposal does not fit into one entry.</summary>
+    public bool Takes(Proposal proposal) =>
+        proposal.Command?.Bytes.Length > context.Settings.MaxCommandSize && context.Settings.MaxPayloadSize > 0;
 
     public void Add(Proposal large) => _commands.Enqueue(large);
 
-    public void AfterMessage()
+    public void Advance()
     {
-        // The group switches to transactions, which never log a command. Fragments without their entry have no effect.
-        while (_commands.Count > 0 && proposals.Evaluates) proposals.Add([_commands.Dequeue()], writes);
         while (!_awaitsAppend && _commands.TryPeek(out var next) && proposals.MayPropose && HasRoom())
         {
             if (_offset < next.Command!.Bytes.Length)
@@ -40,11 +38,12 @@ internal sealed class FragmentFeed(NodeContext context, ActiveNode node, Proposa
         }
     }
 
-    public void OnLeadershipLost(string why)
+    /// <summary>Gives up the commands whose own entry is not appended.</summary>
+    public List<Proposal> TakeAll()
     {
-        while (_commands.TryDequeue(out var lost)) writes.OnRefused(lost.ProposalId, RequestRefusal.NotLeader);
-        _inFlight.Clear();
-        _offset = 0;
+        List<Proposal> all = [.. _commands];
+        _commands.Clear();
+        return all;
     }
 
     void ProposeFragment(ReadOnlyMemory<byte> command)

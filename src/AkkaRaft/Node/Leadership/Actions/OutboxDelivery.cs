@@ -6,7 +6,7 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Within one leadership: runs the outbox handlers, retries them, and appends their outcomes.</summary>
+/// <summary>Runs the outbox handlers, retries them, and appends their outcomes.</summary>
 /// <remarks>
 /// <para>
 /// A message leaves the state only by an entry that is appended after its handler has returned, so it is delivered at
@@ -25,8 +25,8 @@ namespace AkkaRaft.Node;
 /// follows the outcomes of the others in the log, so no further crash counts against them.
 /// </para>
 /// </remarks>
-internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, ProposalQueue proposals,
-    GroupUpgrades upgrades, MachineTypes types, FatalHandlers fatal)
+internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, LeaderWrites writes,
+    GroupUpgrades upgrades, Agreement agreement, BuildHandover builds, MachineTypes types, FatalHandlers fatal)
 {
     /// <summary>
     /// After this many lost attempts, an outbox runs one such message at a time. So a crash takes at most one of its
@@ -196,7 +196,8 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
     void Enqueue(Delivery delivery, Proto.OutboxMessage stored)
     {
         // After an attempt here, the entry that clears the count may not be applied yet.
-        var lost = delivery.IsMarked ? 0 : delivery.LostAttempts = stored.LostAttempts;
+        var lost = delivery.IsMarked ? 0 : stored.LostAttempts;
+        if (!delivery.IsMarked) delivery.LostAttempts = lost;
         if (lost < AloneAfter)
         {
             _ready.Add(LaneOf(stored.Message), delivery, isSuspect: lost >= SuspectAfter);
@@ -267,7 +268,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         try
         {
             var (message, outbox) = Decode(stored.Message);
-            if (message.Unknown is { } unknown && upgrades.HandlersRunOnLeader
+            if (message.Unknown is { } unknown && agreement.HandlersRunOnLeader
                 && Withholds(delivery, BuildGap.Of(unknown))) return;
             // Never disposed: it has no timer, and a handler that has timed out may still use its token.
             var cancellation = new CancellationTokenSource();
@@ -287,7 +288,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
     /// <returns>False if the message is to be delivered without the members that no build has.</returns>
     bool Withholds(Delivery delivery, BuildGap gap)
     {
-        var isDeferred = upgrades.Handover.TryDefer(gap, () =>
+        var isDeferred = builds.TryDefer(gap, () =>
             _backingOff.Enqueue(delivery, (context.Now.Monotonic + Settings.TickInterval, delivery.Ordinal)));
         if (!isDeferred && gap.Cause is null && Settings.Get(SettingKeys.DropUnknownMembers)) return false;
         Release(delivery);
@@ -343,13 +344,13 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         return new DeliveryResult(written, codec.Inspect(written));
     }
 
-    (Payload? Command, string? WhyNot) Offer(Delivery delivery, DeliveryResult result)
+    AcceptedCommand Offer(Delivery delivery, DeliveryResult result)
     {
         if (fatal.Withheld.Postpones(new DeliveryEnded(delivery.Ordinal, null, null), result.Written.Manifest))
-            return (null, "Earlier leaders still hang in its handler, or its type is paused.");
-        var offered = upgrades.ForAllMembers(result.Written, result.Read);
+            return AcceptedCommand.Not("Earlier leaders still hang in its handler, or its type is paused.");
+        var offered = writes.Accept(result.Written, result.Read);
         return offered.Command?.Bytes.Length > Settings.MaxCommandSize
-            ? (null, "In the form that all members read, it exceeds max-command-size.")
+            ? AcceptedCommand.Not("In the form that all members read, it exceeds max-command-size.")
             : offered;
     }
 
@@ -398,7 +399,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Propo
         // They stay in their lists until they are appended, so a refusal loses none. Later ones are added behind them.
         var (ended, survived, unmarked) = (_ended.Count, _survived.Count, _unmarked.Count);
         _awaitsAppend = true;
-        proposals.Propose([.. notes], appended =>
+        writes.Propose([.. notes], appended =>
         {
             _awaitsAppend = false;
             if (appended is { } last) OnAppended(last.Index, ended, survived, unmarked);

@@ -2,8 +2,8 @@ using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Within one leadership: appends an entry that trims a feed, when that exceeds the leader's limits.</summary>
-internal sealed class FeedRetention(NodeContext context, ActiveNode node, ProposalQueue proposals)
+/// <summary>Appends an entry that trims a feed, when that exceeds the leader's limits.</summary>
+internal sealed class FeedRetention(NodeContext context, ActiveNode node, LeaderWrites writes)
 {
     /// <summary>A feed may exceed each limit by 1/16, so that not every change costs a second entry.</summary>
     const int Slack = 16;
@@ -14,7 +14,7 @@ internal sealed class FeedRetention(NodeContext context, ActiveNode node, Propos
 
     public void TrimIfDue(ImmutableSortedDictionary<string, FeedView> feeds)
     {
-        if (feeds.IsEmpty || !proposals.MayPropose || _unappended > 0 || node.State.Applied < _lastTrim) return;
+        if (feeds.IsEmpty || !writes.MayPropose || _unappended > 0 || node.State.Applied < _lastTrim) return;
         var (settings, now) = (context.Settings, context.Now.Monotonic);
         var oldest = (GroupClock.Next(node.State).Clock - settings.FeedMaxAge).Ticks;
         var checksAge = now >= _nextAgeCheck;
@@ -35,7 +35,7 @@ internal sealed class FeedRetention(NodeContext context, ActiveNode node, Propos
 
             if (through is null) continue;
             _unappended++;
-            proposals.Propose([new FeedTrimmed(name, through.Value)],
+            writes.Propose([new FeedTrimmed(name, through.Value)],
                 appended => (_unappended, _lastTrim) = (_unappended - 1, appended?.Index ?? _lastTrim));
         }
     }
