@@ -22,7 +22,7 @@ internal sealed record NodeData(Startup? Startup)
 /// <see cref="NodeParts"/>, restarts from storage after a fault, and stops. While it runs, its FSM state mirrors the
 /// core's role. It contains no rule of Raft. To follow a request, start at <see cref="Drive"/>.
 /// </summary>
-internal sealed class RaftNode : FSM<RaftRole, NodeData>
+internal sealed class RaftNode : FSM<RaftRole, NodeData>, INodeTimers
 {
     const string ReopenTimer = "reopen";
     const string OpenLogTimer = "open-log";

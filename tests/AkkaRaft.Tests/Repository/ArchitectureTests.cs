@@ -23,6 +23,18 @@ public sealed partial class ArchitectureTests
         ["Diagnostics", "Node", Root, "Offline", "Archive"],
     ];
 
+    /// <summary>The same for the folders of the node, down to the innermost. The node's own files come last.</summary>
+    static readonly string[] NodeFolders =
+    [
+        "Host", "Recovery", "Context", "Autopilot", "Peers",
+        "Replica/Storage", "Replica/Checks", "Replica/Deterministic", "Replica/Builds", "Replica/Backups",
+        "Replica/Actions", "Replica/Machine",
+        "Requests",
+        "Leadership/Writes", "Leadership/Upgrades", "Leadership/Actions", "Leadership/Checks", "Leadership/Indexes",
+        "Leadership",
+        "Placement", "Lifecycle", "",
+    ];
+
     /// <summary>Upward references that a released signature forces.</summary>
     static readonly string[] Forced = [];
 
@@ -50,13 +62,31 @@ public sealed partial class ArchitectureTests
         .SelectMany(file => file.Types.Select(type => KeyValuePair.Create(type, file.Folder))).Distinct()
         .ToDictionary();
 
+    static readonly Dictionary<string, string> NodeFolderByType = Files.Where(file => file.Folder == "Node")
+        .SelectMany(file => file.Types.Select(type => KeyValuePair.Create(type, file.Subfolder))).ToDictionary();
+
     [Fact]
     public void Every_folder_is_in_a_layer() =>
         Files.Select(file => file.Folder).Distinct().ShouldBe(Layers.SelectMany(layer => layer), ignoreOrder: true);
 
     [Fact]
     public void A_folder_uses_only_folders_below_it() =>
-        UpwardReferences([.. Layers.SelectMany(layer => layer)]).ShouldBe(Forced, ignoreOrder: true);
+        UpwardReferences([.. Layers.SelectMany(layer => layer)], FolderByType).ShouldBe(Forced, ignoreOrder: true);
+
+    [Fact]
+    public void The_folders_of_the_node_form_no_cycle()
+    {
+        NodeFolderByType.Values.Distinct().ShouldBe(NodeFolders, ignoreOrder: true);
+
+        UpwardReferences([.. NodeFolders], NodeFolderByType).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void One_class_of_the_node_begins_transfers_and_one_decides_on_them()
+    {
+        NodeFilesWith($"new {nameof(TransferLeadership)}(").ShouldBe([nameof(TransferRequests)]);
+        NodeFilesWith($".{nameof(TransferRequests.BeginByItself)}(").ShouldBe([nameof(LeaderPlacement)]);
+    }
 
     /// <summary>The compiler moves such bodies into generated types, which a loader may skip.</summary>
     [Fact]
@@ -71,7 +101,7 @@ public sealed partial class ArchitectureTests
 
     [Fact]
     public void The_wrong_order_of_two_folders_is_reported() =>
-        UpwardReferences(["Node", "Consensus"]).ShouldContain("ActiveNode -> RaftCore");
+        UpwardReferences(["Node", "Consensus"], FolderByType).ShouldContain("ActiveNode -> RaftCore");
 
     [Fact]
     public void A_namespace_is_that_of_its_folder_unless_users_name_it() => Files
@@ -111,13 +141,17 @@ public sealed partial class ArchitectureTests
             "use nothing of Akka", "uses Akka")
         .Check(Library);
 
-    static IEnumerable<string> UpwardReferences(List<string> order) => (
+    static IEnumerable<string> UpwardReferences(List<string?> order, Dictionary<string, string> folders) => (
         from type in Library.Types
-        let own = order.IndexOf(FolderOf(type))
+        let own = order.IndexOf(folders.GetValueOrDefault(OutermostOf(type)))
         where own >= 0
         from used in type.Dependencies
-        where order.IndexOf(FolderOf(used.Target)) > own
+        where order.IndexOf(folders.GetValueOrDefault(OutermostOf(used.Target))) > own
         select $"{type.Name} -> {used.Target.Name}").Distinct();
+
+    static IEnumerable<string> NodeFilesWith(string code) => Files
+        .Where(file => file.Folder == "Node" && RepositoryRoot.Read(file.Path).Contains(code, StringComparison.Ordinal))
+        .Select(file => Path.GetFileNameWithoutExtension(file.Path));
 
     // A nested or generic type is in the folder of its outermost type.
     static string FolderOf(IType type) => FolderByType.GetValueOrDefault(OutermostOf(type), "");
@@ -129,6 +163,8 @@ public sealed partial class ArchitectureTests
         string[] Folders => Path[(Source.Length + 1)..].Split('/')[..^1];
 
         public string Folder => Folders.FirstOrDefault() ?? Root;
+
+        public string Subfolder => string.Join('/', Folders.Skip(1));
 
         public bool IsDeterministic => Folders.Contains("Deterministic");
 

@@ -12,8 +12,6 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, LogIndex equalAt, bool beginsWithBytes)
 {
-    public const string NotComparable = "has another version of the state's types, and is not comparable";
-
     const int MaxKeyLength = 500;
 
     readonly SortedDictionary<NodeId,
@@ -67,7 +65,7 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
         List<NodeId> nodes = [.. compared.SelectMany(equal => equal).Select(digest => digest.From).Order()];
         _found = new RaftStateCheck(check.Index, nodes,
             [.. digests.Where(digest => !nodes.Contains(digest.From)).Select(digest => new RaftSkippedReplica(
-                digest.From, digest.WhyNone ?? NotComparable))],
+                digest.From, digest.WhyNone ?? ReplicaDigests.NotComparable))],
             compared.Count < 2 ? null : new RaftDivergence(equalAt, check.Index,
                 [.. compared.Select(equal => equal.Select(digest => digest.From).ToList())]));
         if (compared is [[var common, ..]]) Common = common;

@@ -150,7 +150,7 @@ internal sealed class StateChecks(NodeContext context, ActiveNode node, LeaderWr
 
     // A member that is down or catching up is reported elsewhere. The wire carries only the reason's text, and every
     // release begins it with "could not" when capturing or hashing fails.
-    static bool IsPersistent(RaftSkippedReplica skipped) => skipped.Reason == Comparison.NotComparable
+    static bool IsPersistent(RaftSkippedReplica skipped) => skipped.Reason == ReplicaDigests.NotComparable
         || skipped.Reason.StartsWith("could not", StringComparison.Ordinal);
 
     RaftStateCheckStatus StatusAfter(RaftStateCheck result)

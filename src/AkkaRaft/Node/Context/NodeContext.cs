@@ -12,7 +12,7 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class NodeContext
 {
-    public NodeContext(RaftNodeOptions options, IActorContext actor, FSM<RaftRole, NodeData> timers,
+    public NodeContext(RaftNodeOptions options, IActorContext actor, INodeTimers timers,
         ILoggingAdapter log)
     {
         (Options, Self, System, Timers, Log) = (options, actor.Self, actor.System, timers, log);
@@ -60,7 +60,7 @@ internal sealed class NodeContext
 
     public Bundler Bundler { get; }
 
-    public FSM<RaftRole, NodeData> Timers { get; }
+    public INodeTimers Timers { get; }
 
     public ILoggingAdapter Log { get; }
 

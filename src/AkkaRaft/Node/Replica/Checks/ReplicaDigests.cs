@@ -9,6 +9,8 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class ReplicaDigests(NodeContext context, ActiveNode node)
 {
+    public const string NotComparable = "has another version of the state's types, and is not comparable";
+
     CapturedState? _captured;
     (DigestRange Range, IActorRef Leader)? _asked;
     DigestRange? _making;

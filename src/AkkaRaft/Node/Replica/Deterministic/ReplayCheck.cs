@@ -85,7 +85,7 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
         if (IsUnverified && !doubt.IsInDoubt && !batch.IsTransactional && batch.Output?.Captured is { } captured)
         {
             if (captured.State is not { } state) Skip(captured.WhyNone);
-            else if (stored.ContractsOf(state.Contracts) != expected.Contracts) Skip(Comparison.NotComparable);
+            else if (stored.ContractsOf(state.Contracts) != expected.Contracts) Skip(ReplicaDigests.NotComparable);
             else if (_found is null) return Hash(captured.Check, state);
             else if (_found.WhyNone is { } why) Skip(why);
             else if ((_found.Rows, _found.Hashes[0]) != (expected.Rows, expected.Hash) && !WillReplayAgain(batch))
