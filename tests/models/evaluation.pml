@@ -33,7 +33,7 @@
 #define SAME_INDEX 2  /* Proposals.OnBatch: ...and only if the log has not grown since. */
 #define HIDING 3      /* UndoLog.Hide: outside an evaluation, the kept writes are no part of the state. */
 #define STAGING 4     /* BatchEvaluator.Stage: after a rollback, it restores the unapplied transactions. */
-#define BARRIER 5     /* LeaderEvaluation.MayEvaluate: it waits until all entries that cannot be staged are applied. */
+#define BARRIER 5     /* EvaluatedWrites.MayEvaluate: it waits until all entries that cannot be staged are applied. */
 #define BATCH_ENDS 6  /* BatchEvaluator.Run: a batch ends after such an entry. */
 #define SESSIONS 7    /* SessionTable.IsNew: a command that was applied does not run again. */
 #define OVERLAY 8     /* BatchOverlay.IsNew: nor does one that is staged, or earlier in the batch. */

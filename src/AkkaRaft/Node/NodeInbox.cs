@@ -6,7 +6,7 @@ using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Passes each message of a running node to the part that handles it, grouped by where it comes from.</summary>
+/// <summary>Passes each message of a running node to its handler. They are grouped by their origin.</summary>
 /// <remarks>Each method returns false for a message that is not of its group.</remarks>
 internal sealed class NodeInbox(NodeContext context, NodeParts parts)
 {

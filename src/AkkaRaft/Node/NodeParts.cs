@@ -218,7 +218,7 @@ internal sealed class NodeParts
         Health.Update();
     }
 
-    /// <summary>Creates the leader's duties. A new duty is created here, and called in the class that gets it.</summary>
+    /// <summary>Creates the leader's duties. A new one is created here, and called from <c>Leadership</c>.</summary>
     public void BeginLeadership()
     {
         var (context, node, fatal) = (_context, Node, _retained.FatalHandlers);

@@ -9,6 +9,7 @@ public sealed class PlacementPolicyTests
     static readonly LeaderFacts Suspect = Well with { IsSuspect = true };
     static readonly LeaderFacts Stalled = Well with { IsStalled = true };
     static readonly LeaderFacts InStandby = Well with { IsInStandby = true };
+    static readonly LeaderFacts Unfit = InStandby with { OthersMayMigrate = true };
     static readonly LeaderFacts Skewed = Well with { HasWrongClock = true };
     static readonly LeaderFacts Loaded = Well with { GroupsLed = 3 };
 
@@ -28,9 +29,9 @@ public sealed class PlacementPolicyTests
         ["stalled: no silent member"] = (Stalled, [A with { HasAnswered = false }], null),
 
         ["standby: one that serves"] =
-            (InStandby with { OthersMayMigrate = true }, [A with { State = BuildState.Standby }, B], new(B.Id, PlacementReason.Standby)),
+            (Unfit, [A with { State = BuildState.Standby }, B], new(B.Id, PlacementReason.Standby)),
         ["standby: one that may migrate"] =
-            (InStandby with { OthersMayMigrate = true }, [A with { State = BuildState.Standby }], new(A.Id, PlacementReason.Standby)),
+            (Unfit, [A with { State = BuildState.Standby }], new(A.Id, PlacementReason.Standby)),
         ["standby: none that would wait too"] = (InStandby, [Preferred with { State = BuildState.Standby }], null),
         ["standby: none without a handshake"] = (InStandby, [A with { State = null }], null),
 
@@ -59,7 +60,8 @@ public sealed class PlacementPolicyTests
         ["load: no drained process"] = (Loaded, [A with { GroupsLed = null }], null),
     };
 
-    static readonly Gen<Voter> Voters = Gen.Select(Gen.Enum<Trouble>(), Gen.Bool, Gen.Bool, Gen.Int[0, 2], Gen.Int[0, 4],
+    static readonly Gen<Voter> Voters = Gen.Select(
+        Gen.Enum<Trouble>(), Gen.Bool, Gen.Bool, Gen.Int[0, 2], Gen.Int[0, 4],
         (trouble, isNew, isSkewed, priority, others) => new Voter(trouble, isNew, isSkewed, priority, others));
 
     enum Trouble
@@ -114,7 +116,7 @@ public sealed class PlacementPolicyTests
         public bool MayLead => Serves || Trouble == Trouble.ReadyToMigrate;
     }
 
-    /// <summary>Voters whose facts never change. The first one leads at the start, and no backoff delays a move.</summary>
+    /// <summary>Voters whose facts never change. The first one leads first, and no backoff delays a move.</summary>
     sealed class Voting(Voter[] voters, bool needsNewBuild)
     {
         readonly Dictionary<int, PlacementReason> _lastReasons = [];
@@ -124,8 +126,10 @@ public sealed class PlacementPolicyTests
 
         public bool TryMove()
         {
-            var others = Enumerable.Range(0, voters.Length).Where(node => node != _leader && voters[node].MayLead).ToList();
-            if (PlacementPolicy.Decide(FactsOfLeader(others), [.. others.Select(FactsOf)]) is not { } handover) return false;
+            var others = Enumerable.Range(0, voters.Length)
+                .Where(node => node != _leader && voters[node].MayLead).ToList();
+            var decision = PlacementPolicy.Decide(FactsOfLeader(others), [.. others.Select(FactsOf)]);
+            if (decision is not { } handover) return false;
             _lastReasons[_leader] = handover.Because;
             _leader = others.Single(node => IdOf(node) == handover.To);
             return true;

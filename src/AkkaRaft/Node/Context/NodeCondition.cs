@@ -1,6 +1,6 @@
 namespace AkkaRaft.Node;
 
-/// <summary>What keeps a running node from serving. <c>MachineHealth</c> computes it at the start of each turn.</summary>
+/// <summary>What keeps a running node from serving. <c>MachineHealth</c> computes it in each turn.</summary>
 /// <remarks>
 /// Several can hold at once, and none may hide another: a suspect node in standby must still leave no trace of its
 /// build. Where a caller is told one reason, the suspect state comes first.

@@ -3,7 +3,7 @@ using Akka.Remote;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Receives clients' commands and queries, schedules the flush that passes them on, and sends the replies.</summary>
+/// <summary>Receives commands and queries, schedules the flush that passes them on, and sends the replies.</summary>
 internal sealed class ClientTraffic(NodeContext context, ActiveNode node, LeaderHints hints, Admission admission,
     PendingWrites writes, PendingReads reads, ClientReplies replies, ClientConnections connections,
     QuiescenceDriver quiescence)
@@ -39,7 +39,7 @@ internal sealed class ClientTraffic(NodeContext context, ActiveNode node, Leader
     public void OnPieceRequest(PieceRequest request, IActorRef client) =>
         client.Tell(replies.Lent.Read(request, client));
 
-    /// <summary>The flush queues up behind the requests that are in the mailbox, so they all become one batch.</summary>
+    /// <summary>The flush queues up behind the requests in the mailbox, so they all become one batch.</summary>
     public void ScheduleFlush()
     {
         _isFlushScheduled = true;

@@ -6,7 +6,7 @@ namespace AkkaRaft.Node;
 /// Tracks commands and session calls from admission to reply. Each ends exactly once: refused before it was appended,
 /// applied, or with an unknown outcome.
 /// </summary>
-/// <remarks>A write may arrive before a leadership begins, and its entry may be committed after that has ended.</remarks>
+/// <remarks>It outlives a leadership: a write may arrive before that begins, and commit after its end.</remarks>
 internal sealed class PendingWrites(NodeContext context, Agreement agreement, ClientReplies replies,
     ClientConnections connections, WaitingProposals waiting, DeterministicReplica deterministic) : IProposer
 {

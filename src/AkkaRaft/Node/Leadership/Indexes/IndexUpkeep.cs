@@ -74,7 +74,7 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, LeaderWr
     string? ExpiryWaitsFor()
     {
         if (machine.Expiries.Count == 0) return null;
-        return node.State.Configuration.Quorum.Voters.Select(WhatExpiryNeedsOf).FirstOrDefault(what => what is not null);
+        return node.State.Quorum.Voters.Select(WhatExpiryNeedsOf).FirstOrDefault(what => what is not null);
     }
 
     string? WhatExpiryNeedsOf(NodeId voter)

@@ -45,7 +45,7 @@ internal sealed class LeaderWrites(ActiveNode node, CommandAcceptance acceptance
     /// refused, some before it may have been appended.
     /// </summary>
     /// <param name="notes">At least one.</param>
-    /// <param name="onDecided">Gets the last appended entry, or null after a refusal; perhaps before the return.</param>
+    /// <param name="onDecided">Gets the last appended entry, or null after a refusal. It may run at once.</param>
     public void Propose(IReadOnlyList<MachineNote> notes, Action<EntryId?> onDecided)
     {
         if (_hasEnded) onDecided(null);

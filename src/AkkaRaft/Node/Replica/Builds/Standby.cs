@@ -116,7 +116,8 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
                 return "is in standby: its build serves nothing. Its log and akkaraft holds say why, and what to do.";
             if (agreement is { IsTransactional: false, HasMigration: true })
                 return "has a Migration, which cannot be rehearsed before the group has switched to transactions. The "
-                    + "switch ends rollback, so deploy it first, in a build without the Migration or any later Version.";
+                    + "switch ends rollback, so deploy it first, in a build without the Migration or any later "
+                    + "Version.";
             return HoldsDeployment ? "is in standby. Its log and akkaraft status say why." : null;
         }
     }
@@ -210,7 +211,8 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
     {
         if (!Fitness.NeedsMigration || IsUnfit || majority.WaitsFor is not { } what) return status;
         if (status.Upgrade is not { } upgrade) return status;
-        return status with { Upgrade = upgrade with { HeldUp = [.. upgrade.HeldUp, $"the migration waits for {what}"] } };
+        var heldUp = upgrade.HeldUp.Append($"the migration waits for {what}");
+        return status with { Upgrade = upgrade with { HeldUp = [.. heldUp] } };
     }
 
     bool WantsTrial()

@@ -56,13 +56,13 @@ internal sealed class StallWatch(NodeContext context, ActiveNode node, PeerLinks
             peers.SendHandshakes(context.Monotonic, context.Self);
     }
 
-    /// <summary>A deposed leader does not wait for the timeout: its successor is about to get the same command.</summary>
+    /// <summary>A deposed leader does not wait, because its successor is about to get the same command.</summary>
     public void CountDeathIfDeposed()
     {
         if (StalledFor > TimeSpan.Zero && node.State.Role != RaftRole.Leader) CountDeath();
     }
 
-    /// <summary>Call it before the transfer, so that the successor knows of the stall when it gets the command.</summary>
+    /// <summary>Call it before the transfer, so that the successor knows of the stall in time.</summary>
     public void OnHandover()
     {
         _hasCostElection = true;

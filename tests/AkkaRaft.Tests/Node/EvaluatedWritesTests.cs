@@ -1,11 +1,11 @@
 namespace AkkaRaft.Tests.Node;
 
 /// <summary>A single voter whose state machine, played by the test, says that the group is transactional.</summary>
-public sealed class LeaderEvaluationTests : NodeTestKit
+public sealed class EvaluatedWritesTests : NodeTestKit
 {
     readonly IActorRef _node;
 
-    public LeaderEvaluationTests(ITestOutputHelper output) : base(output)
+    public EvaluatedWritesTests(ITestOutputHelper output) : base(output)
     {
         _node = StartLeader(Settings(1).WithMaxPendingProposals(40).WithMaxPendingProposalBytes(1 << 20));
         Commit(ExpectAppend());
