@@ -32,6 +32,10 @@ internal class WorkClaim
     /// <summary>Whether the work has not begun, and never will.</summary>
     public bool TryWithdraw() => Decide(Withdrawn) == Withdrawn;
 
-    long Decide(long state) =>
-        Interlocked.CompareExchange(ref _state, state, Waiting) is not Waiting and var earlier ? earlier : state;
+    long Decide(long state)
+    {
+        // The first thread to decide wins, and the other learns its decision.
+        var earlier = Interlocked.CompareExchange(ref _state, state, Waiting);
+        return earlier == Waiting ? state : earlier;
+    }
 }
