@@ -1,9 +1,15 @@
 namespace AkkaRaft.TestKit.Checking;
 
 /// <summary>
-/// A point of the linearizability search (Lowe's configuration, not Raft's). Required calls, those with a known answer,
-/// are placed (linearized) if they are before <see cref="First"/> or in <see cref="Window"/>.
+/// A point of the linearizability <see cref="Search"/> (Lowe's configuration, not Raft's): the calls that are placed in
+/// an order so far, and the model's state after them. A required call has a known answer, and must be placed. An
+/// optional call has an unknown outcome, and may be left out.
 /// </summary>
+/// <remarks>
+/// Required calls are numbered in the order of their invocation, and are placed roughly in that order. So the placed
+/// ones are stored as <see cref="First"/> and a short <see cref="Window"/>. For example, if the calls 0, 1, 2 and 5 are
+/// placed, <c>First</c> is 3, and only bit 2 of the window is set.
+/// </remarks>
 internal sealed class Configuration
 {
     /// <summary>The previous point; null at the start.</summary>
@@ -12,12 +18,13 @@ internal sealed class Configuration
     /// <summary>The calls placed since <see cref="Parent"/>, in order.</summary>
     public required Call[] Placed { get; init; }
 
+    /// <summary>The model's state after all placed calls, as its number in the <see cref="StateSpace"/>.</summary>
     public required int State { get; init; }
 
-    /// <summary>The first required call that is not linearized.</summary>
+    /// <summary>The first required call that is not placed.</summary>
     public required int First { get; init; }
 
-    /// <summary>One bit per required call from <see cref="First"/> to the last placed one.</summary>
+    /// <summary>Bit i is set if the required call <see cref="First"/> + i is placed.</summary>
     public required ulong[] Window { get; init; }
 
     /// <summary>A hash of the placed required calls.</summary>
@@ -26,86 +33,45 @@ internal sealed class Configuration
     /// <summary>The number of placed required calls.</summary>
     public required int Done { get; init; }
 
+    /// <summary>The placed optional calls.</summary>
     public required OptionalCalls Used { get; init; }
 
-    /// <summary>The next configuration that differs only in its optional calls (unknown outcome).</summary>
+    /// <summary>The next in a linked list of the configurations that differ only in <see cref="Used"/>.</summary>
     public Configuration? NextAlike { get; set; }
 
-    /// <summary>Whether another configuration gets here with fewer optional calls.</summary>
+    /// <summary>
+    /// Whether another configuration gets here with only some of these optional calls. That one can continue in every
+    /// way that this one can, so the search skips this one.
+    /// </summary>
     public bool IsSuperseded { get; set; }
 
-    /// <summary>The smallest <see cref="Done"/> one step before this or an equal configuration.</summary>
+    /// <summary>
+    /// The smallest <see cref="Done"/> from which one step has led to this or an equal configuration. A failed search
+    /// uses it to find the last point that all attempts passed (<see cref="SearchResult.Bottleneck"/>).
+    /// </summary>
     public int ReachedFrom { get; set; }
 
+    /// <summary>All placed calls, from the start of the search to this point.</summary>
     public List<Call> Order()
     {
-        var order = new List<Call>();
-        for (var at = this; at is not null; at = at.Parent) order.AddRange(at.Placed.AsEnumerable().Reverse());
-        order.Reverse();
-        return order;
+        var path = new Stack<Configuration>();
+        for (var at = this; at is not null; at = at.Parent) path.Push(at);
+        return [.. path.SelectMany(step => step.Placed)];
     }
 
-    /// <summary>Same required calls, same state.</summary>
+    bool HasRequiredCallsOf(Configuration other)
+    {
+        // The hash and the count only spare most comparisons of windows.
+        if (Hash != other.Hash || Done != other.Done) return false;
+        return First == other.First && Window.AsSpan().SequenceEqual(other.Window);
+    }
+
+    /// <summary>Configurations are alike if they have the same state and the same required calls.</summary>
     public sealed class AlikeComparer : IEqualityComparer<Configuration>
     {
-        public bool Equals(Configuration? x, Configuration? y) =>
-            x!.State == y!.State && x.Hash == y.Hash && x.First == y.First && x.Done == y.Done
-            && x.Window.AsSpan().SequenceEqual(y.Window);
+        public bool Equals(Configuration? x, Configuration? y) => x!.State == y!.State && x.HasRequiredCallsOf(y);
 
         public int GetHashCode(Configuration configuration) =>
             (int)StableHash.Mix(configuration.Hash, (ulong)configuration.State);
-    }
-}
-
-/// <summary>How many optional calls an order has used from each group of calls with equal input.</summary>
-internal readonly struct OptionalCalls
-{
-    readonly int[]? _pairs;
-
-    OptionalCalls(int[] pairs, int count) => (_pairs, Count) = (pairs, count);
-
-    public int Count { get; }
-
-    ReadOnlySpan<int> Pairs => _pairs;
-
-    public int Of(int group)
-    {
-        var pairs = Pairs;
-        for (var i = 0; i < pairs.Length; i += 2)
-        {
-            if (pairs[i] == group) return pairs[i + 1];
-        }
-
-        return 0;
-    }
-
-    public OptionalCalls With(int group)
-    {
-        var pairs = Pairs;
-        var at = 0;
-        while (at < pairs.Length && pairs[at] < group) at += 2;
-        if (at < pairs.Length && pairs[at] == group)
-        {
-            var more = pairs.ToArray();
-            more[at + 1]++;
-            return new OptionalCalls(more, Count + 1);
-        }
-
-        return new OptionalCalls([.. pairs[..at], group, 1, .. pairs[at..]], Count + 1);
-    }
-
-    public bool AreWithin(OptionalCalls other)
-    {
-        if (Count > other.Count) return false;
-        var mine = Pairs;
-        var theirs = other.Pairs;
-        var j = 0;
-        for (var i = 0; i < mine.Length; i += 2)
-        {
-            while (j < theirs.Length && theirs[j] < mine[i]) j += 2;
-            if (j >= theirs.Length || theirs[j] != mine[i] || theirs[j + 1] < mine[i + 1]) return false;
-        }
-
-        return true;
     }
 }
