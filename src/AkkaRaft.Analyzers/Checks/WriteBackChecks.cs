@@ -3,16 +3,21 @@ using AkkaRaft.Analyzers.Flow;
 namespace AkkaRaft.Analyzers.Checks;
 
 /// <summary>Reports a value from a table or cell that a command handler changes and does not write back.</summary>
+/// <remarks>The origins of a change are the expressions that lead from the changed object back to its source
+/// (<see cref="Mutations.OriginsOf"/>). The first of them is the changed object itself.</remarks>
 internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Findings findings)
 {
     readonly RowAccesses _rows = new(code, mutations);
+    readonly RowUses _uses = new(code, mutations);
 
     /// <summary>Checks a change of an object whose <paramref name="origins"/> lead to the table.</summary>
     public void CheckChange(Site site, string subject, List<IOperation> origins, IOperation table)
     {
         if (_rows.NeedsNoWriteBack(table, site) || IsWrittenBack(site, origins, table)) return;
         if (site.Handler.HasIdentityMap && IsReadAgainAndWritten(site, origins)) return;
-        findings.Add(Rules.ChangeNotStored, site, subject, certain: !IsDoubtful(site, origins, table));
+
+        var isDoubtful = CallsWriterLater(site, table) || MayHoldClone(origins);
+        findings.Add(Rules.ChangeNotStored, site, subject, certain: !isDoubtful);
     }
 
     /// <summary>
@@ -21,143 +26,116 @@ internal sealed class WriteBackChecks(SourceCode code, Mutations mutations, Find
     /// </summary>
     public void CheckCopy(Site site)
     {
-        if (site.Operation is not IWithOperation copy
-            || mutations.OriginsOf(copy.Operand).FirstOrDefault(origin => origin.Type.IsTableOrCell()) is not { } table
-            || !copy.Type.Is(table.Type.RowType())
-            || code.OperationsOf(site).Any(operation => Writes(operation, table))) return;
-        if (!MayBeStored([copy], site, table)) findings.Add(Rules.CopyNotStored, site);
+        if (site.Operation is not IWithOperation copy) return;
+        var table = mutations.OriginsOf(copy.Operand).FirstOrDefault(origin => origin.Type.IsTableOrCell());
+        if (table is null || !copy.Type.Is(table.Type.RowType())) return;
+
+        var handlerWritesTable = code.OperationsOf(site).Any(operation => _rows.Writes(operation, table));
+        if (handlerWritesTable || _uses.MayBeStored([copy], site, table)) return;
+        findings.Add(Rules.CopyNotStored, site);
     }
 
     /// <summary>The table that got a new object just before this change, which is therefore not stored.</summary>
-    public static IOperation? TableThatStored(IOperation change, List<IOperation> origins)
+    public static IOperation? TableThatStored(IOperation change, List<IOperation> origins) =>
+        StatementsBefore(change, origins).Select(statement => TableThatGetsObject(statement.Operation, origins))
+            .FirstOrDefault(table => table is not null);
+
+    // The search ends at a loop, because the next pass may store the object again. The loop's own body counts only if
+    // it declares the object's variable.
+    static IEnumerable<IExpressionStatementOperation> StatementsBefore(IOperation change, List<IOperation> origins)
     {
-        // In a loop, the next pass may store the object again.
-        var earlier = change.Ancestors()
+        var blocks = change.Ancestors()
             .TakeWhile(around => around is not ILoopOperation && around.Owner().Is(change.Owner()))
-            .OfType<IBlockOperation>().Where(block => block.Parent is not ILoopOperation || Declares(block))
-            .SelectMany(block => block.Operations).OfType<IExpressionStatementOperation>()
+            .OfType<IBlockOperation>()
+            .Where(block => block.Parent is not ILoopOperation || block.Locals.Any(local => IsOrigin(local, origins)));
+        return blocks.SelectMany(block => block.Operations).OfType<IExpressionStatementOperation>()
             .Where(statement => statement.Syntax.Span.End <= change.Syntax.SpanStart);
-        return earlier.Select(statement => statement.Operation switch
-        {
-            ISimpleAssignmentOperation write when IsChanged(write.Value) => write.Target.WrittenTable(),
-            IInvocationOperation { TargetMethod.Name: "Add" or "TryAdd" } call
-                when call.Arguments.Length > 1 && IsChanged(call.Arguments[1].Value) => call.WrittenTable(),
-            _ => null,
-        }).FirstOrDefault(table => table is not null);
-
-        bool Declares(IBlockOperation block) =>
-            origins.Exists(origin => block.Locals.Any(local => local.Is(origin.Variable())));
-
-        bool IsChanged(IOperation value) => value.Unconverted() is ILocalReferenceOperation stored
-            && origins.Exists(origin => stored.Local.Is(origin.Variable()));
     }
+
+    // For example table[key] = row, or table.Add(key, row).
+    static IOperation? TableThatGetsObject(IOperation statement, List<IOperation> origins)
+    {
+        return statement switch
+        {
+            ISimpleAssignmentOperation write when IsChangedObject(write.Value) => write.Target.WrittenTable(),
+            IInvocationOperation { TargetMethod.Name: "Add" or "TryAdd", Arguments.Length: > 1 } call
+                when IsChangedObject(call.Arguments[1].Value) => call.WrittenTable(),
+            _ => null,
+        };
+
+        bool IsChangedObject(IOperation value) =>
+            value.Unconverted() is ILocalReferenceOperation stored && IsOrigin(stored.Local, origins);
+    }
+
+    static bool IsOrigin(ILocalSymbol local, List<IOperation> origins) =>
+        origins.Exists(origin => local.Is(origin.Variable()));
 
     bool IsWrittenBack(Site site, List<IOperation> origins, IOperation table)
     {
         var change = site.Operation;
         // If a method changes the value and returns it, writing it back is up to the caller.
-        if (change is IInvocationOperation { Parent: not IExpressionStatementOperation }
-            && change.Type.Is(origins[0].Type) && MayBeStored([change], site, table)) return true;
-        if (CallsWriter(change, table) || IsDeleted(change, origins, table)) return true;
+        var isResultUsed = change is IInvocationOperation { Parent: not IExpressionStatementOperation };
+        var returnsChangedValue = isResultUsed && change.Type.Is(origins[0].Type);
+        if (returnsChangedValue && _uses.MayBeStored([change], site, table)) return true;
+        if (_rows.CallsWriter(change, table) || IsDeleted(change, origins, table)) return true;
 
-        var uses = origins.OfType<ILocalReferenceOperation>().Where(origin => !origin.Type.IsTableOrCell())
-            .SelectMany(origin => code.UsesOf(origin.Local))
-            .Where(use => use.Syntax.SpanStart >= change.Syntax.Span.End || use.Owner() is var owner
-                && !owner.Is(change.Owner()));
-        return MayBeStored(uses, site, table);
+        var locals = origins.OfType<ILocalReferenceOperation>().Where(origin => !origin.Type.IsTableOrCell());
+        var laterUses = locals.SelectMany(origin => code.UsesOf(origin.Local)).Where(use => MayFollow(use, change));
+        return _uses.MayBeStored(laterUses, site, table);
     }
 
     // The last state of a row needs no write if a block around the change always deletes the row.
     bool IsDeleted(IOperation change, List<IOperation> origins, IOperation table)
     {
-        var reads = origins.Select(_rows.AsRead).OfType<RowAccess>().ToList();
-        return change.Ancestors().Last().Descendants().OfType<IInvocationOperation>()
-            .Where(call => call.TargetMethod.Name is "Remove" or "Clear" && Writes(call, table))
-            .Where(call => call.Ancestors().FirstOrDefault(next => next.Syntax is StatementSyntax)?.Parent
-                is IBlockOperation block && change.Ancestors().Contains(block))
-            .Any(call => reads.Count == 0 || call.Arguments.IsEmpty
-                || reads.Exists(new RowAccess(call, call.Receiver()!, call.Arguments[0].Value).HasKeyOf));
+        var reads = ReadsAmong(origins);
+        var body = change.Ancestors().Last();
+        return body.Descendants().OfType<IInvocationOperation>()
+            .Where(call => call.TargetMethod.Name is "Remove" or "Clear" && _rows.Writes(call, table))
+            .Any(deletion => IsInBlockAround(deletion, change) && MayDeleteRow(deletion, reads));
     }
 
-    // Any use of the whole value that cannot be followed may store it. A part counts only in a write to that table.
-    bool MayBeStored(IEnumerable<IOperation> uses, Site site, IOperation table) =>
-        Graph.Reachable(uses, use => NextUses(use, site) ?? []).Any(use =>
-            NextUses(use, site) is null && PassesOn(use, site)
-            || UserOf(use).Receiver() == use && HandsOutRow(UserOf(use), table)
-            || IsInWrite(use, table));
-
-    // For example row.SaveTo(table), rows.ForEach(Save), or pair.Value.
-    bool HandsOutRow(IOperation access, IOperation table) => access is IInvocationOperation call
-        ? CallsWriter(call, table) || call.Arguments.Any(argument =>
-            argument.Value is IDelegateCreationOperation callback && Mentions(callback.Type, table))
-        : Mentions(access.Type, table);
-
-    static bool Mentions(ITypeSymbol? type, IOperation table) => type.Is(table.Type.RowType())
-        || type is IArrayTypeSymbol array && Mentions(array.ElementType, table)
-        || type is INamedTypeSymbol named && named.TypeArguments.Any(argument => Mentions(argument, table));
-
-    bool IsInWrite(IOperation use, IOperation table) =>
-        Graph.Reachable([use], part => part.Ancestors().Prepend(part).Select(value => value.AssignedLocal())
-                .OfType<ILocalSymbol>().SelectMany(code.UsesOf))
-            .SelectMany(part => part.Ancestors())
-            .Any(ancestor => Writes(ancestor is IAssignmentOperation write ? write.Target : ancestor, table));
-
-    // Where the value goes next: into a new object, a local, a parameter or a caller. Null if it goes elsewhere.
-    IEnumerable<IOperation>? NextUses(IOperation use, Site site) => UserOf(use) switch
+    static bool IsInBlockAround(IOperation call, IOperation change)
     {
-        IReturnOperation when CallsOf(use.Owner(), site) is { Count: > 0 } calls => calls,
-        ISwitchExpressionArmOperation { Parent: { } choice } => [choice],
-        IConditionalOperation { Type: not null } choice => [choice],
-        IArgumentOperation { Parent: IObjectCreationOperation creation } when creation.Type!.IsRecord => [creation],
-        ISimpleAssignmentOperation { Parent: IObjectOrCollectionInitializerOperation { Parent: { } created } } =>
-            [created],
-        ISimpleAssignmentOperation { Parent: IAnonymousObjectCreationOperation created } => [created],
-        IWithOperation copy => [copy],
-        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } => code.UsesOf(local.Symbol),
-        IArgumentOperation { Parent: IInvocationOperation { TargetMethod: var method }, Parameter: { } parameter }
-            when code.HasBody(method) && code.OverridesOf(method).Count == 0 && !method.IsPartialDefinition =>
-            code.UsesOf(parameter.OriginalDefinition),
-        _ => null,
-    };
+        var statement = call.Ancestors().FirstOrDefault(ancestor => ancestor.Syntax is StatementSyntax);
+        return statement?.Parent is IBlockOperation block && change.Ancestors().Contains(block);
+    }
 
-    List<IOperation> CallsOf(ISymbol? method, Site site) => [.. code.OperationsOf(site)
-        .Where(operation => operation is IInvocationOperation call && call.TargetMethod.OriginalDefinition.Is(method))];
-
-    static bool PassesOn(IOperation use, Site site) => UserOf(use) switch
+    static bool MayDeleteRow(IInvocationOperation deletion, List<RowAccess> reads)
     {
-        IReturnOperation => !site.Handler.Targets.Any(target => target.OriginalDefinition.Is(use.Owner())),
-        IIsPatternOperation or IBinaryOperation or IConditionalAccessOperation
-            or IExpressionStatementOperation => false,
-        IArgumentOperation { Parent: IInvocationOperation call } when call.TargetMethod.Emits() => false,
-        var user => !Logging.IsInLogCall(use) && user.Receiver() != use,
-    };
+        var hasKeysToCompare = reads.Count > 0 && !deletion.Arguments.IsEmpty;
+        if (!hasKeysToCompare) return true;
+
+        var deleted = new RowAccess(deletion, deletion.Receiver()!, deletion.Arguments[0].Value);
+        return reads.Exists(deleted.HasKeyOf);
+    }
 
     // In a transaction a key gives one object, so a second read can write back what was changed through the first.
     bool IsReadAgainAndWritten(Site site, List<IOperation> origins)
     {
-        var changed = origins.Select(_rows.AsRead).OfType<RowAccess>().ToList();
-        return code.OperationsOf(site).Where(operation => Follows(operation, site.Operation))
-            .Select(_rows.AsWrite).OfType<RowAccess>().SelectMany(_rows.ReadsBehind)
-            .Any(again => changed.Any(read => read.Operation != again.Operation && read.HasKeyOf(again)));
+        var firstReads = ReadsAmong(origins);
+        var laterWrites = OperationsAfter(site).Select(_rows.AsWrite).OfType<RowAccess>();
+        return laterWrites.SelectMany(_rows.ReadsBehind)
+            .Any(again => firstReads.Exists(first => first.Operation != again.Operation && first.HasKeyOf(again)));
     }
 
-    // A later call writes the table, and may read the row again; or the variable may hold a clone by now.
-    bool IsDoubtful(Site site, List<IOperation> origins, IOperation table) =>
-        code.OperationsOf(site).Any(operation => Follows(operation, site.Operation) && CallsWriter(operation, table))
-        || origins.OfType<ILocalReferenceOperation>().Any(origin => code.ValuesOf(origin.Local)
-            .Any(value => value.Parent is ISimpleAssignmentOperation
-                && value.Descendants().Any(part => part.Variable().Is(origin.Local))));
+    // A method that writes the table may read the row again.
+    bool CallsWriterLater(Site site, IOperation table) =>
+        OperationsAfter(site).Any(operation => _rows.CallsWriter(operation, table));
 
-    static bool Follows(IOperation operation, IOperation change) =>
+    // After row = row.Clone(), the variable no longer holds the table's object.
+    bool MayHoldClone(List<IOperation> origins) =>
+        origins.OfType<ILocalReferenceOperation>().Any(origin => IsReassignedFromItself(origin.Local));
+
+    bool IsReassignedFromItself(ILocalSymbol local) =>
+        code.ValuesOf(local).Where(value => value.Parent is ISimpleAssignmentOperation)
+            .SelectMany(value => value.Descendants()).Any(part => part.Variable().Is(local));
+
+    List<RowAccess> ReadsAmong(List<IOperation> origins) => [.. origins.Select(_rows.AsRead).OfType<RowAccess>()];
+
+    IEnumerable<IOperation> OperationsAfter(Site site) =>
+        code.OperationsOf(site).Where(operation => MayFollow(operation, site.Operation));
+
+    // The position in the source tells the order only within one method or lambda.
+    static bool MayFollow(IOperation operation, IOperation change) =>
         operation.Syntax.SpanStart >= change.Syntax.Span.End || !operation.Owner().Is(change.Owner());
-
-    static IOperation UserOf(IOperation use) => use.Ancestors().First(ancestor => ancestor is not IConversionOperation);
-
-    bool CallsWriter(IOperation call, IOperation table) =>
-        SourceCode.CalleesOf(call).SelectMany(code.BodiesOf).SelectMany(code.WithCallees)
-            .Any(operation => Writes(operation, table));
-
-    // Tables are told apart by their types, which a range shares with its table.
-    bool Writes(IOperation operation, IOperation table) =>
-        operation.WrittenTable() is { } written && _rows.MayOwn(written.Type, table);
 }

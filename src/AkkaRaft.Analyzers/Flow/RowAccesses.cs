@@ -57,6 +57,15 @@ internal sealed class RowAccesses(SourceCode code, Mutations mutations)
                 select new RowAccess(call, table, KeyOf(call), argument.Value)).FirstOrDefault();
     }
 
+    /// <summary>Tables are told apart by their types, which a range shares with its table.</summary>
+    public bool Writes(IOperation operation, IOperation table) =>
+        operation.WrittenTable() is { } written && MayOwn(written.Type, table);
+
+    /// <summary>Whether the operation calls a method of the project that writes the table, even indirectly.</summary>
+    public bool CallsWriter(IOperation call, IOperation table) =>
+        SourceCode.CalleesOf(call).SelectMany(code.BodiesOf).SelectMany(code.WithCallees)
+            .Any(operation => Writes(operation, table));
+
     /// <summary>
     /// Whether the changed rows of a table or range need no write-back: it is tracked, or gives copies on request.
     /// </summary>
