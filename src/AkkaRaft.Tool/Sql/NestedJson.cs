@@ -6,6 +6,14 @@ using AkkaRaft.Serialization;
 namespace AkkaRaft.Tool;
 
 /// <summary>Turns a stored value into ordinary JSON: with current names, and without wrappers.</summary>
+/// <remarks>
+/// The stored form is JSON too, but its objects and dictionaries are arrays:
+/// <list type="bullet">
+/// <item>The object <c>[["A,B"],1,2]</c> becomes <c>{"A":1,"B":2}</c>.</item>
+/// <item>The dictionary <c>[["a",1],["b",2]]</c> becomes <c>{"a":1,"b":2}</c>.</item>
+/// <item>The wrapper <c>{"name":value}</c> becomes its value. A subclass's name moves into the object.</item>
+/// </list>
+/// </remarks>
 internal sealed class NestedJson : IDisposable
 {
     public const int MaxDepth = 1000;
@@ -16,13 +24,19 @@ internal sealed class NestedJson : IDisposable
     readonly ArrayBufferWriter<byte> _text = new();
     readonly Utf8JsonWriter _json;
 
+    // The set that the current call of Render fills.
     ISet<string> _missing = new HashSet<string>();
 
     public NestedJson() =>
         _json = new Utf8JsonWriter(_text, new() { Encoder = PayloadText.Options.Encoder, MaxDepth = MaxDepth });
 
     /// <summary>The name of a type without its namespace.</summary>
-    public static string ShortName(string type) => type.Split(',', '|', '`')[0].Split('.', '+')[^1];
+    public static string ShortName(string type)
+    {
+        // The full name ends where its assembly, a former name or the number of type arguments begins.
+        var fullName = type.Split(',', '|', '`')[0];
+        return fullName.Split('.', '+')[^1];
+    }
 
     /// <param name="stored">The value.</param>
     /// <param name="shape">Its declared type.</param>
@@ -48,20 +62,8 @@ internal sealed class NestedJson : IDisposable
             case JsonValueKind.Object when value.GetPropertyCount() == 1:
                 Unwrap(value.EnumerateObject().First(), shape, subclass);
                 break;
-            case JsonValueKind.Array when shape.Declared.TrimEnd('?') is "Uri" or "System.Uri":
-                Write(value[0], shape.Unknown);
-                break;
-            case JsonValueKind.Array when LayoutOf(value, shape) is { } layout:
-                WriteObject(value, layout, subclass);
-                break;
-            case JsonValueKind.Array when shape.IsDictionary && value.EnumerateArray()
-                .All(pair => pair.ValueKind == JsonValueKind.Array && pair.GetArrayLength() == 2):
-                WriteDictionary(value, shape);
-                break;
             case JsonValueKind.Array:
-                _json.WriteStartArray();
-                foreach (var (position, item) in value.EnumerateArray().Index()) Write(item, shape.Item(position));
-                _json.WriteEndArray();
+                WriteStoredArray(value, shape, subclass);
                 break;
             case JsonValueKind.String when shape.IsEnum:
             case JsonValueKind.Number when shape.IsFlags:
@@ -75,8 +77,7 @@ internal sealed class NestedJson : IDisposable
                 break;
             case JsonValueKind.String when shape.IsDuration
                 && TimeSpan.TryParse(value.GetString(), CultureInfo.InvariantCulture, out var duration):
-                if (_json.CurrentDepth == 0) _json.WriteNumberValue(SqlTimes.SecondsOf(duration));
-                else WriteFraction(SqlTimes.SecondsOf(duration).ToString(CultureInfo.InvariantCulture));
+                WriteDuration(duration);
                 break;
             default:
                 _json.WriteRawValue(JsonMarshal.GetRawUtf8Value(value), skipInputValidation: true);
@@ -84,56 +85,126 @@ internal sealed class NestedJson : IDisposable
         }
     }
 
-    // Outside a column, only its point tells SQLite that 10.0 / 4 is not a division of integers.
-    void WriteFraction(string number) =>
-        _json.WriteRawValue(number.AsSpan().ContainsAny(".eE") ? number : $"{number}.0", skipInputValidation: true);
-
-    // A wrapper names a subclass with its assembly, or else a converter, a comparer or a kind of collection.
-    void Unwrap(JsonProperty wrapper, RecordedShape shape, string? subclass)
+    void WriteDuration(TimeSpan duration)
     {
-        if (wrapper.NameEquals("utf-16"))
-            _json.WriteStringValue(Encoding.UTF8.GetBytes(
-                wrapper.Value.EnumerateArray().Select(unit => (char)unit.GetUInt16()).ToArray()));
-        else if (shape.IsContainer || !wrapper.Name.Contains(',', StringComparison.Ordinal))
-            Write(wrapper.Value, shape, subclass);
-        else if (shape.Named(wrapper.Name) is { IsObject: true } known)
-            Write(wrapper.Value, known, ShortName(known.Name));
-        else Write(wrapper.Value, shape.Named(wrapper.Name), ShortName(wrapper.Name));
+        var seconds = SqlTimes.SecondsOf(duration);
+        var isWholeColumn = _json.CurrentDepth == 0;
+        if (isWholeColumn) _json.WriteNumberValue(seconds);
+        else WriteFraction(seconds.ToString(CultureInfo.InvariantCulture));
     }
 
-    // An object is stored as [["A,B"],a,b]. Without a schema, a list of lists of one string can look the same.
-    static RecordedShape.Layout? LayoutOf(JsonElement array, RecordedShape shape) =>
-        !shape.IsContainer && array.GetArrayLength() > 0 && array[0] is { ValueKind: JsonValueKind.Array } head
-        && head.GetArrayLength() == 1 && head[0].ValueKind == JsonValueKind.String
-        && shape.LayoutOf(head[0].GetString()!) is { HasNames: true } layout
-        && layout.Stored.Length == array.GetArrayLength() - 1 ? layout : null;
+    // Outside a column, only its point tells SQLite that 10.0 / 4 is not a division of integers.
+    void WriteFraction(string number)
+    {
+        var looksLikeInteger = !number.AsSpan().ContainsAny(".eE");
+        _json.WriteRawValue(looksLikeInteger ? $"{number}.0" : number, skipInputValidation: true);
+    }
+
+    void Unwrap(JsonProperty wrapper, RecordedShape shape, string? subclass)
+    {
+        if (wrapper.NameEquals("utf-16")) WriteCodeUnits(wrapper.Value);
+        else if (NamesSubclass(wrapper, shape)) WriteSubclass(wrapper, shape);
+        else Write(wrapper.Value, shape, subclass);
+    }
+
+    // A string with an unpaired surrogate is stored as an array of its UTF-16 code units.
+    void WriteCodeUnits(JsonElement units)
+    {
+        var text = units.EnumerateArray().Select(unit => (char)unit.GetUInt16()).ToArray();
+        _json.WriteStringValue(Encoding.UTF8.GetBytes(text));
+    }
+
+    // A wrapper names a subclass with its assembly, or else a converter, a comparer or a kind of collection.
+    static bool NamesSubclass(JsonProperty wrapper, RecordedShape shape) =>
+        !shape.IsContainer && wrapper.Name.Contains(',', StringComparison.Ordinal);
+
+    void WriteSubclass(JsonProperty wrapper, RecordedShape declared)
+    {
+        var shape = declared.Named(wrapper.Name);
+        // The subclass may have been renamed since the value was stored, so the schema's name comes first.
+        var name = shape.IsObject ? shape.Name : wrapper.Name;
+        Write(wrapper.Value, shape, ShortName(name));
+    }
+
+    void WriteStoredArray(JsonElement array, RecordedShape shape, string? subclass)
+    {
+        // A Uri is stored as its text and whether it is absolute.
+        if (IsUri(shape)) Write(array[0], shape.Unknown);
+        else if (ObjectLayoutOf(array, shape) is { } layout) WriteObject(array, layout, subclass);
+        else if (shape.IsDictionary && array.EnumerateArray().All(IsPair)) WriteDictionary(array, shape);
+        else WriteList(array, shape);
+    }
+
+    static bool IsUri(RecordedShape shape) => shape.Declared.TrimEnd('?') is "Uri" or "System.Uri";
+
+    static bool IsPair(JsonElement item) => item.ValueKind == JsonValueKind.Array && item.GetArrayLength() == 2;
+
+    // Null if the array is not an object.
+    static RecordedShape.Layout? ObjectLayoutOf(JsonElement array, RecordedShape shape)
+    {
+        if (shape.IsContainer || MemberNamesOf(array) is not { } names) return null;
+
+        // Without a schema, a list of lists of one string can begin like an object.
+        var layout = shape.LayoutOf(names);
+        var hasValueForEachName = layout.Stored.Length == array.GetArrayLength() - 1;
+        return layout.HasNames && hasValueForEachName ? layout : null;
+    }
+
+    // The "A,B" of [["A,B"],1,2]; null if the array begins otherwise.
+    static string? MemberNamesOf(JsonElement array)
+    {
+        if (array.GetArrayLength() == 0) return null;
+        var head = array[0];
+        if (head.ValueKind != JsonValueKind.Array || head.GetArrayLength() != 1) return null;
+        return head[0].ValueKind == JsonValueKind.String ? head[0].GetString() : null;
+    }
 
     void WriteObject(JsonElement value, RecordedShape.Layout layout, string? subclass)
     {
-        if (subclass is null && layout is { Stored: [({ } only, var inner)], Missing: [] }
-            && RecordedShape.IsIdMember(only))
+        // A strongly typed id stands for its only member.
+        if (subclass is null && IsTypedId(layout))
         {
-            Write(value[1], inner);
+            Write(value[1], layout.Stored[0].Shape);
             return;
         }
 
         _json.WriteStartObject();
         if (subclass is not null) _json.WriteString(TypeMember, subclass);
-        foreach (var (member, (name, shape)) in value.EnumerateArray().Skip(1).Zip(layout.Stored))
+        WriteStoredMembers(value, layout);
+        WriteMissingMembers(layout);
+        _json.WriteEndObject();
+    }
+
+    static bool IsTypedId(RecordedShape.Layout layout) =>
+        layout is { Stored: [{ Name: { } only }], Missing: [] } && RecordedShape.IsIdMember(only);
+
+    void WriteStoredMembers(JsonElement value, RecordedShape.Layout layout)
+    {
+        var members = value.EnumerateArray().Skip(1);
+        foreach (var (member, (name, shape)) in members.Zip(layout.Stored))
         {
+            // The type no longer has this member.
             if (name is null) continue;
             _json.WritePropertyName(name);
             Write(member, shape);
         }
+    }
 
-        foreach (var (name, shape, known) in layout.Missing)
+    void WriteMissingMembers(RecordedShape.Layout layout)
+    {
+        foreach (var member in layout.Missing)
         {
-            _json.WritePropertyName(name);
-            Write(JsonElement.Parse(known ?? "null"u8), shape);
-            if (known is null) _missing.Add(name);
+            _json.WritePropertyName(member.Name);
+            Write(JsonElement.Parse(member.Default ?? "null"u8), member.Shape);
+            if (member.Default is null) _missing.Add(member.Name);
         }
+    }
 
-        _json.WriteEndObject();
+    void WriteList(JsonElement items, RecordedShape shape)
+    {
+        _json.WriteStartArray();
+        foreach (var (position, item) in items.EnumerateArray().Index()) Write(item, shape.Item(position));
+        _json.WriteEndArray();
     }
 
     void WriteDictionary(JsonElement pairs, RecordedShape shape)
@@ -150,9 +221,13 @@ internal sealed class NestedJson : IDisposable
 
     string NameOf(JsonElement key, RecordedShape shape)
     {
-        if (key.ValueKind is not (JsonValueKind.Array or JsonValueKind.Object) && !shape.IsEnum && !shape.IsTime)
-            return key.ToString();
+        var isNested = key.ValueKind is JsonValueKind.Array or JsonValueKind.Object;
+        var needsRendering = isNested || shape.IsEnum || shape.IsTime;
+        if (!needsRendering) return key.ToString();
+
+        // This instance's writer is in the middle of the dictionary.
         using var inner = new NestedJson();
-        return JsonElement.Parse(inner.Render(JsonMarshal.GetRawUtf8Value(key).ToArray(), shape, _missing)).ToString();
+        var rendered = inner.Render(JsonMarshal.GetRawUtf8Value(key).ToArray(), shape, _missing);
+        return JsonElement.Parse(rendered).ToString();
     }
 }
