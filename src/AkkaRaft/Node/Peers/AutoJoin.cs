@@ -85,8 +85,11 @@ internal sealed class AutoJoin(NodeContext context, ActiveNode node, PeerLinks p
         bootstrap.OnRound();
         Probe(all: _round < RoundsPerSilentProbe || _round % RoundsPerSilentProbe == 0);
         if (_round++ > 0 && Waiting is { } waiting && waiting != _logged)
+        {
+            _logged = waiting;
             context.Log.Info("node {0}: it is not a member of group {1} yet: {2}", context.Id, context.Settings.GroupId,
-                _logged = waiting);
+                waiting);
+        }
     }
 
     public void OnDiscovered(IReadOnlyList<string> addresses)

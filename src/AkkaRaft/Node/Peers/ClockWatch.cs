@@ -94,7 +94,9 @@ internal sealed class ClockWatch(NodeContext context, ActiveNode node, PeerLinks
         }
 
         var (quorum, before) = (node.State.Quorum, node.State.Clocks);
-        (_own, _comparedAt, _compared) = (OffsetOf(now), now.Monotonic, node.State.Configuration);
+        _own = OffsetOf(now);
+        _comparedAt = now.Monotonic;
+        _compared = node.State.Configuration;
         foreach (var former in _clocks.Keys.Where(id => !quorum.Contains(id)).ToList()) _clocks.Remove(former);
         _majority = new ClockRange(quorum.ReachedByMajority(voter => RangeOf(voter).Low, -ClockRange.Unbounded),
             -quorum.ReachedByMajority(voter => -RangeOf(voter).High, -ClockRange.Unbounded));
@@ -103,8 +105,8 @@ internal sealed class ClockWatch(NodeContext context, ActiveNode node, PeerLinks
         // The offset moves only as far as the readings demand. It starts at the low end, because a log whose time is
         // behind catches up at once, and one whose time is ahead does not.
         var offset = before.Offset ?? (_majority.Low > -ClockRange.Unbounded ? _majority.Low : null);
-        offset = node.State.IsOnlyVoter || offset is null ? null
-            : Math.Max(_majority.Low, Math.Min(offset.Value, _majority.High));
+        if (node.State.IsOnlyVoter) offset = null;
+        if (offset is { } known) offset = Math.Max(_majority.Low, Math.Min(known, _majority.High));
         // A successor must be well within the limit at which a leader hands over, or it might hand back.
         var wrong = Voters.Where(voter => voter != context.Id && SkewOf(voter)?.Duration() > PeerClock.Precision)
             .ToList();

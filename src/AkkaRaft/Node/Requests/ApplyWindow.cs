@@ -19,7 +19,15 @@ internal sealed class ApplyWindow
     /// <summary>How many entries fill a window if each takes this time; at least one.</summary>
     public static int EntriesOf(TimeSpan each) => (int)Math.Max(1, Size.Ticks / Math.Max(1, each.Ticks));
 
-    public void Enter(PendingRequest command) => _used += command.WindowShare = command.Cost?.ApplyTime ?? default;
+    public void Enter(PendingRequest command)
+    {
+        command.WindowShare = command.Cost?.ApplyTime ?? default;
+        _used += command.WindowShare;
+    }
 
-    public void Leave(PendingRequest command) => (_used, command.WindowShare) = (_used - command.WindowShare, default);
+    public void Leave(PendingRequest command)
+    {
+        _used -= command.WindowShare;
+        command.WindowShare = default;
+    }
 }

@@ -30,8 +30,13 @@ internal sealed class MajorityClock(NodeContext context, ActiveNode node, ClockW
         return wait > TimeSpan.Zero ? now + wait : _askedAt!.Value + pause;
     }
 
-    long OfMajority(TimeSpan now, bool isEstimate) => node.State.Configuration.Quorum.ReachedByMajority(voter =>
-        voter == context.Id ? context.Now.Utc.UtcTicks
-        : clocks.ReadingOf(voter) is not { } reading || now - reading.At > 3 * PeerClock.Interval ? -1
-        : reading.Ticks + (isEstimate ? (now - reading.At).Ticks : 0), none: -1);
+    long OfMajority(TimeSpan now, bool isEstimate) =>
+        node.State.Quorum.ReachedByMajority(voter => TimeOf(voter, now, isEstimate), none: -1);
+
+    long TimeOf(NodeId voter, TimeSpan now, bool isEstimate)
+    {
+        if (voter == context.Id) return context.Now.Utc.UtcTicks;
+        if (clocks.ReadingOf(voter) is not { } reading || now - reading.At > 3 * PeerClock.Interval) return -1;
+        return isEstimate ? reading.Ticks + (now - reading.At).Ticks : reading.Ticks;
+    }
 }

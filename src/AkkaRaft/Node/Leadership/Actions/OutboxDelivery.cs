@@ -167,7 +167,8 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Leade
         foreach (var row in view.Rows.Scan(_lastSeen.KeyAfter))
         {
             var message = ActionRows.MessageIn(row);
-            var delivery = new Delivery(_lastSeen = ActionOrdinal.Of(row.Key), message.HasKey ? message.Key : null);
+            _lastSeen = ActionOrdinal.Of(row.Key);
+            var delivery = new Delivery(_lastSeen, message.HasKey ? message.Key : null);
             if (delivery.Key is { } key && !_keyQueues.TryAdd(key, [])) _keyQueues[key].Enqueue(delivery);
             else Schedule(delivery);
         }

@@ -63,9 +63,8 @@ internal sealed class TimerFiring(NodeContext context, ActiveNode node, LeaderWr
         // This runs again when some of them are applied.
         if (_inFlight.Count >= _limit) return TimeSpan.MaxValue;
         var byClock = _next.Clock == long.MaxValue ? TimeSpan.MaxValue : now + new TimeSpan(_next.Clock - clock);
-        return _next.Wall != long.MaxValue && wallClock.Await(_next.Wall) is var byWall && byWall < byClock
-            ? byWall
-            : byClock;
+        var byWall = _next.Wall == long.MaxValue ? TimeSpan.MaxValue : wallClock.Await(_next.Wall);
+        return byWall < byClock ? byWall : byClock;
     }
 
     /// <returns>When the first one is due that is neither in flight nor collected.</returns>

@@ -100,6 +100,9 @@ internal sealed class Comparison(EntryId check, IEnumerable<NodeId> members, Log
         (_round[one.From], _round[other.From]) = (null, null);
     }
 
-    static int Order(DigestReply one, DigestReply other) => string.CompareOrdinal(one.Table, other.Table) is var order
-        and not 0 ? order : one.Key.ToArray().AsSpan().SequenceCompareTo(other.Key.ToArray());
+    static int Order(DigestReply one, DigestReply other)
+    {
+        var byTable = string.CompareOrdinal(one.Table, other.Table);
+        return byTable != 0 ? byTable : one.Key.ToArray().AsSpan().SequenceCompareTo(other.Key.ToArray());
+    }
 }

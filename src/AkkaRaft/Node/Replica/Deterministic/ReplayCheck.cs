@@ -114,8 +114,14 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
     void Expect(CheckEnded? check) => _expected =
         check?.Status.CheckedAt > _settled && context.Settings.StateCheck != RaftStateCheckMode.Off ? check : null;
 
-    void Settle(LogIndex upTo) =>
-        (_settled, _expected, _found, _isRequested, _isHashing) = (upTo, null, null, false, false);
+    void Settle(LogIndex upTo)
+    {
+        _settled = upTo;
+        _expected = null;
+        _found = null;
+        _isRequested = false;
+        _isHashing = false;
+    }
 
     bool Hash(EntryId check, ComparableState state)
     {
