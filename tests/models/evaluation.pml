@@ -42,7 +42,7 @@
 #define FORK 11       /* StepRunner.Try: its steps leave the state unchanged. */
 #define NO_BATCH 12   /* LeaderMigration.BlocksBatches: no batch is evaluated during an attempt. */
 #define HIDDEN 13     /* MigrationPieces.Storing: a piece waits in a hidden table until the agreement. */
-#define OWN_TERM 14   /* LeaderMigration.OnLeadershipLost: an attempt ends with its leadership. */
+#define OWN_TERM 14   /* LeaderMigration.End: an attempt ends with its leadership. */
 #define FAILOVER 15   /* EntryApplier.DiscardPieces: each leader's first entry discards the stored pieces... */
 #define ABANDON 16    /* MigrationPieces.Discarding: ...and so does a leader that abandons its attempt. */
 #define STANDBY 17    /* BuildTrial.Assess: a build runs handlers only if its applied state has its version. */

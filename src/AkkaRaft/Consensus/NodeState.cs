@@ -272,6 +272,7 @@ internal sealed class NodeState
 
     // ----- Leader -----
 
+    /// <summary>The core's state of a leader, from its election on. The node begins its duties later.</summary>
     public LeaderState? Leadership { get; set; }
 
     /// <summary>Messages that wait until the term is durable.</summary>

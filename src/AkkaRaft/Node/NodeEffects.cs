@@ -23,16 +23,19 @@ internal sealed class NodeEffects(NodeParts parts) : IEffectExecutor
     {
         switch (effect)
         {
-            // A write: appended, stored, replicated, committed.
+            // A write is appended. For transactions this calls EvaluatedWrites.OnAppended.
+            case BatchAppended:
+                parts.Proposals.OnBatchAppended();
+                break;
+            // The same for an entry that is not evaluated, as in LoggedWrites.
             case ProposalAppended appended:
                 parts.Proposals.OnAppended(appended);
                 break;
             case ProposalRefused refused:
                 parts.Proposals.OnRefused(refused);
                 break;
-            case BatchAppended:
-                parts.Proposals.OnBatchAppended();
-                break;
+
+            // It is stored, replicated and committed.
             case AppendToLog append:
                 parts.Storage.Append(append);
                 break;

@@ -26,7 +26,10 @@ internal sealed class NodeTurn(NodeContext context, NodeParts parts)
         AnswerClients();
     }
 
-    /// <summary>Passes the requests that have been admitted since the last flush on, as one batch.</summary>
+    /// <summary>
+    /// Passes on the requests that were admitted since the last flush, together. Reads go to the core. The commands of
+    /// a transactional group only become ready, and go to the machine in <see cref="Leadership.AdvanceWrites"/>.
+    /// </summary>
     public void Flush()
     {
         parts.Clients.OnFlush();

@@ -200,6 +200,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>, INodeTimers
             case IGroupRequest stray when _reports.IsStray(stray):
                 _reports.RefuseStray(stray, Sender, active);
                 break;
+            // The usual case: requests, the messages of peers, and the answers of the children.
             case var message when active.Inbox.TryHandle(message, Sender):
                 break;
             case SnapshotUnreadable unreadable when Sender.Equals(_children.SnapshotStore):

@@ -100,6 +100,7 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 }
 
 /// <summary>Node to machine: apply these, in log order. Answered by <see cref="EntriesApplied"/>.</summary>
+/// <seealso cref="EntryApplier.Apply(IReadOnlyList{CommittedEntry})" />
 internal sealed record ApplyEntries(IReadOnlyList<CommittedEntry> Entries) : INoSerializationVerificationNeeded;
 
 /// <summary>An entry to apply, and whether a client waits for its result at this node.</summary>
@@ -186,6 +187,7 @@ internal enum EntryVerdict
 }
 
 /// <summary>Node to machine: answer from the current state. Answered by <see cref="QueriesAnswered"/>.</summary>
+/// <seealso cref="QueryTurn.Run" />
 internal sealed record RunQueries(IReadOnlyList<RunQuery> Queries) : INoSerializationVerificationNeeded
 {
     /// <summary>Since when these queries wait for their turn, on the node's monotonic clock.</summary>

@@ -53,6 +53,14 @@ public sealed class TransferBackoffTests
         _backoff.FactorOf(Load).ShouldBe(1);
     }
 
+    [Fact]
+    public void A_transfer_that_has_failed_does_not_count_as_having_left()
+    {
+        Transfer(WrongClock, times: 1);
+
+        (_backoff.HasLeftFor(WrongClock, First), _backoff.HasLeftFor(WrongClock, First.Next)).ShouldBe((false, true));
+    }
+
     void Transfer(PlacementReason reason, int times)
     {
         for (var i = 0; i < times; i++) _backoff.OnTransfer(reason, First, TimeSpan.Zero);

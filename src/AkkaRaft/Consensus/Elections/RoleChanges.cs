@@ -47,7 +47,9 @@ internal static class RoleChanges
         ChangeLeader(node, null, effects);
     }
 
-    /// <summary>A new term, and the node's own vote in it (Raft 5.2).</summary>
+    /// <summary>
+    /// A new term, and the node's own vote in it (Raft 5.2). It asks for votes in <see cref="Election.OnVoteDurable"/>.
+    /// </summary>
     public static void BecomeCandidate(NodeState node, string reason, Effects effects)
     {
         Invariant.Holds(node.Role == RaftRole.PreCandidate);

@@ -6,6 +6,7 @@ namespace AkkaRaft.Node;
 
 /// <summary>
 /// The node's handle on its state machine actor: it sends all work, and keeps the machine's last reported state.
+/// The messages arrive in <see cref="RaftStateMachine.OnReceive"/>.
 /// </summary>
 internal sealed class MachineDriver(NodeContext context)
 {

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace AkkaRaft.Node;
 
-/// <summary>Node to itself: pass the admitted requests to the core as one batch.</summary>
+/// <summary>Node to itself: pass the admitted requests on together, in <c>NodeTurn.Flush</c>.</summary>
 internal sealed record Flush : INoSerializationVerificationNeeded
 {
     public static readonly Flush Instance = new();

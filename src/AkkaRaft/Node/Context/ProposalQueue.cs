@@ -62,7 +62,7 @@ internal sealed class ProposalQueue(ActiveNode node)
         node.Step(batch);
     }
 
-    /// <summary>Adds and submits notes, the leader's own entries.</summary>
+    /// <summary>Adds and submits notes without an evaluation. A leader's duty uses <c>LeaderWrites</c>.</summary>
     /// <param name="notes">At least one.</param>
     /// <param name="onDecided">Gets the last appended entry, or null after a refusal.</param>
     public void Propose(IReadOnlyList<MachineNote> notes, Action<EntryId?>? onDecided = null)

@@ -15,10 +15,13 @@ internal sealed record RaftNodeOptions
     /// <summary>The canonical <c>host:port</c> of the node's ActorSystem.</summary>
     public required string Address { get; init; }
 
+    /// <summary>The application's <see cref="RaftStateMachine"/>.</summary>
     public required Props Machine { get; init; }
 
+    /// <summary>A <see cref="Journals.TermJournal"/>.</summary>
     public required Props TermJournal { get; init; }
 
+    /// <summary>A <see cref="Journals.LogJournal"/>.</summary>
     public required Props LogJournal { get; init; }
 
     public Props? SnapshotStore { get; init; }

@@ -34,7 +34,8 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
             changed.Reason);
         context.Publish(new Events.RoleChanged(changed.From, changed.To, changed.Term, changed.Reason));
         if (changed.To == RaftRole.Leader) peers.ExpectAnswers(context.Now.Monotonic);
-        // A client that learns of the next leader abandons its requests here, so the last replies must go out first.
+        // A client that learns of the next leader abandons its requests here, so the replies of earlier turns
+        // must go out first.
         if (changed.From == RaftRole.Leader) context.Bundler.Run();
     }
 

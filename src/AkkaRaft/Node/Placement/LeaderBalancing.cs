@@ -26,10 +26,17 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
     (Configuration? Of, string Addresses) _voters;
     NodeId? _reported;
 
-    /// <summary>Whether this node leads because of a transfer, and not of an ordinary election.</summary>
-    public bool WasHandedOver => _handedOver?.Term == node.State.Term;
+    /// <summary>Whether this node leads by a transfer whose purpose was not the restart of the old leader.</summary>
+    public bool WasPlacedHere
+    {
+        get
+        {
+            if (_handedOver is not var (term, _, from) || term != node.State.Term) return false;
+            return from is not { } old || peers.StartOf(old.Node) == old;
+        }
+    }
 
-    public bool MayRebalance => context.Settings.Rebalance && !IsHeld();
+    public bool MayRebalance => context.Settings.Rebalance && !IsHeld;
 
     /// <inheritdoc cref="LeaderFacts.GroupsLed" />
     public int? OwnGroups => GroupsLedBy(context.Id, unlessLostAfter: TimeSpan.MaxValue);
@@ -37,6 +44,8 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
     TimeSpan Now => node.State.Now.Monotonic;
 
     TimeSpan Wait => context.Settings.RebalanceAfter;
+
+    bool IsHeld => WasPlacedHere && Now - _handedOver?.At < HoldAfterTransfer * Wait;
 
     bool HasNewVoters => !ReferenceEquals(_voters.Of, node.State.Configuration);
 
@@ -89,14 +98,6 @@ internal sealed class LeaderBalancing(NodeContext context, ActiveNode node, Peer
     public void ForgetFitness() => _fit.Clear();
 
     public void Close() => Report(null);
-
-    bool IsHeld()
-    {
-        if (_handedOver is not var (_, at, from) || !WasHandedOver) return false;
-        if (Now - at >= HoldAfterTransfer * Wait) return false;
-        var hasOldLeaderRestarted = from is { } old && peers.StartOf(old.Node) != old;
-        return !hasOldLeaderRestarted;
-    }
 
     void UpdateFitness(LeaderState leader)
     {

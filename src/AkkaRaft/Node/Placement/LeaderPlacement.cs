@@ -101,7 +101,8 @@ internal sealed class LeaderPlacement
             NeedsBuildOf = _builds.Wanted,
             IsBusy = isMigrating || _node.State.Leadership!.Change is not null,
             HasWrongClock = _context.ClockStatus.IsSkewed,
-            WasHandedBack = Balancing.WasHandedOver && _backoff.FactorOf(PlacementReason.WrongClock) > 1,
+            WasHandedBack =
+                Balancing.WasPlacedHere && _backoff.HasLeftFor(PlacementReason.WrongClock, _node.State.Term),
             MayRebalance = weighsLoad,
             Priority = _context.Settings.ElectionPriority,
             GroupsLed = weighsLoad ? Balancing.OwnGroups : null,

@@ -16,6 +16,9 @@ internal sealed class TransferBackoff(TimeSpan firstPause)
     /// <summary>1 at first. It doubles with each transfer in a row for this reason.</summary>
     public int FactorOf(PlacementReason reason) => 1 << Math.Min(RepeatsOf(reason), MaxDoublings);
 
+    /// <summary>Whether the last transfer was for this reason, and another node has led since.</summary>
+    public bool HasLeftFor(PlacementReason reason, Term term) => RepeatsOf(reason) > 0 && _last!.Term != term;
+
     public bool Allows(PlacementReason reason, Term term, TimeSpan now)
     {
         if (_last is not { } last || KindOf(reason) < last.Kind) return true;

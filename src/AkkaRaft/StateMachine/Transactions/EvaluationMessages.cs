@@ -10,6 +10,7 @@ namespace AkkaRaft.StateMachine;
 /// <param name="Unapplied">The entries between those that the machine was given to apply and the batch.</param>
 /// <param name="Candidates">The proposals, in order.</param>
 /// <param name="Rules">What the node knows besides the replicated state.</param>
+/// <seealso cref="BatchEvaluator.Evaluate" />
 internal sealed record EvaluateBatch(BatchBasis Basis, IReadOnlyList<LogEntry> Unapplied,
     IReadOnlyList<Candidate> Candidates, EvaluationRules Rules) : INoSerializationVerificationNeeded;
 

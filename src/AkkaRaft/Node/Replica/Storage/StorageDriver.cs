@@ -16,7 +16,7 @@ internal sealed class StorageDriver(NodeContext context, ActiveNode node, PeerAd
 
     public void OnTick() => context.Repairs.UpdateBasis(node.State, admission.OwnHistory ?? 0);
 
-    /// <summary>The journal answers with <see cref="Written"/> when the entries are durable.</summary>
+    /// <summary><see cref="Journals.LogJournal"/> stores the entries; its answer is <see cref="OnWritten"/>.</summary>
     public void Append(AppendToLog append)
     {
         _latency.Began(append.WriteId, Now);
@@ -32,6 +32,7 @@ internal sealed class StorageDriver(NodeContext context, ActiveNode node, PeerAd
 
     public void Compact(CompactLog compact) => context.Children.LogJournal.Tell(new Write(compact));
 
+    /// <summary><see cref="Journals.TermJournal"/> stores term and vote, and answers in the same way.</summary>
     public void Persist(PersistTerm term) => context.Children.TermJournal.Tell(new Write(term));
 
     public void Persist(PersistFloor floor) => context.Repairs.Store(floor, node.State.Log.Last);
