@@ -1,7 +1,5 @@
-using Akka.Actor;
 using Akka.Event;
 using AkkaRaft.Storage;
-using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
 

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Remote;
 using AkkaRaft.Settings;
 using AkkaRaft.StateMachine;
 

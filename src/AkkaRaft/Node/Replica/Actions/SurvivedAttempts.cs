@@ -1,5 +1,3 @@
-using AkkaRaft.StateMachine;
-
 namespace AkkaRaft.Node;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;

@@ -1,5 +1,4 @@
 using Akka.Event;
-using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
 
