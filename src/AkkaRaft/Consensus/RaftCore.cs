@@ -123,7 +123,7 @@ internal sealed class RaftCore
                 Quiescence.OnPeerActive(_node, spoke.Node);
                 break;
             case AnnounceCommit:
-                if (_node.Role == RaftRole.Leader) LeaderReplication.SendReadRound(_node, effects);
+                if (_node.Role == RaftRole.Leader) ReadRounds.AskAll(_node, effects);
                 break;
             case Archived archived:
                 _node.Archive.Last = archived.Last;

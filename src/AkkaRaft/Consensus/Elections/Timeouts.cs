@@ -26,6 +26,7 @@ internal static class Timeouts
             if (node.Role == RaftRole.Leader) GroupClock.OnTick(node, effects);
             if (node.Role == RaftRole.Leader && now >= node.Leadership!.NextHeartbeat)
                 LeaderReplication.SendHeartbeats(node, effects);
+            if (node.Role == RaftRole.Leader) ReadRounds.OnTick(node, effects);
         }
         else if (HeardAllUntil(node, before) >= node.ElectionDeadline)
         {

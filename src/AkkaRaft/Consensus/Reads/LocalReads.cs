@@ -26,7 +26,7 @@ internal static class LocalReads
         // In an idle group, only the next periodic heartbeat would bring the commit index, or prove the state fresh.
         if (!needsHeartbeat) return;
         if (node.Leadership is null) FollowerReads.AskForHeartbeat(node, effects);
-        else LeaderReplication.SendReadRound(node, effects);
+        else ReadRounds.AskAll(node, effects);
     }
 
     public static void Give(NodeState node, Effects effects) => node.Reads.Local.RemoveAll(waiting =>

@@ -38,8 +38,14 @@ internal static class ReadIndex
         // Otherwise the asker would wake and quiesce again for each read.
         node.Quiescence.BusyAt = node.Now.Monotonic;
         if ((request.ByLease && HasLease(node, leader)) || IsConfirmedBy(request, node, leader))
+        {
             Answer(node, request.From, request.Request, node.CommitIndex, effects);
-        else if (Enqueue(node, leader, new Reader(request.From, request.Request))) BeginRound(node, effects);
+            return;
+        }
+
+        // The asker may want the heartbeat itself, which tells it the age of its state.
+        leader.Peers.GetValueOrDefault(request.From)?.AwaitsHeartbeat = true;
+        if (Enqueue(node, leader, new Reader(request.From, request.Request))) BeginRound(node, effects);
     }
 
     public static void OnCommitted(NodeState node, Effects effects)
@@ -125,7 +131,7 @@ internal static class ReadIndex
 
     static void BeginRound(NodeState node, Effects effects)
     {
-        LeaderReplication.SendReadRound(node, effects);
+        ReadRounds.AskQuorum(node, effects);
         AnswerConfirmed(node, effects);   // an only voter is its own majority
     }
 }

@@ -58,15 +58,9 @@ internal static class LeaderReplication
         else BeginRound(node, _ => true, effects);
     }
 
-    /// <summary>
-    /// An extra round of heartbeats, for reads (thesis 6.4). Silent peers get none: messages would pile up there, and
-    /// the next heartbeat confirms the same reads.
-    /// </summary>
-    public static void SendReadRound(NodeState node, Effects effects) =>
-        BeginRound(node, peer => node.Now.Monotonic - peer.LastContact <= 2 * node.Options.HeartbeatInterval, effects);
-
     /// <summary>Sends numbered heartbeats. An answer proves that the peer followed after they were sent.</summary>
-    static void BeginRound(NodeState node, Func<Progress, bool> takesPart, Effects effects, bool isForLease = true)
+    public static void BeginRound(NodeState node, Func<Progress, bool> takesPart, Effects effects,
+        bool isForLease = true)
     {
         var leader = node.Leadership!;
         leader.Round++;
@@ -86,6 +80,7 @@ internal static class LeaderReplication
             var heartbeat = new AppendEntries(node.Self, node.Term, leader.Round, previous, [], node.CommitIndex)
                 { Clock = clock, SentAt = node.Now.Monotonic, Repair = peer.RepairToTell, Rank = peer.Rank };
             effects.Send(peer.Node, heartbeat);
+            peer.AwaitsHeartbeat = false;
         }
     }
 

@@ -12,6 +12,9 @@ internal sealed class LeaderState
     /// <summary>The newest round of heartbeats; never repeats in a term (B76).</summary>
     public long Round { get; set; }
 
+    /// <summary>The newest round that asked only a quorum (<see cref="ReadRounds"/>).</summary>
+    public long LastNarrowRound { get; set; }
+
     /// <summary>The number of the newest snapshot transfer; never repeats in a term (B59).</summary>
     public long LastTransfer { get; set; }
 

@@ -54,6 +54,12 @@ internal sealed class Progress
 
     public long AckedRound { get; private set; }
 
+    /// <summary>When it first answered <see cref="AckedRound"/>.</summary>
+    public TimeSpan AckedAt { get; private set; }
+
+    /// <summary>Whether it has asked for a read index, and has had no heartbeat since.</summary>
+    public bool AwaitsHeartbeat { get; set; }
+
     /// <summary>The first round whose answers count. Older ones are from a former node of this id (B93).</summary>
     public long FirstRound { get; set; }
 
@@ -124,7 +130,7 @@ internal sealed class Progress
     public void Answered(TimeSpan now, long round)
     {
         Heard(now);
-        AckedRound = Math.Max(AckedRound, round);
+        if (round > AckedRound) (AckedRound, AckedAt) = (round, now);
     }
 
     /// <summary>The peer has lost entries: nothing is known of its log, and earlier replies do not count.</summary>
