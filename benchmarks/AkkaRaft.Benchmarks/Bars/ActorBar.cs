@@ -15,11 +15,11 @@ internal static class ActorBar
 
     public static async Task<IReadOnlyList<BarResult>> Measure(BarRun run) =>
     [
-        await Compare(run, TransactionalLedger.Name, "commands/s of one sender, 100 in flight", goal: 0.5),
-        await Compare(run, DeterministicLedger.Name, "the same with a deterministic machine", goal: null),
+        await Compare(run, TransactionalLedger.Name, "commands/s of one sender, 100 in flight", goal: 0.6),
+        await Compare(run, DeterministicLedger.Name, "the same with a deterministic machine", goal: 0.6),
     ];
 
-    static async Task<BarResult> Compare(BarRun run, string machine, string work, double? goal)
+    static async Task<BarResult> Compare(BarRun run, string machine, string work, double goal)
     {
         var folder = Directory.CreateDirectory(Path.Combine(run.Folder, machine)).FullName;
         await using var cluster = (RaftCluster)await new RaftContender(settings: $"bench.machine = {machine}")

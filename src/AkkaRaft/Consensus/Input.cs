@@ -44,7 +44,7 @@ internal readonly record struct Proposal(long ProposalId, Payload? Command)
 {
     public SessionStamp? Stamp { get; init; }
 
-    /// <summary>Whether the command waits for its predecessor in the session. It is never stored.</summary>
+    /// <summary>Whether the command waits for its predecessor in the session.</summary>
     public bool IsOrdered { get; init; }
 
     /// <summary>Whose idempotency key the command has. Only the leader's evaluation reads it.</summary>

@@ -59,6 +59,12 @@ internal sealed record CommandEntry(EntryId Id, DateTimeOffset Time, Payload Com
     /// <summary>The command's position in its client's session; null outside of a session.</summary>
     public SessionStamp? Stamp { get; init; }
 
+    /// <summary>
+    /// Whether each replica skips the command while its predecessor in the session can still run. A transaction never
+    /// has this flag, because its leader has decided that.
+    /// </summary>
+    public bool IsOrdered { get; init; }
+
     /// <summary>Whether the payload holds what the command's handler did on the leader, not the command.</summary>
     public bool IsTransaction =>
         (PayloadReference.In(Command)?.SerializerId ?? Command.SerializerId) == Payload.TransactionId;

@@ -70,6 +70,9 @@ internal readonly record struct ReplayRules(int Format)
     /// <summary>A deterministic command fails if it stores a local time, or one object twice.</summary>
     public bool ChecksValues => Format >= Formats.SafeDefaults;
 
+    /// <summary>A deterministic command can wait for its predecessor (<see cref="CommandEntry.IsOrdered"/>).</summary>
+    public bool OrdersCommands => Format >= Formats.SafeDefaults;
+
     /// <summary>Data that predates a converter is read as the static instance, and not as a copy of it.</summary>
     public bool ReadsStaticInstances => Format >= Formats.SafeDefaults;
 }

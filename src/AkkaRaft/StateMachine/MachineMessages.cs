@@ -182,6 +182,9 @@ internal enum EntryVerdict
     /// <summary>Not applied: the session has too many unanswered commands.</summary>
     BeyondLimit,
 
+    /// <summary>Not applied: the command is ordered, and its predecessor can still run.</summary>
+    OutOfTurn,
+
     /// <summary>No session was opened: the limit is reached.</summary>
     TooManySessions,
 }

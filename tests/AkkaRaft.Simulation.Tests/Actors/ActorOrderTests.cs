@@ -27,6 +27,20 @@ public sealed class ActorOrderTests
         cluster.Counters.SkippedTransactions.ShouldBe(isTransactional ? 2 : 0);
     }
 
+    [Theory, InlineData(Formats.Oldest, 1), InlineData(Formats.Newest, 20)]
+    public void A_deterministic_group_takes_a_burst_at_once_if_its_format_has_the_order(int format, int inFlight)
+    {
+        using var cluster = Started(false, settings => settings.With($"max-format = {format}"));
+        var log = cluster.AllNodes.Select(node => node.State!).Single(state => state.Leadership is not null).Log;
+        var before = log.Last.Index;
+
+        for (var number = 1; number <= 20; number++) cluster.Tell(new Append(number));
+        cluster.RunUntil(new Condition("the leader has appended", _ => log.Last.Index > before));
+
+        (log.Last.Index - before).ShouldBe(inFlight);
+        Numbers(cluster).ShouldBe(string.Join(' ', Enumerable.Range(0, 21)));
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public void Commands_keep_their_order_across_a_failover(bool isTransactional)
     {

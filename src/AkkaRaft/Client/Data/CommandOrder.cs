@@ -10,8 +10,9 @@ namespace AkkaRaft.Client;
 /// </para>
 /// <para>
 /// The oldest unanswered command meets the rule at any leader, because it carries its own number as the lowest one. All
-/// others travel in a batch that <see cref="ProposeBatch.IsOrdered"/>, which only a leader that checks the rule admits.
-/// So safety does not depend on this class. It only keeps commands back that the leader would skip.
+/// others travel in a batch that <see cref="ProposeBatch.IsOrdered"/>, which a leader takes only if the rule is
+/// checked: by its evaluation, or by each replica of a deterministic group. So safety does not depend on this class. It
+/// only keeps commands back that would be skipped.
 /// </para>
 /// </remarks>
 internal sealed class CommandOrder(TimeSpan timeout, ClientSession session, LeaderView view, OpenOperations open)

@@ -87,7 +87,8 @@ internal static class Proposals
             new KeepSessionEntry(id, time, keep.Session, keep.LowestUnanswered, keep.Closes) { Moment = moment },
         _ when proposal.Agreement is { } gained => new AgreementEntry(id, time, gained) { Moment = moment },
         _ when proposal.Note is { } note => new NoteEntry(id, time, note) { Moment = moment },
-        _ => new CommandEntry(id, time, proposal.Command!) { Moment = moment, Stamp = proposal.Stamp },
+        _ => new CommandEntry(id, time, proposal.Command!)
+            { Moment = moment, Stamp = proposal.Stamp, IsOrdered = proposal.IsOrdered },
     };
 
     /// <summary>

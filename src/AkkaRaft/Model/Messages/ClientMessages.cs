@@ -175,7 +175,7 @@ internal sealed record ClientReplyBatch(NodeId From, LeaderHint Leader, IReadOnl
 /// <summary>The leader that a node knows, if any.</summary>
 internal sealed record LeaderHint(Term Term, NodeId? Leader, string? Address)
 {
-    /// <summary>Whether the node, if it leads, admits a batch that <see cref="ProposeBatch.IsOrdered"/>.</summary>
+    /// <summary>Whether the node, if it leads, takes a batch that <see cref="ProposeBatch.IsOrdered"/>.</summary>
     public bool KeepsOrder { get; init; }
 
     public static LeaderHint Nobody(Term term = default) => new(term, null, null);

@@ -8,10 +8,12 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
     LeaderSubscribers subscribers)
 {
     public LeaderHint Current => node.State.Leader is { } leader
-        ? new LeaderHint(node.State.Term, leader, peers.AddressOf(leader)) { KeepsOrder = agreement.IsTransactional }
+        ? new LeaderHint(node.State.Term, leader, peers.AddressOf(leader)) { KeepsOrder = KeepsOrder }
         : Nobody;
 
     public LeaderHint Nobody => LeaderHint.Nobody(node.State.TermAndVote.DurableTerm);
+
+    bool KeepsOrder => agreement.IsTransactional || node.State.LastMoment.Rules.OrdersCommands;
 
     // This node may know a new address before the log has it.
     LeaderReply Reply => new(context.Id, Current)

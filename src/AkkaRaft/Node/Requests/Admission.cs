@@ -41,8 +41,7 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
         connections.OnRequest(client);
         foreach (var request in batch.Requests)
         {
-            if (replies.Batches.Retried.TryJoin(client, request) || !KeepsOrder(batch, request, client)
-                || !HasBody(batch, request, client)) continue;
+            if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
             var command = IdempotentPayload.In(request.Body)?.Command ?? request.Body;
             if (batch is EditBatch) AdmitEdit(batch, request, client);
             else if (Decode(command, isQuery: false, out var decoded) is { } error)
@@ -85,15 +84,6 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
             writes.Add(Pending(request, client, decoded, cost, terms: null),
                 new Proposal(_lastId, request.Body)
                     { Stamp = StampOf(batch, request), IsOrdered = batch.IsOrdered, KeyOwner = request.KeyOwner });
-    }
-
-    /// <summary>Refuses an ordered command that would not be evaluated, since only that checks the order.</summary>
-    bool KeepsOrder(ProposeBatch batch, ClientRequest request, IActorRef client)
-    {
-        if (!batch.IsOrdered || agreement.IsTransactional) return true;
-        replies.Refuse(client, request.RequestId, $"Node {context.Id} does not lead a transactional group yet. The "
-            + "command was not appended.", Redirection.NotTransactional.ToOutcome());
-        return false;
     }
 
     // A copy may be in the log already. Only the replicated session table can tell, when the entry is applied.

@@ -27,8 +27,8 @@ internal enum Redirection
     /// <summary>Its state is older than the query allows.</summary>
     Lagging,
 
-    /// <summary>The command relies on the order that only an evaluation checks.</summary>
-    NotTransactional,
+    /// <summary>The command must wait for its predecessor, and the log's format cannot say that.</summary>
+    NoOrder,
 
     /// <summary>The replica in the caller's process could not answer in time, so the leader gets the query.</summary>
     SlowReplica,

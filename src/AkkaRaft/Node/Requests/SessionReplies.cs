@@ -31,6 +31,8 @@ internal static class SessionReplies
         EntryVerdict.BeyondLimit => (ClientOutcome.Overloaded,
             "The session has as many unanswered commands as akka.raft.sessions.max-results allowed when it was "
             + $"opened. Entry {result.Entry} was not applied. Try again when some have been answered."),
+        EntryVerdict.OutOfTurn => (ClientOutcome.Overloaded,
+            $"Entry {result.Entry} was not applied, because the command before it may still run. Send it again."),
         EntryVerdict.TooManySessions => (ClientOutcome.Overloaded,
             "There are as many sessions as akka.raft.sessions.max-sessions allows. None was opened, and nothing was "
             + "applied. Close clients that are not used, wait until those of dead ones expire, or raise the setting "

@@ -173,14 +173,14 @@ internal static class EntryFormat
         }
 
         var end = writer.Start;
-        Write(ref writer, command.Command);
-        if (command.Stamp is { } stamp)
+        if (command.Stamp is not null)
         {
-            SessionFormat.WriteAround(ref writer, end, stamp);
+            SessionFormat.WriteCommand(ref writer, command);
             writer.Frame(EntrySessionCommand, end);
         }
         else
         {
+            Write(ref writer, command.Command);
             writer.Frame(EntryCommand, end);
         }
 
@@ -240,6 +240,7 @@ internal static class EntryFormat
         var (index, term, time, format, clock) = (0L, 0L, 0L, 0L, 0L);
         Payload? command = null;
         SessionStamp? stamp = null;
+        var isOrdered = false;
         var fields = new MessageFields(entry);
         while (fields.MoveNext())
         {
@@ -264,7 +265,7 @@ internal static class EntryFormat
                     command = TryRead(fields.Bytes(), "command");
                     break;
                 case EntrySessionCommand when command is null:
-                    command = SessionFormat.TryReadCommand(fields.Bytes(), out stamp);
+                    command = SessionFormat.TryReadCommand(fields.Bytes(), out stamp, out isOrdered);
                     break;
                 default:
                     return null;
@@ -275,7 +276,7 @@ internal static class EntryFormat
         return new CommandEntry(new EntryId(WireChecks.Index(index, "entry's index"),
             WireChecks.Term(term, "entry's term")), Time(time), command)
         {
-            Stamp = stamp, Moment = WireChecks.Moment(format, clock),
+            Stamp = stamp, IsOrdered = isOrdered, Moment = WireChecks.Moment(format, clock),
         };
     }
 
@@ -298,7 +299,11 @@ internal static class EntryFormat
                 new ConfigurationEntry(id, time, Read(entry.Configuration, "configuration")) { Moment = moment },
             Proto.Entry.KindOneofCase.SessionCommand =>
                 new CommandEntry(id, time, Read(entry.SessionCommand.Command, "command"))
-                    { Moment = moment, Stamp = SessionFormat.StampOf(entry.SessionCommand) },
+                {
+                    Moment = moment,
+                    Stamp = SessionFormat.StampOf(entry.SessionCommand),
+                    IsOrdered = entry.SessionCommand.IsOrdered,
+                },
             Proto.Entry.KindOneofCase.Agreement =>
                 new AgreementEntry(id, time, Read(entry.Agreement)) { Moment = moment },
             Proto.Entry.KindOneofCase.Note => new NoteEntry(id, time, NoteFormat.Read(entry.Note)) { Moment = moment },

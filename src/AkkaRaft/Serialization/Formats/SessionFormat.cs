@@ -12,6 +12,7 @@ internal static class SessionFormat
         (Proto.SessionCommand.LowestUnansweredFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint CommandPayload =
         (Proto.SessionCommand.CommandFieldNumber << 3) | (uint)WireFormat.WireType.LengthDelimited;
+    const uint CommandIsOrdered = (Proto.SessionCommand.IsOrderedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
 
     /// <summary>The version of a batch with a session.</summary>
     public const uint BatchVersion = 2;
@@ -19,10 +20,13 @@ internal static class SessionFormat
     /// <summary>The version that marks an ordered batch.</summary>
     public const uint OrderedBatchVersion = 3;
 
-    /// <summary>Wraps the payload written since <paramref name="end"/> in a session command.</summary>
-    public static void WriteAround(ref BackwardWriter writer, int end, SessionStamp stamp)
+    /// <summary>Writes the session command of an entry that has a stamp.</summary>
+    public static void WriteCommand(ref BackwardWriter writer, CommandEntry entry)
     {
-        CheckStamp(stamp);
+        var stamp = CheckStamp(entry.Stamp!.Value);
+        writer.Int64(CommandIsOrdered, entry.IsOrdered ? 1 : 0);
+        var end = writer.Start;
+        EntryFormat.Write(ref writer, entry.Command);
         writer.Frame(CommandPayload, end);
         writer.Int64(CommandLowestUnanswered, stamp.LowestUnanswered);
         writer.Int64(CommandSequence, stamp.Sequence);
@@ -31,11 +35,11 @@ internal static class SessionFormat
 
     /// <summary>Like <see cref="EntryFormat.TryRead"/>, for a session command.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static Payload? TryReadCommand(ReadOnlyMemory<byte> command, out SessionStamp? stamp)
+    public static Payload? TryReadCommand(ReadOnlyMemory<byte> command, out SessionStamp? stamp, out bool isOrdered)
     {
         var (session, sequence, lowestUnanswered) = (0L, 0L, 0L);
         Payload? read = null;
-        stamp = null;
+        (stamp, isOrdered) = (null, false);
         var fields = new MessageFields(command);
         while (fields.MoveNext())
         {
@@ -52,6 +56,9 @@ internal static class SessionFormat
                     break;
                 case CommandPayload:
                     read = EntryFormat.TryRead(fields.Bytes(), "command");
+                    break;
+                case CommandIsOrdered:
+                    isOrdered = fields.Int64() != 0;
                     break;
                 default:
                     return null;

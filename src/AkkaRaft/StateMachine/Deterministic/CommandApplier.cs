@@ -50,6 +50,7 @@ internal sealed class CommandApplier(
         if (entry.Stamp is { } attempt
             && state.Sessions.Judge(attempt, out var known) is var verdict and not EntryVerdict.New)
             return SessionEntryResults.Of(entry.Id, verdict, known);
+        if (IsOutOfTurn(entry)) return SessionEntryResults.Of(entry.Id, EntryVerdict.OutOfTurn, null);
 
         _writes.Record(entry.Index, hasWritten: false);
         // If the log records a failure, the client was told so. A build with a fixed handler must not apply the
@@ -106,6 +107,10 @@ internal sealed class CommandApplier(
 
         CommandEntry As(Payload command) => new(note.Id, note.Time, command) { Moment = note.Moment };
     }
+
+    // The client sends the command again after its predecessor. CommandOrder has the argument.
+    bool IsOutOfTurn(CommandEntry entry) => entry is { IsOrdered: true, Stamp: { } stamp }
+        && state.Sessions.IsNew(stamp with { Sequence = stamp.Sequence - 1 }, state.Clock);
 
     /// <returns>The failure for which the timer or the message must be kept; null if it is consumed.</returns>
     CommandFailure? RunAction(CommandEntry entry, CommandFailure? recorded, ApplyOutput output)

@@ -88,6 +88,9 @@ internal sealed class LoggedWrites(NodeContext context, ActiveNode node, Proposa
         // Only an evaluation reads an idempotency key or an edit of a row. No node could apply such an entry.
         if (command.SerializerId == IdempotentPayload.Id) return RefusalOfKey(request);
         if (RowEditFormat.Is(command)) return request.Refusal(ClientOutcome.Rejected, RowEditor.NotTransactional);
+        if (write.Proposal.IsOrdered && !node.State.LastMoment.Rules.OrdersCommands)
+            return request.Refusal(Redirection.NoOrder.ToOutcome(),
+                $"The group of node {context.Id} cannot order commands yet. The command was not appended.");
 
         var (encoded, whyNot) = acceptance.ForAllMembers(command, request.Decoded);
         if (encoded is null) return request.Refusal(ClientOutcome.NotAgreed, QuotedError.Short(whyNot!));
