@@ -10,7 +10,7 @@ internal static class BarCommands
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
             Archive(), Overload(), Embedded(), Actor(), Workloads(),
-            Transactions(), Tracking(), Indexes(), FailOver(), Process() };
+            Transactions(), Tracking(), Indexes(), FailOver(), Speed(), Process() };
 
     static Command Recovery()
     {
@@ -152,6 +152,18 @@ internal static class BarCommands
             { Description = "A folder outside the checkout that keeps the published services, for the next run." };
         return New(OwnBar.Template, "The service of dotnet new akkaraft as published, beside the same one tuned.",
             [kept], (run, parsed) => TemplateBar.Measure(run, parsed.GetValue(kept)));
+    }
+
+    static Command Speed()
+    {
+        var other = OtherBuild();
+        var parts = new Option<SpeedPart[]>("--part")
+        {
+            DefaultValueFactory = _ => Enum.GetValues<SpeedPart>(), AllowMultipleArgumentsPerToken = true,
+            Description = "The parts to run.",
+        };
+        return New(OwnBar.Speed, "Writes and reads beside each round's best peer, and writes of 1,000 clients.",
+            [other, parts], (run, parsed) => SpeedBar.Measure(run, parsed.GetValue(other), parsed.GetValue(parts)!));
     }
 
     static Command Builds()

@@ -78,6 +78,9 @@ internal sealed record OwnBar(
 
     public static OwnBar Kommander { get; } = new("kommander", "Kommander", 5, 3, PeerBars.Kommander);
 
+    public static OwnBar Speed { get; } =
+        new("speed", "The fastest peers", 7, 1.5, run => SpeedBar.Measure(run, null, Enum.GetValues<SpeedPart>()));
+
     public static OwnBar Delay { get; } = new("delay", "Network delay", 5, 1.5, PeerBars.Delay);
 
     public static OwnBar LargeValues { get; } = new("large-values", "Large values", 5, 1.5, PeerBars.LargeValues);
@@ -87,7 +90,7 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Actor, Workloads];
+        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Actor, Workloads, Speed];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

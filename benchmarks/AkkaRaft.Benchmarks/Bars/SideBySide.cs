@@ -1,5 +1,6 @@
 using AkkaRaft.Benchmarks.Comparing;
 using AkkaRaft.Benchmarks.Contenders;
+using AkkaRaft.Benchmarks.Contenders.Raft;
 using AkkaRaft.Benchmarks.Load;
 
 namespace AkkaRaft.Benchmarks.Bars;
@@ -33,13 +34,8 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
             }
         }
 
-        return [.. rows.SelectMany((row, place) => contenders.Skip(1).Select(peer => Result(row, place, peer)))];
-
-        BarResult Result(Row row, int place, IContender peer) => _missing.TryGetValue(peer, out var why)
-            ? BarResult.Missing(peer.Title, row.Name, why)
-            : BarResult.Beside(peer.Title, row.Name, row.Goal,
-                [.. figures[contenders[0]].Zip(figures[peer], (ours, theirs) => (ours[place], theirs[place]))],
-                isLatency: row.Percentile is not null);
+        return [.. rows.SelectMany((row, place) => Results(row,
+            figures.ToDictionary(one => one.Key, one => one.Value.ConvertAll(round => round[place]))))];
     }
 
     /// <summary>The cluster of a contender, after <see cref="Compare"/>.</summary>
@@ -49,6 +45,26 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
     public async ValueTask DisposeAsync()
     {
         foreach (var running in _running.Values) await running.DisposeAsync();
+    }
+
+    IEnumerable<BarResult> Results(Row row, Dictionary<IContender, List<double>> figures)
+    {
+        var ours = contenders[0];
+        // A read by lease saves a round trip, so it is compared only with another one.
+        var others = contenders.Skip(1)
+            .Where(other => row.Kind != LoadKind.Read || other.ReadsByLease == ours.ReadsByLease).ToList();
+        foreach (var other in others)
+        {
+            yield return _missing.TryGetValue(other, out var why)
+                ? BarResult.Missing(other.Title, row.Name, why)
+                : BarResult.Beside(other.Title, row.Name, row.Goal, [.. figures[ours].Zip(figures[other])],
+                    isLatency: row.Percentile is not null);
+        }
+
+        var peers = others.FindAll(other => other is not RaftContender);
+        if (row.GoalBesideBest is not { } goal || peers.Count == 0 || peers.Exists(_missing.ContainsKey)) yield break;
+        yield return BarResult.Beside("the round's best peer", row.Name, goal,
+            [.. figures[ours].Select((figure, round) => (figure, peers.Max(peer => figures[peer][round])))]);
     }
 
     async Task Try(IContender contender, Func<Task> work)
@@ -82,6 +98,8 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
         var figures = new double[rows.Length];
         foreach (var (place, row) in rows.Index())
         {
+            await running.UntilCompiled(new LoadRequest(row.Kind, row.InFlight, row.Rate, default, default)
+                { Bytes = row.Bytes });
             var warmUp = round == 1 ? run.Measured * 2 : run.Measured / 4;
             var report = await running.Client.Run(
                 new LoadRequest(row.Kind, row.InFlight, row.Rate, warmUp, run.Measured) { Bytes = row.Bytes });
@@ -103,6 +121,9 @@ internal sealed class SideBySide(BarRun run, params IContender[] contenders) : I
     /// <summary>Operations per second, or with <c>Percentile</c> their latency. <c>Goal</c> is a ratio.</summary>
     public sealed record Row(string Name, LoadKind Kind, int InFlight, double? Goal = null)
     {
+        /// <summary>The goal of a rate, as a ratio to the best peer of each round.</summary>
+        public double? GoalBesideBest { get; init; }
+
         public double Rate { get; init; }
 
         public double? Percentile { get; init; }

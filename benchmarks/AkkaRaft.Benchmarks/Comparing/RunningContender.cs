@@ -9,7 +9,10 @@ namespace AkkaRaft.Benchmarks.Comparing;
 internal sealed class RunningContender : IAsyncDisposable
 {
     const int Tries = 5;
+    const int MostWarmUpSteps = 40;
+    const double QuietJitShare = 0.04;
 
+    static readonly TimeSpan s_warmUpStep = TimeSpan.FromSeconds(0.5);
     static readonly TimeSpan s_warmUp = TimeSpan.FromSeconds(3);
     static readonly TimeSpan s_settled = TimeSpan.FromSeconds(1);
 
@@ -67,10 +70,25 @@ internal sealed class RunningContender : IAsyncDisposable
         for (var tries = 0; tries < Tries; tries++)
         {
             if (await Client.Run(new LoadRequest(LoadKind.Write, 100, 0, s_warmUp, s_settled)) is { Failed: 0,
-                Done: > 0 }) return;
+                Done: > 0 })
+            {
+                await UntilCompiled(new LoadRequest(LoadKind.Write, 100, 0, default, default));
+                return;
+            }
         }
 
         throw new InvalidOperationException($"{Contender.Title} did not serve without failures within {Tries * (s_warmUp + s_settled).TotalSeconds:0} s after it had been stopped for others to be measured.");
+    }
+
+    /// <summary>Loads the cluster until its JIT is quiet. After a pause, a new leader runs cold code.</summary>
+    public async Task UntilCompiled(LoadRequest load)
+    {
+        for (var step = 0; step < MostWarmUpSteps; step++)
+        {
+            var before = await JitSeconds();
+            await Client.Run(load with { WarmUp = s_warmUpStep, Measured = TimeSpan.Zero });
+            if (await JitSeconds() - before < QuietJitShare * s_warmUpStep.TotalSeconds) return;
+        }
     }
 
     /// <inheritdoc />
@@ -78,5 +96,11 @@ internal sealed class RunningContender : IAsyncDisposable
     {
         await Client.DisposeAsync();
         await Cluster.DisposeAsync();
+    }
+
+    async Task<double> JitSeconds()
+    {
+        WorkerProcess[] processes = [Client, .. (Cluster as ProcessCluster<WorkerProcess>)?.Nodes ?? []];
+        return (await Task.WhenAll(processes.Select(process => process.Cost()))).Sum(cost => cost.JitSeconds);
     }
 }

@@ -9,6 +9,9 @@ internal interface IContender
 
     string Durability { get; }
 
+    /// <summary>Whether its reads trust clocks, and so save the round trip of a linearizable read.</summary>
+    bool ReadsByLease => false;
+
     /// <summary>Null if it can run here; else what is missing, and how it was looked for.</summary>
     Task<string?> WhyMissing();
 

@@ -90,7 +90,7 @@ internal sealed class NodeState
 
     /// <summary>The format and group clock at an entry, or at the log's base if the snapshot ends there.</summary>
     public LogMoment MomentOf(LogIndex index) =>
-        index > Log.Base.Index ? Log[index].Moment : Snapshot?.Meta.Moment ?? LogMoment.First;
+        index > Log.Base.Index ? Log.PartAt(index).Holder.Moment : Snapshot?.Meta.Moment ?? LogMoment.First;
 
     public Configuration Configuration => Configurations.Effective;
 

@@ -14,31 +14,48 @@ internal sealed class Payload : IEquatable<Payload>
     /// <summary>The serializer id that marks a transaction. Those of real serializers are not negative.</summary>
     public const int TransactionId = -7465;
 
-    /// <summary>Pass the checksum for bytes that were stored or sent; for new ones it is computed.</summary>
+    // 0 until it is computed. Threads that race for it write the same value.
+    uint _checksum;
+
+    /// <summary>Pass the checksum for bytes that were stored or sent with one.</summary>
     public Payload(int serializerId, string manifest, ReadOnlyMemory<byte> bytes, uint? checksum = null)
     {
-        var actual = Crc32.HashToUInt32(bytes.Span);
         SerializerId = serializerId;
         Manifest = manifest;
         Bytes = bytes;
-        Checksum = checksum ?? actual;
-        IsIntact = Checksum == actual;
-        Size = bytes.Length + Encoding.UTF8.GetByteCount(manifest) + Overhead;
+        _checksum = checksum ?? 0;
+        IsIntact = checksum is null || checksum == Crc32.HashToUInt32(bytes.Span);
+        Size = bytes.Length + OverheadOf(manifest);
     }
 
     public int SerializerId { get; }
 
     public string Manifest { get; }
 
+    public CommandKind Kind => new(SerializerId, Manifest);
+
     public ReadOnlyMemory<byte> Bytes { get; }
 
-    /// <summary>CRC-32, made by the proposer: no deserializer sees corrupt bytes.</summary>
-    public uint Checksum { get; }
+    /// <summary>
+    /// CRC-32, so that no deserializer sees corrupt bytes. It is computed at its first use, because most payloads never
+    /// leave their process, or only within a block of bytes that has a checksum of its own.
+    /// </summary>
+    public uint Checksum
+    {
+        get
+        {
+            if (_checksum == 0 && IsIntact) _checksum = Crc32.HashToUInt32(Bytes.Span);
+            return _checksum;
+        }
+    }
 
     /// <summary>An upper bound of its bytes on the wire.</summary>
     public int Size { get; }
 
     public bool IsIntact { get; }
+
+    /// <summary>The part of <see cref="Size"/> that is not the content.</summary>
+    public static int OverheadOf(string manifest) => Encoding.UTF8.GetByteCount(manifest) + Overhead;
 
     public bool Equals(Payload? other) =>
         other is not null && SerializerId == other.SerializerId && Manifest == other.Manifest

@@ -73,6 +73,9 @@ internal readonly record struct ReplayRules(int Format)
     /// <summary>A deterministic command can wait for its predecessor (<see cref="CommandEntry.IsOrdered"/>).</summary>
     public bool OrdersCommands => Format >= Formats.SafeDefaults;
 
+    /// <summary>Commands may be sent and stored as an <see cref="EntryRun"/>.</summary>
+    public bool HasRuns => Format >= Formats.SafeDefaults;
+
     /// <summary>Data that predates a converter is read as the static instance, and not as a copy of it.</summary>
     public bool ReadsStaticInstances => Format >= Formats.SafeDefaults;
 }

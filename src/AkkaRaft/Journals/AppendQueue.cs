@@ -12,22 +12,19 @@ internal sealed class AppendQueue(int maxEventBytes)
     /// <summary>Queues a request; splits one that is too large for an event.</summary>
     public void Add(AppendToLog request)
     {
-        var first = 0;
-        var bytes = 0L;
-        for (var i = 0; i < request.Entries.Count; i++)
+        if (request.Entries.Size() <= maxEventBytes)
         {
-            var size = request.Entries[i].Size;
-            if (i > first && bytes + size > maxEventBytes)
-            {
-                _waiting.Enqueue(Part(request, first, i));
-                first = i;
-                bytes = 0;
-            }
-
-            bytes += size;
+            _waiting.Enqueue(request);
+            return;
         }
 
-        _waiting.Enqueue(first == 0 ? request : Part(request, first, request.Entries.Count));
+        var all = new RaftLog(request.Previous, request.Entries);
+        for (var previous = request.Previous; previous != all.Last;)
+        {
+            var some = all.Slice(previous.Index.Next, all.Last.Index, int.MaxValue, maxEventBytes);
+            _waiting.Enqueue(request with { Previous = previous, Entries = some });
+            previous = some[^1].Id;
+        }
     }
 
     /// <summary>
@@ -38,16 +35,16 @@ internal sealed class AppendQueue(int maxEventBytes)
     public AppendToLog Take()
     {
         var first = _waiting.Dequeue();
-        if (!MayJoin(first, first.Entries[^1], SizeOf(first), out var next)) return first;
+        if (!MayJoin(first, first.Entries[^1], first.Entries.Size(), out var next)) return first;
 
         // A copy: the list belongs to the caller.
-        List<LogEntry> entries = [.. first.Entries];
-        var bytes = SizeOf(first);
+        var entries = EntryList.Of(first.Entries, ..);
+        var bytes = first.Entries.Size();
         long writeId;
         do
         {
             entries.AddRange(next.Entries);
-            bytes += SizeOf(next);
+            bytes += next.Entries.Size();
             writeId = next.WriteId;
             _waiting.Dequeue();
         }
@@ -58,13 +55,5 @@ internal sealed class AppendQueue(int maxEventBytes)
 
     bool MayJoin(AppendToLog first, LogEntry last, long bytes, [NotNullWhen(true)] out AppendToLog? next) =>
         _waiting.TryPeek(out next) && next.LeaderTerm == first.LeaderTerm && next.Previous == last.Id
-        && bytes + SizeOf(next) <= maxEventBytes;
-
-    static AppendToLog Part(AppendToLog request, int first, int end) => request with
-    {
-        Previous = first == 0 ? request.Previous : request.Entries[first - 1].Id,
-        Entries = [.. request.Entries.Skip(first).Take(end - first)],
-    };
-
-    static long SizeOf(AppendToLog request) => request.Entries.Sum(entry => (long)entry.Size);
+        && bytes + next.Entries.Size() <= maxEventBytes;
 }

@@ -277,7 +277,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
                 _deletable = (upTo.Index, LastSequenceNr);
                 break;
             case EntriesAppended appended:
-                var bytes = SizeOf(appended);
+                var bytes = appended.Entries.Size();
                 _sinceDeletion.Bytes += bytes;
                 _events.Enqueue(new StoredEvent(LastSequenceNr, appended.Entries[^1].Index, IsBoundary: false, bytes));
                 break;
@@ -312,8 +312,6 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
 
     bool MayDelete => !_keepsOldData
         && _events.TryPeek(out var oldest) && oldest.SequenceNr < _deletable.Before && oldest.Last <= _deletable.UpTo;
-
-    static long SizeOf(EntriesAppended appended) => appended.Entries.Sum(entry => (long)entry.Size);
 
     /// <summary>
     /// A boundary (a restart or a compaction) has no entries, and is not worth a deletion of its own.

@@ -37,11 +37,12 @@ internal sealed class LogOutline
         if (!Contains(previous))
             return $"entry {entries[0].Id} is to follow {previous}, which is not in the log that ends at {Last}";
         var before = previous;
-        foreach (var entry in entries)
+        foreach (var part in entries.Parts())
         {
-            if (entry.Index != before.Index.Next || entry.Term < before.Term || entry.Term == Term.Zero)
-                return $"entry {entry.Id} cannot follow {before}";
-            before = entry.Id;
+            var next = part.First;
+            if (next.Index != before.Index.Next || next.Term < before.Term || next.Term == Term.Zero)
+                return $"entry {next} cannot follow {before}";
+            before = part.Last;
         }
 
         return null;
@@ -51,9 +52,9 @@ internal sealed class LogOutline
     public void Replace(EntryId previous, IReadOnlyList<LogEntry> entries)
     {
         while (_terms.Count > 0 && _terms[^1].Index > previous.Index) _terms.RemoveAt(_terms.Count - 1);
-        foreach (var entry in entries)
+        foreach (var part in entries.Parts())
         {
-            if (_terms.Count == 0 || _terms[^1].Term != entry.Term) _terms.Add(entry.Id);
+            if (_terms.Count == 0 || _terms[^1].Term != part.First.Term) _terms.Add(part.First);
         }
 
         Last = entries[^1].Id;

@@ -123,8 +123,7 @@ internal sealed class NodeMetrics(RaftSettings settings)
     public void Appended(AppendToLog append, NodeState state)
     {
         if (state.Role != RaftRole.Leader) return;
-        var commands = 0;
-        for (var i = 0; i < append.Entries.Count; i++) commands += IsCommand(append.Entries[i]) ? 1 : 0;
+        var commands = append.Entries.Parts().Sum(CommandsIn);
         _uncommitted.Enqueue((append.Entries[^1].Index, state.Now.Monotonic, commands));
     }
 
@@ -173,9 +172,23 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     // The transaction of a timer or a delivery begins with its cause, or has no type if it was obsolete. A large one
     // counts as a command, because its cause is in a fragment.
-    static bool IsCommand(LogEntry entry) => entry is CommandEntry { Command: var payload }
-        && payload.Manifest != StateMachine.SchemaRecord.Name && (payload.SerializerId != Payload.TransactionId
-            || payload is { Manifest.Length: > 0, Bytes.Span: not [(byte)StateMachine.TransactionTags.Cause, ..] });
+    static bool IsCommand(CommandKind kind, ReadOnlySpan<byte> bytes) =>
+        kind.Manifest != StateMachine.SchemaRecord.Name && (kind.SerializerId != Payload.TransactionId
+            || (kind.Manifest.Length > 0 && bytes is not [(byte)StateMachine.TransactionTags.Cause, ..]));
+
+    static int CommandsIn(EntryPart part)
+    {
+        if (part.Holder is not EntryRun run)
+            return part.Holder is CommandEntry { Command: var only } && IsCommand(only.Kind, only.Bytes.Span) ? 1 : 0;
+        var commands = 0;
+        for (var i = 0; i < part.Count; i++)
+        {
+            var record = run.RecordAt(part.Index + i);
+            if (IsCommand(run.Kinds[record.Kind], record.Command)) commands++;
+        }
+
+        return commands;
+    }
 
     sealed record Seen(long ApplyLag, long SnapshotSize, bool IsRepairing, (NodeId Node, long Lag)[] Peers)
     {

@@ -213,9 +213,11 @@ internal sealed class RaftJournalSerializer(ExtendedActorSystem system) : Serial
         WireChecks.Version(e.Version);
         var previous = EntryFormat.Read(e.Previous, "previous entry");
         var entries = EntryFormat.Read(previous, parts.Elements);
+        // A run is packed already.
+        var isWorthPacking = entries.Count > 2 && entries.Count == parts.Elements.Count;
         return new EntriesAppended(previous, entries)
         {
-            Packed = entries is [var first, _, _, ..] ? new(first.Id, parts.Elements, EntryFormat.Read) : null,
+            Packed = isWorthPacking ? new(entries[0].Id, parts.Elements, EntryFormat.Read) : null,
         };
     }
 

@@ -104,8 +104,15 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 internal sealed record ApplyEntries(IReadOnlyList<CommittedEntry> Entries) : INoSerializationVerificationNeeded;
 
 /// <summary>An entry to apply, and whether a client waits for its result at this node.</summary>
-internal readonly record struct CommittedEntry(LogEntry Entry, bool WantsResult)
+/// <param name="Holder">The entry, or its run.</param>
+/// <param name="WantsResult">Whether a client waits.</param>
+internal readonly record struct CommittedEntry(LogEntry Holder, bool WantsResult)
 {
+    public LogIndex Index { get; init; } = Holder.Index;
+
+    /// <summary>Each access makes a new object of a command in a run. Only the machine needs one.</summary>
+    public LogEntry Entry => Holder is EntryRun run ? run.At(Index) : Holder;
+
     /// <summary>The command, if the node has decoded it already. From now on it belongs to the machine.</summary>
     public object? Decoded { get; init; }
 

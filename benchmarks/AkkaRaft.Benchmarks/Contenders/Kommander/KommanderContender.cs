@@ -15,6 +15,8 @@ internal sealed class KommanderContender : IContender
         + "server in this benchmark batches waiting writes with ReplicateEntries. Reads rely on clocks: "
         + "the leader reuses a confirmation of its leadership for a heartbeat interval";
 
+    public bool ReadsByLease => true;
+
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 
     public async Task<IContenderCluster> Start(string folder, int nodes) =>

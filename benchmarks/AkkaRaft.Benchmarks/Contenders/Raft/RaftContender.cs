@@ -28,6 +28,8 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
 
     public string Durability => "synced (fdatasync) to the WAL on a majority, and applied by the leader";
 
+    public bool ReadsByLease => ConfigurationFactory.ParseString(settings).GetBoolean("akka.raft.lease-reads");
+
     public Task<string?> WhyMissing() => Task.FromResult<string?>(null);
 
     public async Task<IContenderCluster> Start(string folder, int nodes) =>
@@ -38,14 +40,16 @@ internal sealed class RaftContender(string name = "akkaraft", string settings = 
         var system = RaftHocon.SystemOf("bench-client",
             ConfigurationFactory.ParseString(settings).WithFallback(RaftHocon.OurClient));
         var config = system.Settings.Config;
-        RaftClient[] clients = [.. RaftHocon.GroupsOf(config).Select(group => RaftClient.Create(system,
+        var groups = RaftHocon.GroupsOf(config)
+            .SelectMany(group => Enumerable.Repeat(group, config.GetInt("bench.clients", 1)));
+        RaftClient[] clients = [.. groups.Select(group => RaftClient.Create(system,
             RaftClientSettings.Default.WithClusterId(RaftHocon.Cluster).WithGroupId(group)
                 .WithSystemName(RaftHocon.SystemName)
                 .WithContactPoints(endpoints.Split(',').Select(RaftMember.Parse))))];
         var machine = config.GetString("bench.machine");
         return Task.FromResult<IStoreClient>(machine switch
         {
-            _ when clients.Length > 1 => new GroupsClient(clients, system),
+            _ when clients.Length > 1 => new ManyClients(clients, system),
             CoordinationClient.Machine => new CoordinationClient(clients[0], system),
             DeterministicLedger.Name or TransactionalLedger.Name => new LedgerClient(clients[0], system),
             _ => new RaftStoreClient(clients[0], system)
@@ -153,12 +157,12 @@ internal class RaftStoreClient(RaftClient client, ActorSystem? system = null) : 
     }
 }
 
-/// <summary>Spreads the keys over many groups. Its clients end with their ActorSystem.</summary>
-internal sealed class GroupsClient(RaftClient[] groups, ActorSystem system) : RaftStoreClient(groups[0], system)
+/// <summary>Spreads the keys over clients, of many groups or of one. They end with their ActorSystem.</summary>
+internal sealed class ManyClients(RaftClient[] clients, ActorSystem system) : RaftStoreClient(clients[0], system)
 {
     public override Task Write(int key, ReadOnlyMemory<byte> value) =>
-        groups[key % groups.Length].Propose(new PutValue(key, value), Patience);
+        clients[key % clients.Length].Propose(new PutValue(key, value), Patience);
 
     public override Task Read(int key) =>
-        groups[key % groups.Length].Query<StoredBytes>(new GetValue(key), Reads, Patience);
+        clients[key % clients.Length].Query<StoredBytes>(new GetValue(key), Reads, Patience);
 }

@@ -86,9 +86,10 @@ internal static class SegmentFile
         }
 
         if (written != $"{name}") throw new InvalidDataException($"it was written as {written}");
-        return entries.Count == name.Last - name.First + 1
-            ? EntryFormat.Read(new EntryId(new LogIndex(name.First - 1), Term.Zero), entries)
-            : throw new InvalidDataException($"it has {entries.Count} entries");
+        var read = EntryFormat.Read(new EntryId(new LogIndex(name.First - 1), Term.Zero), entries);
+        return read.Count == name.Last - name.First + 1
+            ? [.. read]
+            : throw new InvalidDataException($"it has {read.Count} entries");
     }
 }
 

@@ -76,9 +76,9 @@ internal sealed class ConfigurationHistory
     {
         var before = Effective;
         _history.RemoveAll(h => h.Index > appended.Previous.Index && h.Index > _history[0].Index);
-        foreach (var entry in appended.Entries)
+        foreach (var part in appended.Entries.Parts())
         {
-            if (entry is ConfigurationEntry change) Add(change.Index, change.Configuration);
+            if (part.Holder is ConfigurationEntry change) Add(change.Index, change.Configuration);
         }
 
         return !ReferenceEquals(before, Effective);

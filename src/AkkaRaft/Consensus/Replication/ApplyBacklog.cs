@@ -30,12 +30,7 @@ internal sealed class ApplyBacklog
         && (node.Applied < node.CommitIndex || node.Machine == RaftMachineCondition.InDoubt)
         && node.LeaderCommit >= node.CommitIndex;
 
-    public void Add(IReadOnlyList<LogEntry> entries)
-    {
-        var bytes = 0L;
-        for (var i = 0; i < entries.Count; i++) bytes += entries[i].Size;
-        Add(entries[^1].Index, bytes);
-    }
+    public void Add(IReadOnlyList<LogEntry> entries) => Add(entries[^1].Index, entries.Size());
 
     public void Release(LogIndex upTo)
     {

@@ -5,20 +5,25 @@ using System.Runtime.InteropServices;
 namespace AkkaRaft.Consensus;
 
 /// <summary>
-/// Consecutive entries. Most commands that were read from a journal stay bytes ("packed"), and are decoded at each
-/// access: at startup, a long log of objects costs more in garbage collection and cache misses than decoding it twice.
+/// Consecutive entries. Commands in an <see cref="EntryRun"/>, and most others that were read from a journal, stay
+/// bytes ("packed"), and are decoded at each access. As objects they would cost more in garbage collection.
 /// </summary>
-internal sealed class EntryList : IReadOnlyList<LogEntry>
+internal sealed class EntryList(int capacity = 0) : IReadOnlyList<LogEntry>
 {
-    readonly List<LogEntry> _slots = [];
+    // A run, or a batch of packed commands, is in the slot of each of its entries.
+    readonly List<LogEntry> _slots = new(capacity);
 
     // The log index of the first slot.
-    long _first;
+    LogIndex _first;
 
     public int Count => _slots.Count;
 
-    public LogEntry this[int slot] =>
-        _slots[slot] is PackedCommands packed ? packed.At(_first + slot) : _slots[slot];
+    public LogEntry this[int slot] => _slots[slot] switch
+    {
+        EntryRun run => run.At(_first + slot),
+        PackedCommands packed => packed.At(_first + slot),
+        var entry => entry,
+    };
 
     /// <summary>A copy of some of the entries; packed entries stay packed.</summary>
     public static EntryList Of(IReadOnlyList<LogEntry> entries, Range range)
@@ -34,28 +39,50 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
         return copy;
     }
 
-    public bool IsPacked(int slot) => _slots[slot] is PackedCommands;
+    public bool IsPacked(int slot) => _slots[slot] is EntryRun or PackedCommands;
 
-    public void Add(LogEntry entry)
+    /// <summary>The entry of a slot, together with the following ones of its run.</summary>
+    public EntryPart PartAt(int slot)
     {
-        if (_slots.Count == 0) _first = entry.Index.Value;
-        _slots.Add(entry);
+        var index = _first + slot;
+        if (_slots[slot] is not EntryRun run) return EntryPart.Of(this[slot]);
+        var count = (int)Math.Min(run.LastIndex - index + 1, _slots.Count - slot);
+        // A truncation may have replaced the end of the run.
+        while (!ReferenceEquals(_slots[slot + count - 1], run)) count--;
+        return new EntryPart(run, index, count);
+    }
+
+    /// <summary>Adds an entry, or all entries of a run.</summary>
+    public void Add(LogEntry entry) => Add(EntryPart.Of(entry));
+
+    public void Add(EntryPart part)
+    {
+        if (_slots.Count == 0) _first = part.Index;
+        var count = _slots.Count;
+        CollectionsMarshal.SetCount(_slots, count + part.Count);
+        CollectionsMarshal.AsSpan(_slots)[count..].Fill(part.Holder);
     }
 
     /// <summary>With <paramref name="packed"/>, only <see cref="Landmarks"/> and the last entry stay objects.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddRange(IReadOnlyList<LogEntry> entries, PackedCommands? packed = null)
     {
-        HashSet<(int, string)> kinds = [];
-        (int, string)? lastKind = null;
+        if (packed is null)
+        {
+            foreach (var part in entries.Parts()) Add(part);
+            return;
+        }
+
+        HashSet<CommandKind> kinds = [];
+        CommandKind? lastKind = null;
         for (var i = 0; i < entries.Count; i++)
         {
-            if (packed is not null && i + 1 < entries.Count && entries[i] is CommandEntry { Command: var command }
-                && !IsNew((command.SerializerId, command.Manifest))) _slots.Add(packed);
+            if (i + 1 < entries.Count && entries[i] is CommandEntry entry && !IsNew(entry.Command.Kind))
+                _slots.Add(packed);
             else Add(entries[i]);
         }
 
-        bool IsNew((int, string) kind) => kind != lastKind && kinds.Add((lastKind = kind).Value);
+        bool IsNew(CommandKind kind) => kind != lastKind && kinds.Add((lastKind = kind).Value);
     }
 
     public void RemoveRange(int slot, int count)
@@ -74,8 +101,17 @@ internal sealed class EntryList : IReadOnlyList<LogEntry>
     {
         for (var slot = 0; slot < _slots.Count; slot++)
         {
+            if (_slots[slot] is EntryRun run)
+            {
+                var part = PartAt(slot);
+                foreach (var first in run.FirstOfEachKind(part.Index, part.Count)) yield return first;
+                slot += part.Count - 1;
+            }
             // If a packed batch began before this list, its landmarks may be gone, so all its entries are returned.
-            if (_slots[slot] is not PackedCommands packed || packed.Index.Value < _first) yield return this[slot];
+            else if (_slots[slot] is not PackedCommands packed || packed.Index < _first)
+            {
+                yield return this[slot];
+            }
         }
     }
 

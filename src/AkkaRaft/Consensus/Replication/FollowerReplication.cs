@@ -73,8 +73,13 @@ internal static class FollowerReplication
     /// </summary>
     static void CheckForm(AppendEntries request)
     {
-        for (var i = 0; i < request.Entries.Count; i++)
-            Invariant.Holds(request.Entries[i].Index == request.Previous.Index + i + 1);
+        var previous = request.Previous;
+        foreach (var part in request.Entries.Parts())
+        {
+            Invariant.Holds(part.Index == previous.Index.Next);
+            previous = part.Last;
+        }
+
         Invariant.Holds(request.Entries.Count == 0 || request.Entries[^1].Term <= request.Term);
     }
 

@@ -163,7 +163,7 @@ internal static class LeaderReplication
             if (entries.Count == 0 && peer.State == ProgressState.Replicate) return;
             effects.Send(peer.Node, new AppendEntries(node.Self, node.Term, node.Leadership!.Round, previous, entries,
                 node.CommitIndex));
-            peer.Sent(previous.Index + entries.Count, entries.Count, entries.Sum(entry => entry.Size));
+            peer.Sent(previous.Index + entries.Count, entries.Count, (int)entries.Size());
         }
     }
 

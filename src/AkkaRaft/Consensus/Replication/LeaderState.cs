@@ -74,10 +74,7 @@ internal sealed class LeaderState
     public LogIndex StoredBy(NodeState node, NodeId voter) =>
         Of(node, voter, node.Log.Durable, peer => peer.Match, LogIndex.Zero);
 
-    public void Appended(IReadOnlyList<LogEntry> entries)
-    {
-        foreach (var entry in entries) UnsettledBytes += entry.Size;
-    }
+    public void Appended(IReadOnlyList<LogEntry> entries) => UnsettledBytes += entries.Size();
 
     /// <summary>
     /// Releases the proposal budget of entries that are applied and durable here. Entries that wait for the leader's
@@ -86,8 +83,7 @@ internal sealed class LeaderState
     public void ReleasePending(NodeState node)
     {
         var upTo = LogIndex.Min(node.Applied, node.Log.Durable);
-        for (var index = LogIndex.Max(Released.Next, FirstIndex); index <= upTo; index = index.Next)
-            UnsettledBytes -= node.Log[index].Size;
+        UnsettledBytes -= node.Log.SizeOf(LogIndex.Max(Released.Next, FirstIndex), upTo);
         Released = LogIndex.Max(Released, upTo);
     }
 

@@ -13,5 +13,5 @@ internal sealed record PackedCommands(
 {
     protected override int OwnSize => 0;
 
-    public LogEntry At(long index) => Decode(Bytes[(int)(index - Index.Value)]);
+    public LogEntry At(LogIndex index) => Decode(Bytes[(int)(index - Index)]);
 }

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace AkkaRaft.Consensus;
 
 /// <summary>Appends proposals at the leader (Raft 5.3), up to the limits on pending entries and bytes.</summary>
@@ -48,7 +50,7 @@ internal static class Proposals
             bytes += entry.Size;
         }
 
-        if (entries.Count > 0) LeaderReplication.Append(node, entries, effects);
+        Append(node, CollectionsMarshal.AsSpan(entries), effects);
     }
 
     public static void OnPrepare(NodeState node) => node.Leadership?.Evaluating =
@@ -71,7 +73,14 @@ internal static class Proposals
         for (var i = 0; i < entries.Length; i++)
             entries[i] = EntryOf(node, batch.Proposals[i], basis.IdAt(i), basis.Time, basis.Moment);
         effects.Add(new BatchAppended(batch));
-        if (entries.Length > 0) LeaderReplication.Append(node, entries, effects);
+        Append(node, entries, effects);
+    }
+
+    // A run that fits into one message is seldom cut.
+    static void Append(NodeState node, ReadOnlySpan<LogEntry> entries, Effects effects)
+    {
+        if (entries.Length > 0)
+            LeaderReplication.Append(node, EntryRun.Join(entries, node.Options.MaxAppendBytes), effects);
     }
 
     static LogEntry EntryOf(NodeState node, Proposal proposal, EntryId id, DateTimeOffset time, LogMoment moment) =>

@@ -15,7 +15,7 @@ internal sealed class RaftLog
     {
         Base = @base;
         // The replay has checked the order within its list.
-        foreach (var entry in durable is EntryList ? durable.Take(1) : durable) Add(entry);
+        foreach (var entry in durable is EntryList ? durable.Take(1) : durable) Add(EntryPart.Of(entry));
         if (durable is EntryList replayed) _entries = EntryList.Of(replayed, ..);
         Durable = Last.Index;
     }
@@ -23,7 +23,7 @@ internal sealed class RaftLog
     /// <summary>The last compacted entry: everything up to it is committed, and a snapshot covers it.</summary>
     public EntryId Base { get; private set; }
 
-    public EntryId Last => _entries.Count > 0 ? _entries[^1].Id : Base;
+    public EntryId Last => _entries.Count > 0 ? PartAt(Base.Index + _entries.Count).First : Base;
 
     /// <summary>Up to here the LogJournal has confirmed this very log.</summary>
     public LogIndex Durable { get; private set; }
@@ -35,6 +35,9 @@ internal sealed class RaftLog
     /// <summary>Whether it is a command that each access decodes again (<see cref="EntryList"/>).</summary>
     public bool IsPacked(LogIndex index) => _entries.IsPacked(SlotOf(index));
 
+    /// <summary>The entry, together with the following ones of its run.</summary>
+    public EntryPart PartAt(LogIndex index) => _entries.PartAt(SlotOf(index));
+
     public IEnumerable<LogEntry> Landmarks() => _entries.Landmarks();
 
     /// <summary>Finds the id of an entry in the log, or of <see cref="Base"/>.</summary>
@@ -43,7 +46,7 @@ internal sealed class RaftLog
         id = index == Base.Index ? Base : default;
         if (index == Base.Index) return true;
         if (index < Base.Index || index > Last.Index) return false;
-        id = _entries[SlotOf(index)].Id;
+        id = PartAt(index).First;
         return true;
     }
 
@@ -61,33 +64,51 @@ internal sealed class RaftLog
     public EntryId LastPossibleMatch(EntryId id)
     {
         var index = LogIndex.Min(id.Index, Last.Index);
-        while (index > Base.Index && this[index].Term > id.Term) index = index.Previous;
+        while (index > Base.Index && PartAt(index).First.Term > id.Term) index = index.Previous;
         return TryGetId(index, out var found) ? found : Base;
     }
 
-    /// <summary>As many entries as both bounds allow, but at least one if there is one.</summary>
+    /// <summary>
+    /// As many entries as both bounds allow, but at least one if there is one. A bound cuts only the first run.
+    /// </summary>
     public IReadOnlyList<LogEntry> Slice(LogIndex first, LogIndex last, int maxEntries, long maxBytes)
     {
         var end = LogIndex.Min(last, Last.Index);
         if (first > end) return [];
-        var slice = new List<LogEntry>((int)Math.Min(maxEntries, end - first + 1));
-        long bytes = 0;
-        for (var index = first; index <= end && slice.Count < maxEntries; index = index.Next)
+        var slice = new EntryList((int)Math.Min(maxEntries, end - first + 1));
+        for (var index = first; index <= end; index = first + slice.Count)
         {
-            var entry = this[index];
-            bytes += entry.Size;
-            if (bytes > maxBytes && slice.Count > 0) break;
-            slice.Add(entry);
+            var part = PartAt(index);
+            part = part with { Count = (int)Math.Min(part.Count, end - index + 1) };
+            if (slice.Count == 0) part = (part with { Count = Math.Min(part.Count, maxEntries) }).Within(maxBytes);
+            else if (part.Count > maxEntries - slice.Count || part.Size > maxBytes) break;
+            slice.Add(part);
+            maxBytes -= part.Size;
         }
 
         return slice;
+    }
+
+    /// <summary>The sum of <see cref="LogEntry.Size"/> of these entries; 0 if there are none.</summary>
+    public long SizeOf(LogIndex first, LogIndex last)
+    {
+        var size = 0L;
+        for (var index = first; index <= last;)
+        {
+            var part = PartAt(index);
+            part = part with { Count = (int)Math.Min(part.Count, last - index + 1) };
+            size += part.Size;
+            index += part.Count;
+        }
+
+        return size;
     }
 
     public AppendToLog Append(IReadOnlyList<LogEntry> entries)
     {
         Invariant.Holds(entries.Count > 0);
         var previous = Last;
-        foreach (var entry in entries) Add(entry);
+        foreach (var part in entries.Parts()) Add(part);
         return new AppendToLog(++_lastWrite, previous, entries);
     }
 
@@ -106,8 +127,8 @@ internal sealed class RaftLog
         if (firstNew <= Last.Index) TruncateFrom(firstNew, committed);
 
         var before = Last;
-        var added = known == 0 ? entries : [.. entries.Skip(known)];
-        foreach (var entry in added) Add(entry);
+        var added = known == 0 ? entries : EntryList.Of(entries, known..);
+        foreach (var part in added.Parts()) Add(part);
         return new AppendToLog(++_lastWrite, before, added);
     }
 
@@ -166,13 +187,13 @@ internal sealed class RaftLog
         _lastTruncation = _lastWrite + 1;
     }
 
-    void Add(LogEntry entry)
+    void Add(EntryPart part)
     {
-        var last = Last;
-        if (entry.Index != last.Index.Next || entry.Term < last.Term || entry.Term == Term.Zero)
-            Invariant.Broken($"entry {entry.Id} cannot follow entry {Last}: indexes are consecutive and terms never "
+        var (last, next) = (Last, part.First);
+        if (next.Index != last.Index.Next || next.Term < last.Term || next.Term == Term.Zero)
+            Invariant.Broken($"entry {next} cannot follow entry {last}: indexes are consecutive and terms never "
                 + "fall along a log");
-        _entries.Add(entry);
+        _entries.Add(part);
     }
 
     int SlotOf(LogIndex index) => checked((int)(index - Base.Index - 1));

@@ -95,10 +95,10 @@ internal sealed class LogBudget(NodeState node)
     public void OnFed(IReadOnlyList<LogEntry> entries)
     {
         var fed = node.BytesFed;
-        for (var i = 0; i < entries.Count; i++)
+        foreach (var part in entries.Parts())
         {
-            if ((fed += entries[i].Size) < _nextMark) continue;
-            _marks.Enqueue((entries[i].Index, fed));
+            if ((fed += part.Size) < _nextMark) continue;
+            _marks.Enqueue((part.Last.Index, fed));
             _nextMark = fed + (_limit / 128);
         }
 

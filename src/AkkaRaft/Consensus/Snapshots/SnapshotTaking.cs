@@ -140,7 +140,8 @@ internal static class SnapshotTaking
     static LogIndex BeforeLast(NodeState node, StoredSnapshot snapshot, double maxEntries, double maxBytes)
     {
         var (index, entries, bytes) = (snapshot.Last.Index, 0, 0L);
-        while (index > node.Log.Base.Index && ++entries <= maxEntries && (bytes += node.Log[index].Size) <= maxBytes)
+        while (index > node.Log.Base.Index && ++entries <= maxEntries
+            && (bytes += node.Log.SizeOf(index, index)) <= maxBytes)
             index = index.Previous;
         return index;
     }

@@ -96,11 +96,19 @@ internal sealed class PendingWrites(NodeContext context, Agreement agreement, Cl
     public CommittedEntry[] Annotate(IReadOnlyList<LogEntry> committed)
     {
         var entries = new CommittedEntry[committed.Count];
-        for (var i = 0; i < entries.Length; i++)
+        var place = 0;
+        foreach (var part in committed.Parts())
         {
-            var request = _appended.GetValueOrDefault(committed[i].Id);
-            entries[i] = new CommittedEntry(committed[i], request is not null)
-                { Decoded = request?.Decoded.Value, Timed = request?.WindowShare > TimeSpan.Zero ? request : null };
+            for (var index = part.Index; index <= part.Last.Index; index = index.Next)
+            {
+                var request = _appended.GetValueOrDefault(part.First with { Index = index });
+                entries[place++] = new CommittedEntry(part.Holder, request is not null)
+                {
+                    Index = index,
+                    Decoded = request?.Decoded.Value,
+                    Timed = request?.WindowShare > TimeSpan.Zero ? request : null,
+                };
+            }
         }
 
         return entries;

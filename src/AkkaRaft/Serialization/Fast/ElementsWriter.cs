@@ -22,7 +22,8 @@ internal static class ElementsWriter
     public static PooledBytes WritePooled(IMessage head, int field, EntryId previous, IReadOnlyList<LogEntry> entries)
     {
         EntryFormat.CheckOrder(previous, entries);
-        return Write(head, field, entries, static entry => entry.Size, EntryFormat.Write);
+        LogEntry[] elements = [.. entries.Parts().Select(part => part.Cut())];
+        return Write(head, field, elements, static entry => entry.Size, EntryFormat.Write);
     }
 
     /// <summary>Serializes one entry of any kind.</summary>

@@ -13,7 +13,7 @@ internal static class BundleFormat
     /// <summary>An upper bound of a message's size. Null for infrequent kinds, which are not bundled.</summary>
     public static int? MostBytesOf(object message) => Overhead + message switch
     {
-        PeerMessage { Message: AppendEntries append } => append.Entries.Sum(entry => entry.Size),
+        PeerMessage { Message: AppendEntries append } => (int)append.Entries.Size(),
         PeerMessage { Message: AppendEntriesReply } => 0,
         ProposeBatch batch and not EditBatch => batch.Requests.Sum(ElementsWriter.MaxSizeOf),
         QueryBatch { Canceled.Count: 0 } batch and not InspectionBatch => batch.Requests.Sum(ElementsWriter.MaxSizeOf),

@@ -37,16 +37,25 @@ internal static class EntryFormat
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static LogEntry[] Read(EntryId previous, IReadOnlyList<ReadOnlyMemory<byte>> entries)
+    public static IReadOnlyList<LogEntry> Read(EntryId previous, IReadOnlyList<ReadOnlyMemory<byte>> elements)
     {
-        var read = new LogEntry[entries.Count];
-        for (var i = 0; i < read.Length; i++) read[i] = Read(entries[i]);
+        if (elements.Count == 0) return [];
+        var read = new EntryList(elements.Count);
+        for (var i = 0; i < elements.Count; i++) read.Add(ReadEntryOrRun(elements[i]));
         CheckOrder(previous, read);
         return read;
     }
 
-    public static LogEntry Read(ReadOnlyMemory<byte> entry) =>
-        TryReadCommand(entry) ?? Read(Parser<Proto.Entry>.Read(entry.Span));
+    public static LogEntry Read(ReadOnlyMemory<byte> entry) => ReadEntryOrRun(entry) is var read and not EntryRun
+        ? read
+        : throw WireChecks.Bad("it has a run in place of a single entry");
+
+    static LogEntry ReadEntryOrRun(ReadOnlyMemory<byte> entry)
+    {
+        if (TryReadCommand(entry) is { } command) return command;
+        var parts = MessageParts.Of(entry, Proto.Entry.RecordsFieldNumber);
+        return Read(Parser<Proto.Entry>.Read(parts.Head.Span), records: parts.Last);
+    }
 
     public static Proto.Payload Write(Payload payload) => new()
     {
@@ -211,6 +220,9 @@ internal static class EntryFormat
                 written.NoOp = new Proto.NoOp
                     { Seed = Write(noOp.Seed), Origin = noOp.Origin, IsTransactional = noOp.IsTransactional };
                 break;
+            case EntryRun run:
+                RunFormat.Write(run, written);
+                break;
             case ConfigurationEntry configuration:
                 written.Configuration = Write(configuration.Configuration);
                 break;
@@ -280,7 +292,7 @@ internal static class EntryFormat
         };
     }
 
-    static LogEntry Read(Proto.Entry entry)
+    static LogEntry Read(Proto.Entry entry, ReadOnlyMemory<byte> records)
     {
         var id = new EntryId(WireChecks.Index(entry.Index, "entry's index"),
             WireChecks.Term(entry.Term, "entry's term"));
@@ -295,6 +307,7 @@ internal static class EntryFormat
             },
             Proto.Entry.KindOneofCase.Command =>
                 new CommandEntry(id, time, Read(entry.Command, "command")) { Moment = moment },
+            Proto.Entry.KindOneofCase.Run => RunFormat.Read(entry.Run, records, id, time, moment),
             Proto.Entry.KindOneofCase.Configuration =>
                 new ConfigurationEntry(id, time, Read(entry.Configuration, "configuration")) { Moment = moment },
             Proto.Entry.KindOneofCase.SessionCommand =>
@@ -370,18 +383,19 @@ internal static class EntryFormat
     // Indexes are consecutive, and terms and formats never decrease along a log (Raft 5.3).
     public static void CheckOrder(EntryId previous, IReadOnlyList<LogEntry> entries)
     {
-        for (var i = 0; i < entries.Count; i++)
+        var format = Formats.First;
+        foreach (var part in entries.Parts())
         {
-            var id = entries[i].Id;
+            var id = part.First;
             if (id.Index != previous.Index.Next)
                 throw WireChecks.Bad($"entry {id} follows {previous}: the indexes are not consecutive");
             if (id.Term < previous.Term || id.Term == Term.Zero)
                 throw WireChecks.Bad($"entry {id} follows {previous}: its term is too low");
-            if (i > 0 && entries[i].Moment.Format < entries[i - 1].Moment.Format)
+            if (part.Holder.Moment.Format < format)
                 throw WireChecks.Bad($"entry {id} follows {previous}: its format is older");
-            WireChecks.Index(id.Index.Value, "entry's index");
-            WireChecks.Term(id.Term.Value, "entry's term");
-            previous = id;
+            (previous, format) = (part.Last, part.Holder.Moment.Format);
+            WireChecks.Index(previous.Index.Value, "entry's index");
+            WireChecks.Term(previous.Term.Value, "entry's term");
         }
     }
 

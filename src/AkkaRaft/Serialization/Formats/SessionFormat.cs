@@ -171,7 +171,7 @@ internal static class SessionFormat
         return batch;
     }
 
-    static SessionStamp CheckStamp(SessionStamp stamp)
+    public static SessionStamp CheckStamp(SessionStamp stamp)
     {
         Session(stamp.Session.Value);
         WireChecks.Sequence(stamp.Sequence);

@@ -16,7 +16,14 @@ internal sealed class KeptTransaction(Payload plain)
 
     public OverlayPart Overlay { get; init; }
 
-    public bool Is(Payload logged) => logged.Equals(Compressed ?? plain);
+    /// <summary>The entry that was found to have its bytes. An id never names another entry (Raft 5.3).</summary>
+    public EntryId? LoggedAs { get; private set; }
+
+    public bool Is(EntryId entry, Payload logged)
+    {
+        if (LoggedAs != entry && logged.Equals(Compressed ?? plain)) LoggedAs = entry;
+        return LoggedAs == entry;
+    }
 }
 
 /// <summary>
@@ -49,9 +56,15 @@ internal sealed class KeptWrites(UndoLog undo)
     public bool AreThoseOf(IReadOnlyList<LogEntry> entries)
     {
         using var kept = _kept.GetEnumerator();
-        foreach (var entry in entries)
+        foreach (var part in entries.Parts().Where(part => part.Holder is CommandEntry or EntryRun))
         {
-            if (entry is CommandEntry logged && !(kept.MoveNext() && kept.Current.Is(logged.Command))) return false;
+            for (var id = part.First; id.Index <= part.Last.Index; id = id with { Index = id.Index.Next })
+            {
+                if (!kept.MoveNext()) return false;
+                if (kept.Current.LoggedAs == id) continue;
+                var logged = (part.Holder as EntryRun)?.At(id.Index) ?? (CommandEntry)part.Holder;
+                if (!kept.Current.Is(id, logged.Command)) return false;
+            }
         }
 
         return !kept.MoveNext();
@@ -59,9 +72,9 @@ internal sealed class KeptWrites(UndoLog undo)
 
     /// <summary>Makes the writes of a committed transaction final, or else rolls back all kept writes.</summary>
     /// <returns>The transaction without compression; null if its writes are not in the tables.</returns>
-    public Payload? Commit(Payload committed)
+    public Payload? Commit(EntryId entry, Payload committed)
     {
-        if (!_kept.TryPeek(out var oldest) || !oldest.Is(committed))
+        if (!_kept.TryPeek(out var oldest) || !oldest.Is(entry, committed))
         {
             RollBack();
             return null;

@@ -21,7 +21,7 @@ internal sealed class TransactionApplier(MachineDefinition machine, ReplicatedSt
         try
         {
             // A leader has the rows already. It reads the rest like a follower, so both keep the same result.
-            var kept = machine.Tables?.Kept.Commit(payload);
+            var kept = machine.Tables?.Kept.Commit(entry.Id, payload);
             transaction = _reader.Read(kept ?? payload, withTables: kept is null);
             transaction.ApplyTo(state, entry.Moment.Clock);
         }

@@ -17,11 +17,11 @@ internal sealed class RecordedFailures
 
     public void Annotate(CommittedEntry[] entries)
     {
-        while (_failures.Count > 0 && _failures.First() is var (index, failure) && index <= entries[^1].Entry.Index)
+        while (_failures.Count > 0 && _failures.First() is var (index, failure) && index <= entries[^1].Index)
         {
             _failures.Remove(index);
             // An earlier command has gone to the machine already, or a snapshot has replaced it.
-            if (index - entries[0].Entry.Index is >= 0 and var place)
+            if (index - entries[0].Index is >= 0 and var place)
                 entries[place] = entries[place] with { Recorded = failure };
         }
     }

@@ -59,7 +59,7 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
     public int Prepare(CommittedEntry[] entries)
     {
         if (_isRequested) return 0;
-        var first = entries[0].Entry.Index;
+        var first = entries[0].Index;
         // A new member learns of checks as the log arrives, until it takes part in one.
         if (node.OpenedWith == LogIndex.Zero && !digests.WasChecked)
         {
@@ -67,7 +67,7 @@ internal sealed class ReplayCheck(NodeContext context, ActiveNode node, OwnReque
                 && !stored.IsExempt(digest) ? _lastCommitted : null);
         }
 
-        if (_expected?.Status.CheckedAt is not { } check || check > entries[^1].Entry.Index) return 0;
+        if (_expected?.Status.CheckedAt is not { } check || check > entries[^1].Index) return 0;
         var place = (int)(check - first);
         (entries[place], _isRequested) = (entries[place] with { IsCheckOver = false }, true);
         return place + 1;

@@ -15,7 +15,7 @@ internal sealed class LogLookahead(EntryId knownCommitted, Action<MachineNote> o
 
     public void Annotate(CommittedEntry[] entries, NodeState node)
     {
-        var first = entries[0].Entry.Index;
+        var first = entries[0].Index;
         var last = node.Log.Matches(knownCommitted) ? LogIndex.Max(node.CommitIndex, knownCommitted.Index)
             : node.CommitIndex;
         for (var index = LogIndex.Max(_scanned.Next, first); index <= last; index = index.Next)
@@ -25,7 +25,7 @@ internal sealed class LogLookahead(EntryId knownCommitted, Action<MachineNote> o
 
         _scanned = LogIndex.Max(_scanned, last);
         if (_checksOver < first) return;
-        foreach (ref var next in entries.AsSpan()) next = next with { IsCheckOver = next.Entry.Index < _checksOver };
+        foreach (ref var next in entries.AsSpan()) next = next with { IsCheckOver = next.Index < _checksOver };
     }
 
     void Scan(LogEntry entry)

@@ -1,0 +1,55 @@
+namespace AkkaRaft.Consensus;
+
+/// <summary>One entry, or consecutive entries of one <see cref="EntryRun"/>. Hot loops go by parts.</summary>
+/// <param name="Holder">The entry or the run. It has the term, the time and the moment of the part.</param>
+/// <param name="Index">The index of the part's first entry.</param>
+/// <param name="Count">The number of its entries.</param>
+internal readonly record struct EntryPart(LogEntry Holder, LogIndex Index, int Count)
+{
+    public EntryId First => new(Index, Holder.Term);
+
+    public EntryId Last => new(Index + (Count - 1), Holder.Term);
+
+    /// <summary>The sum of <see cref="LogEntry.Size"/> of its entries.</summary>
+    public int Size => Holder is EntryRun run ? run.SizeOf(Index, Count) : Holder.Size;
+
+    public static EntryPart Of(LogEntry whole) => new(whole, whole.Index, whole is EntryRun run ? run.Count : 1);
+
+    /// <summary>Its beginning: as many entries as have at most this size, but at least one.</summary>
+    public EntryPart Within(long bytes)
+    {
+        var part = this;
+        while (part.Count > 1 && part.Size > bytes) part = part with { Count = part.Count - 1 };
+        return part;
+    }
+
+    public EntryPart Skip(int count) => new(Holder, Index + count, Count - count);
+
+    /// <summary>The entry or the run that has exactly these entries.</summary>
+    public LogEntry Cut() => Holder is EntryRun run ? run.Cut(Index, Count) : Holder;
+}
+
+/// <summary>Reads consecutive entries without making an object of each command in a run.</summary>
+internal static class EntryParts
+{
+    public static IEnumerable<EntryPart> Parts(this IReadOnlyList<LogEntry> entries) =>
+        entries.Count == 0 ? [] : PartsOfSome(entries);
+
+    /// <summary>The sum of <see cref="LogEntry.Size"/>.</summary>
+    public static long Size(this IReadOnlyList<LogEntry> entries)
+    {
+        var size = 0L;
+        foreach (var part in entries.Parts()) size += part.Size;
+        return size;
+    }
+
+    static IEnumerable<EntryPart> PartsOfSome(IReadOnlyList<LogEntry> entries)
+    {
+        for (var slot = 0; slot < entries.Count;)
+        {
+            var part = entries is EntryList list ? list.PartAt(slot) : EntryPart.Of(entries[slot]);
+            yield return part;
+            slot += part.Count;
+        }
+    }
+}
