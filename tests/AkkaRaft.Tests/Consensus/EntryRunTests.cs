@@ -46,7 +46,8 @@ public sealed class EntryRunTests
             queue.Add(new AppendToLog(1, EntryId.Zero, EntryRun.Join(entries, int.MaxValue)));
 
             List<LogEntry> stored = [];
-            while (!queue.IsEmpty && queue.Take() is var next) stored.AddRange(Read(Write(next.Previous, next.Entries)));
+            while (!queue.IsEmpty && queue.Take() is var next)
+                stored.AddRange(Read(Write(next.Previous, next.Entries)));
 
             stored.ShouldBe(entries);
         });

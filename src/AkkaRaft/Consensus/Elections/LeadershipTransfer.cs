@@ -141,7 +141,7 @@ internal static class LeadershipTransfer
     {
         >= Handicaps.NeedsSnapshot => $"node {peer.Node} is being sent a snapshot",
         >= Handicaps.UnhealthyMachine =>
-            $"the state machine of node {peer.Node} is unhealthy; akkaraft explain says why",
+            $"the state machine of node {peer.Node} is unhealthy or in standby; akkaraft status says why",
         >= Handicaps.Silent =>
             $"node {peer.Node} was last heard {Silence(node, node.Leadership!, peer.Node).TotalMilliseconds:0} ms ago",
         var others when isOptional && others.HasFlag(Handicaps.WrongClock) =>

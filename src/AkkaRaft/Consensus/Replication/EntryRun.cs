@@ -7,8 +7,8 @@ internal readonly record struct CommandKind(int SerializerId, string Manifest);
 
 /// <summary>
 /// Consecutive commands that share term, time and moment. They are held, sent and stored as one block of bytes, with a
-/// <see cref="RunRecord"/> for each. A run is only a representation: each command remains an entry with its own index,
-/// so a run may be cut anywhere, and no state depends on the cuts.
+/// <see cref="CommandRecord"/> for each. A run is only a representation: each command remains an entry with its own
+/// index, so a run may be cut anywhere, and no state depends on the cuts.
 /// </summary>
 /// <remarks>An <see cref="EntryList"/> gives its entries one by one, or as an <see cref="EntryPart"/>.</remarks>
 internal sealed record EntryRun : LogEntry
@@ -66,14 +66,14 @@ internal sealed record EntryRun : LogEntry
     public CommandEntry At(LogIndex index)
     {
         var offset = _places[PlaceOf(index)].Offset;
-        var record = new RunRecord(Records.Span[offset..]);
+        var record = new CommandRecord(Records.Span[offset..]);
         var (serializer, manifest) = Kinds[record.Kind];
-        var command = new Payload(serializer, manifest, Records.Slice(offset + RunRecord.HeadBytes, record.Length));
+        var command = new Payload(serializer, manifest, Records.Slice(offset + CommandRecord.HeadBytes, record.Length));
         return new CommandEntry(new EntryId(index, Term), Time, command)
             { Moment = Moment, Stamp = record.Stamp, IsOrdered = record.IsOrdered };
     }
 
-    public RunRecord RecordAt(LogIndex index) => new(Records.Span[_places[PlaceOf(index)].Offset..]);
+    public CommandRecord RecordAt(LogIndex index) => new(Records.Span[_places[PlaceOf(index)].Offset..]);
 
     /// <summary>Among some entries, those that have a kind which none before them has.</summary>
     public IEnumerable<CommandEntry> FirstOfEachKind(LogIndex first, int count)
@@ -113,7 +113,7 @@ internal sealed record EntryRun : LogEntry
             if (next.Term != first.Term || next.Time != first.Time || next.Moment != first.Moment) break;
             bytes += next.Size;
             if (bytes > maxBytes) break;
-            if (NumberOf(next.Command, kinds) > RunRecord.MaxKind) break;
+            if (NumberOf(next.Command, kinds) > CommandRecord.MaxKind) break;
             count++;
         }
 
@@ -123,7 +123,7 @@ internal sealed record EntryRun : LogEntry
     static EntryRun Of(ReadOnlySpan<LogEntry> commands)
     {
         var length = 0;
-        foreach (var entry in commands) length += RunRecord.HeadBytes + ((CommandEntry)entry).Command.Bytes.Length;
+        foreach (var entry in commands) length += CommandRecord.HeadBytes + ((CommandEntry)entry).Command.Bytes.Length;
 
         var records = GC.AllocateUninitializedArray<byte>(length);
         List<CommandKind> kinds = [];
@@ -131,7 +131,7 @@ internal sealed record EntryRun : LogEntry
         foreach (var entry in commands)
         {
             var command = (CommandEntry)entry;
-            offset += RunRecord.Write(command, NumberOf(command.Command, kinds), records.AsSpan(offset));
+            offset += CommandRecord.Write(command, NumberOf(command.Command, kinds), records.AsSpan(offset));
         }
 
         var first = commands[0];
@@ -155,15 +155,15 @@ internal sealed record EntryRun : LogEntry
         var records = Records.Span;
         var count = 0;
         for (var offset = 0; offset < records.Length; count++)
-            offset += RunRecord.Measure(records[offset..], Kinds.Count);
+            offset += CommandRecord.Measure(records[offset..], Kinds.Count);
 
         int[] overheads = [.. Kinds.Select(kind => Overhead + LogMoment.Size + Payload.OverheadOf(kind.Manifest))];
         var places = new (int Offset, int SizeBefore)[count + 1];
         for (var i = 0; i < count; i++)
         {
-            var record = new RunRecord(records[places[i].Offset..]);
+            var record = new CommandRecord(records[places[i].Offset..]);
             var size = overheads[record.Kind] + record.Length + (record.IsInSession ? SessionStamp.Size : 0);
-            var end = places[i].Offset + RunRecord.HeadBytes + record.Length;
+            var end = places[i].Offset + CommandRecord.HeadBytes + record.Length;
             places[i + 1] = (end, checked(places[i].SizeBefore + size));
         }
 

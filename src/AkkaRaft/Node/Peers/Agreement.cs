@@ -185,8 +185,9 @@ internal sealed class Agreement(NodeId me, MachineTypes mine)
     {
         var newest = members.Members.Select(member => AnnouncedBy(member.Id)).OfType<Capabilities>()
             .Aggregate(Mine, (all, one) => all.With(one));
-        foreach (var command in newest.Commands.Where(command => _agreed is null
-            || !_agreed.Commands.Contains(command)))
+        // In a transactional group a command waits for no member: the leadership moves to one that has its handler.
+        foreach (var command in newest.Commands.Where(command => !IsTransactional
+            && _agreed?.Commands.Contains(command) != true))
         {
             if (Waiting(members, known => known.Commands.Contains(command)) is { } waiting)
                 yield return $"commands of type {command} wait for {waiting}";

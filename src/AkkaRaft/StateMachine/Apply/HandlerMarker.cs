@@ -40,6 +40,7 @@ internal sealed class HandlerMarker : IDisposable
     readonly long _auditCrashes;
     object? _named;
     string? _timer;
+    bool _wasDebugged;
 
     /// <param name="path">The file.</param>
     /// <param name="build">Identifies the application's code. The deaths of another build are forgotten.</param>
@@ -133,7 +134,9 @@ internal sealed class HandlerMarker : IDisposable
             _view.WriteArray(TimerAt, name, 0, name.Length);
         }
 
-        _view.Write(0, IsDebugged() ? 0 : (number << 8) | (byte)work);
+        // Asking the runtime costs more than the rest, and the library's own work comes between all commands.
+        if (work is not (MachineWork.Entry or MachineWork.Batch)) _wasDebugged = IsDebugged();
+        _view.Write(0, _wasDebugged ? 0 : (number << 8) | (byte)work);
     }
 
     /// <inheritdoc cref="MachineActivity.Prepare" />

@@ -37,7 +37,7 @@ internal sealed class MachineDefinition(Type type)
             .Union(Tables?.Indexes.All.Any(index => index.IsUnique) == true ? [typeof(DuplicateKey)] : [])];
 
     /// <summary>The machine's tables; null if no version has any.</summary>
-    public TableStore? Tables => _states.Values.OfType<TableStore>().FirstOrDefault();
+    public TableStore? Tables { get; private set; }
 
     /// <summary>Returns this definition; throws if the state machine has already started.</summary>
     /// <param name="what">The subject of the error's sentence.</param>
@@ -48,7 +48,12 @@ internal sealed class MachineDefinition(Type type)
     public void Add(IUserState state, int since = 1)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(since, 1);
-        if (_states.TryAdd(since, state)) return;
+        if (_states.TryAdd(since, state))
+        {
+            Tables = _states.Values.OfType<TableStore>().FirstOrDefault();
+            return;
+        }
+
         throw new ArgumentException(_states[since].Form == Proto.SnapshotForm.Tables
             ? "A machine with tables takes its snapshots itself. Remove the Snapshot registration, and keep the state "
             + "in tables. To move from fields to tables, call base(since: N) with the Version that copies them."

@@ -17,6 +17,9 @@ internal sealed class BatchEvaluator
     /// <summary>The rows in the undo log count less toward that size, because they never leave this node.</summary>
     const int ReplacedPerByte = 16;
 
+    /// <summary>A list for more entries would be a large object, which only a full collection frees.</summary>
+    const int ExpectedEntries = 512;
+
     /// <summary>Queries wait for a batch, and batches of 20 ms were not measurably faster.</summary>
     static readonly TimeSpan MaxBatchTime = TimeSpan.FromMilliseconds(5);
 
@@ -110,6 +113,7 @@ internal sealed class BatchEvaluator
         }
 
         var now = began;
+        output.Entries.Capacity = Math.Min(batch.Candidates.Count, ExpectedEntries);
         foreach (var candidate in batch.Candidates)
         {
             if (candidate.Claim?.TryBegin(now) == false) continue;

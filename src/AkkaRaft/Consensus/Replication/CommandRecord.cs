@@ -4,7 +4,7 @@ namespace AkkaRaft.Consensus;
 
 /// <summary>One command in an <see cref="EntryRun"/>: a fixed head, and then its bytes (docs/formats.md).</summary>
 /// <param name="bytes">The run's records, from this one on.</param>
-internal readonly ref struct RunRecord(ReadOnlySpan<byte> bytes)
+internal readonly ref struct CommandRecord(ReadOnlySpan<byte> bytes)
 {
     public const int HeadBytes = 28;
     public const int MaxKind = byte.MaxValue;
@@ -58,7 +58,7 @@ internal readonly ref struct RunRecord(ReadOnlySpan<byte> bytes)
     public static int Measure(ReadOnlySpan<byte> records, int kinds)
     {
         if (records.Length < HeadBytes) throw new FormatException("its run ends inside a record");
-        var record = new RunRecord(records);
+        var record = new CommandRecord(records);
         if (records.Length < HeadBytes + record.Length) throw new FormatException("its run ends inside a command");
         if (record.Kind >= kinds) throw new FormatException($"its run has no kind {record.Kind} of command");
         if (records[FlagsAt] > (InSessionFlag | OrderedFlag)) throw new FormatException("its run has an unknown flag");
