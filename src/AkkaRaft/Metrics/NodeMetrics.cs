@@ -123,7 +123,8 @@ internal sealed class NodeMetrics(RaftSettings settings)
     public void Appended(AppendToLog append, NodeState state)
     {
         if (state.Role != RaftRole.Leader) return;
-        var commands = append.Entries.Parts().Sum(CommandsIn);
+        var commands = 0;
+        foreach (var part in append.Entries.Parts()) commands += CommandsIn(part);
         _uncommitted.Enqueue((append.Entries[^1].Index, state.Now.Monotonic, commands));
     }
 

@@ -31,7 +31,7 @@ public sealed class ActorOrderTests
     public void A_deterministic_group_takes_a_burst_at_once_if_its_format_has_the_order(int format, int inFlight)
     {
         using var cluster = Started(false, settings => settings.With($"max-format = {format}"));
-        var log = cluster.AllNodes.Select(node => node.State!).Single(state => state.Leadership is not null).Log;
+        var log = cluster.AllNodes.Select(node => node.View.State!).Single(state => state.Leadership is not null).Log;
         var before = log.Last.Index;
 
         for (var number = 1; number <= 20; number++) cluster.Tell(new Append(number));

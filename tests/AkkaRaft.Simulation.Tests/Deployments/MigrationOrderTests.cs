@@ -40,6 +40,8 @@ public sealed class MigrationOrderTests
 
         (group.Cluster.Now - began).ShouldBeLessThan(500.Milliseconds());
         group.Leader.ShouldBe(leader);
+        // It waits for the migration, and not until all members have its handler.
+        group.Progress(group.Follower).Status.Upgrade!.HeldUp.ShouldNotContain(what => what.Contains(nameof(Gift)));
     }
 
     [Fact]

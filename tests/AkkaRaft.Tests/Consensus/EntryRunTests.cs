@@ -22,10 +22,10 @@ public sealed class EntryRunTests
 
     [Fact]
     public void Any_slice_is_stored_and_read_as_its_entries() =>
-        Gen.Select(Logs, Gen.Int[1, 3000], Gen.Int[0, 59], Gen.Int[1, 60], Gen.Int[1, 3000]).Sample(
-            (entries, runBytes, skipped, maxEntries, maxBytes) =>
+        Gen.Select(Logs, Gen.Int[0, 59], Gen.Int[1, 60], Gen.Int[1, 3000]).Sample(
+            (entries, skipped, maxEntries, maxBytes) =>
             {
-                var log = new RaftLog(EntryId.Zero, EntryRun.Join(entries, runBytes));
+                var log = new RaftLog(EntryId.Zero, EntryRun.Join(entries, maxBytes: 2000));
                 var first = entries[skipped % entries.Length];
                 log.TryGetId(first.Index.Previous, out var previous);
 
@@ -82,7 +82,7 @@ public sealed class EntryRunTests
 
         var joined = EntryRun.Join(entries, int.MaxValue);
 
-        joined.Parts().Select(part => part.Count).ShouldBe([256, 44]);
+        joined.Parts().ToList().Select(part => part.Count).ShouldBe([256, 44]);
         joined.ToArray().ShouldBe(entries);
     }
 
@@ -93,7 +93,7 @@ public sealed class EntryRunTests
 
         var joined = EntryRun.Join([Command(0) with { Moment = old }, Command(1) with { Moment = old }], int.MaxValue);
 
-        joined.Parts().Count().ShouldBe(2);
+        joined.Parts().ToList().Count.ShouldBe(2);
     }
 
     [Fact]

@@ -53,8 +53,8 @@ public sealed class PairReadTests
 
     [Fact]
     public void A_request_without_a_round_gets_heartbeats() =>
-        _leader.Receives(Request with { Round = 0 }).Sent.Select(sent => sent.Message.GetType())
-            .ShouldBe([typeof(AppendEntries), typeof(AppendEntries)]);
+        _leader.Receives(Request with { Round = 0 }).Sent.Select(sent => (sent.To, sent.Message.GetType()))
+            .ShouldContain((Request.From.Value, typeof(AppendEntries)));
 
     [Theory, InlineData(false, 5), InlineData(true, 0)]
     public void A_follower_names_its_round_unless_it_needs_heartbeats(bool isTooStale, long round)

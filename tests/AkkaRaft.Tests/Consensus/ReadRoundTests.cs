@@ -40,6 +40,16 @@ public sealed class ReadRoundTests
     }
 
     [Fact]
+    public void A_new_leader_does_not_wait_for_a_peer_that_has_never_answered()
+    {
+        var leader = Core.Leader(term: 3, log: "1 3").Receives(Accepted(3, 3, 2));
+
+        leader.Receives(Read(1));
+
+        Recipients(leader).ShouldBe("3");
+    }
+
+    [Fact]
     public void A_follower_that_wants_a_heartbeat_gets_one()
     {
         var leader = AnsweredInReverse(voters: 3);

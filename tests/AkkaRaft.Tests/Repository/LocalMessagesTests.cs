@@ -31,8 +31,9 @@ public sealed class LocalMessagesTests
         Array.ForEach([typeof(IRaftWireMessage), typeof(Effect), typeof(Input)], Reach);
 
         reached.ShouldContain(typeof(Payload));
+        // The checksum only remembers what follows from the bytes.
         reached.SelectMany(FieldsOf).Where(field => !field.IsInitOnly)
-            .Select(field => $"{field.DeclaringType}.{field.Name}").ShouldBeEmpty();
+            .Select(field => $"{field.DeclaringType!.Name}.{field.Name}").ShouldBe(["Payload._checksum"]);
 
         void Reach(Type type)
         {

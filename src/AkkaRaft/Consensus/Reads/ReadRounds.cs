@@ -31,7 +31,7 @@ internal static class ReadRounds
         if (leader.Reads.Count > 0 && leader.LastNarrowRound == leader.Round) AskAll(node, effects);
     }
 
-    /// <returns>Null if the live voters are no quorum.</returns>
+    /// <returns>Null if the voters that have answered lately are no quorum.</returns>
     static List<NodeId>? QuickestQuorum(NodeState node, LeaderState leader)
     {
         List<NodeId> chosen = [node.Self];
@@ -42,7 +42,9 @@ internal static class ReadRounds
             foreach (var voter in set.Voters)
             {
                 if (chosen.Contains(voter) || !leader.Peers.TryGetValue(voter, out var peer)) continue;
-                if (IsLive(node, peer) && (quickest is null || IsQuicker(peer, quickest))) quickest = peer;
+                // A new leader takes all peers for live, also the leader that has just failed.
+                if (!peer.HasAnswered || !IsLive(node, peer)) continue;
+                if (quickest is null || IsQuicker(peer, quickest)) quickest = peer;
             }
 
             if (quickest is null) return null;

@@ -23,33 +23,6 @@ internal readonly record struct EntryPart(LogEntry Holder, LogIndex Index, int C
         return part;
     }
 
-    public EntryPart Skip(int count) => new(Holder, Index + count, Count - count);
-
     /// <summary>The entry or the run that has exactly these entries.</summary>
     public LogEntry Cut() => Holder is EntryRun run ? run.Cut(Index, Count) : Holder;
-}
-
-/// <summary>Reads consecutive entries without making an object of each command in a run.</summary>
-internal static class EntryParts
-{
-    public static IEnumerable<EntryPart> Parts(this IReadOnlyList<LogEntry> entries) =>
-        entries.Count == 0 ? [] : PartsOfSome(entries);
-
-    /// <summary>The sum of <see cref="LogEntry.Size"/>.</summary>
-    public static long Size(this IReadOnlyList<LogEntry> entries)
-    {
-        var size = 0L;
-        foreach (var part in entries.Parts()) size += part.Size;
-        return size;
-    }
-
-    static IEnumerable<EntryPart> PartsOfSome(IReadOnlyList<LogEntry> entries)
-    {
-        for (var slot = 0; slot < entries.Count;)
-        {
-            var part = entries is EntryList list ? list.PartAt(slot) : EntryPart.Of(entries[slot]);
-            yield return part;
-            slot += part.Count;
-        }
-    }
 }

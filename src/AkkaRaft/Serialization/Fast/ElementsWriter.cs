@@ -22,7 +22,7 @@ internal static class ElementsWriter
     public static PooledBytes WritePooled(IMessage head, int field, EntryId previous, IReadOnlyList<LogEntry> entries)
     {
         EntryFormat.CheckOrder(previous, entries);
-        LogEntry[] elements = [.. entries.Parts().Select(part => part.Cut())];
+        var elements = entries.Parts().ToList().ConvertAll(part => part.Cut());
         return Write(head, field, elements, static entry => entry.Size, EntryFormat.Write);
     }
 

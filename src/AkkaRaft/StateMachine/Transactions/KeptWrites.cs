@@ -56,8 +56,9 @@ internal sealed class KeptWrites(UndoLog undo)
     public bool AreThoseOf(IReadOnlyList<LogEntry> entries)
     {
         using var kept = _kept.GetEnumerator();
-        foreach (var part in entries.Parts().Where(part => part.Holder is CommandEntry or EntryRun))
+        foreach (var part in entries.Parts())
         {
+            if (part.Holder is not (CommandEntry or EntryRun)) continue;
             for (var id = part.First; id.Index <= part.Last.Index; id = id with { Index = id.Index.Next })
             {
                 if (!kept.MoveNext()) return false;

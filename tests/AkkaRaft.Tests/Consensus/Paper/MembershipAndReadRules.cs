@@ -103,9 +103,10 @@ public sealed class MembershipAndReadRules
 
         leader.Receives(Read(1)).Sent.Select(s => s.To).ShouldBe(["2"]);
 
-        leader.Waits(100).Sent.Select(s => s.To).ShouldBe(["2", "3"]);
-        leader.Receives(Accepted(3, 3, 2, round: 5)).Effects.OfType<ReadReady>().Count().ShouldBe(1);
-        leader.Receives(Read(2)).Sent.Select(s => s.To).ShouldBe(["2", "3"], "it is back");
+        leader.Waits(50).Sent.Select(s => s.To).ShouldBe(["2"], "the tick repeats the round");
+        leader.Waits(50).Sent.Select(s => s.To).ShouldBe(["2", "3"]);
+        leader.Receives(Accepted(3, 3, 2, round: 6)).Effects.OfType<ReadReady>().Count().ShouldBe(1);
+        leader.Receives(Read(2)).Sent.Select(s => s.To).ShouldBe(["3"], "it is back");
     }
 
     /// <summary>Thesis 6.4.</summary>
