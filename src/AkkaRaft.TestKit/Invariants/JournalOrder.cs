@@ -77,7 +77,7 @@ internal sealed class JournalOrder : ClusterInvariant
 
         past.Led = state.Role == RaftRole.Leader;
         var durable = state.Log.Durable > state.Log.Base.Index ? state.Log[state.Log.Durable] : null;
-        if (ReferenceEquals(durable, past.Durable) && state.TermAndVote.DurableTerm == past.DurableTerm
+        if (Equals(durable, past.Durable) && state.TermAndVote.DurableTerm == past.DurableTerm
             && state.Log.Base == past.Base) return;
         (past.Durable, past.DurableTerm, past.Base) = (durable, state.TermAndVote.DurableTerm, state.Log.Base);
         CheckDurable(node, state, cluster);

@@ -37,7 +37,7 @@ internal sealed class LeaderAppendOnly : ClusterInvariant
             if (log.Last.Index < past.Last.Index)
                 cluster.Report(
                     Name, $"{node} had a log up to {past.Last} in this leadership, and now it ends at {log.Last}");
-            else Holds(ReferenceEquals(log[past.Last.Index], entry), cluster,
+            else Holds(LogMirror.StillHas(log, entry), cluster,
                 $"{node} had entry {past.Last} in this leadership, and has written entry {log[past.Last.Index].Id} "
                 + $"over it");
         }

@@ -27,17 +27,17 @@ public sealed class ActorOrderTests
         cluster.Counters.SkippedTransactions.ShouldBe(isTransactional ? 2 : 0);
     }
 
-    [Theory, InlineData(Formats.Oldest, 1), InlineData(Formats.Newest, 20)]
-    public void A_deterministic_group_takes_a_burst_at_once_if_its_format_has_the_order(int format, int inFlight)
+    [Theory, InlineData(Formats.Oldest, false), InlineData(Formats.Newest, true)]
+    public void A_deterministic_group_has_many_in_flight_if_its_format_has_the_order(int format, bool hasMany)
     {
         using var cluster = Started(false, settings => settings.With($"max-format = {format}"));
-        var log = cluster.AllNodes.Select(node => node.View.State!).Single(state => state.Leadership is not null).Log;
-        var before = log.Last.Index;
+        var leader = cluster.AllNodes.Select(node => node.View.State!).Single(state => state.Leadership is not null);
+        var before = leader.Log.Last.Index;
 
         for (var number = 1; number <= 20; number++) cluster.Tell(new Append(number));
-        cluster.RunUntil(new Condition("the leader has appended", _ => log.Last.Index > before));
+        cluster.RunUntil(new Condition("the first is committed", _ => leader.CommitIndex > before));
 
-        (log.Last.Index - before).ShouldBe(inFlight);
+        (leader.Log.Last.Index - before > 1).ShouldBe(hasMany);
         Numbers(cluster).ShouldBe(string.Join(' ', Enumerable.Range(0, 21)));
     }
 

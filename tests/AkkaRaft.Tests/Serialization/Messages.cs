@@ -389,6 +389,7 @@ internal static class Messages
         {
             Start = 0x1122334455667788,
         },
+        ["entries-appended-run"] = new EntriesAppended(Id(5, 2), Run()),
         ["entries-appended-format-2"] = new EntriesAppended(Id(5, 2), EntriesOfFormat2),
         ["entries-appended-format-3"] = new EntriesAppended(Id(5, 2), EntriesOfFormat3),
         ["snapshot-directory-format-2"] = new SnapshotDirectory(3, [new SnapshotSlot(1, SnapshotOfFormat2, 1, 1000)]),
@@ -443,4 +444,21 @@ internal static class Messages
     public static TimeSpan Micros(long micros) => new(micros * TimeSpan.TicksPerMicrosecond);
 
     public static PeerMessage Peer(RaftMessage message) => new(Header, message);
+
+    // Three commands in a run, and one that has another time.
+    static EntryList Run()
+    {
+        var time = DateTimeOffset.UnixEpoch.AddDays(1);
+        var first = new CommandEntry(Id(6, 2), time, new Payload(7, "put", new byte[] { 1, 2 }))
+            { Moment = new LogMoment(Formats.SafeDefaults, TimeSpan.FromSeconds(1)) };
+        var ordered = first with { Stamp = new SessionStamp(new LogIndex(3), 9, 8), IsOrdered = true };
+        LogEntry[] entries =
+        [
+            first,
+            ordered with { Id = Id(7, 2), Command = new Payload(8, "other", new byte[] { 3 }) },
+            ordered with { Id = Id(8, 2), IsOrdered = false },
+            ordered with { Id = Id(9, 2), Time = time.AddSeconds(1) },
+        ];
+        return EntryRun.Join(entries, int.MaxValue);
+    }
 }

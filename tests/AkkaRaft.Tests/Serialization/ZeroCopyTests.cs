@@ -39,6 +39,16 @@ public sealed class ZeroCopyTests : IDisposable
 
     public void Dispose() => TestSystems.Stop(_system);
 
+    [Fact]
+    public void An_answer_that_is_changed_before_it_is_sent_fails_its_checksum()
+    {
+        var written = _codec.EncodeAnswer(new Picture(_frame), Formats.Newest);
+
+        _frame[0] ^= 1;
+
+        new Payload(written.SerializerId, written.Manifest, written.Bytes, written.Checksum).IsIntact.ShouldBeFalse();
+    }
+
     /// <summary>A small value would keep a whole frame alive.</summary>
     [Theory, InlineData(7000, true), InlineData(1000, true), InlineData(999, false)]
     public void Memory_is_shared_unless_it_is_a_small_part_of_its_array(int length, bool isShared)

@@ -31,11 +31,16 @@ internal static class BoundSerializers
     /// What a log, a session or a snapshot may keep is always copied. Otherwise a caller in the leader's process could
     /// change a committed entry by refilling its buffer, and no follower would accept that entry.
     /// </summary>
-    public static Payload Write(ExtendedActorSystem system, Serializer serializer, object value, PayloadUse use) =>
-        AkkaSerialization.WithTransport(system, (serializer, value, use), static asked => new Payload(
+    public static Payload Write(ExtendedActorSystem system, Serializer serializer, object value, PayloadUse use)
+    {
+        var payload = AkkaSerialization.WithTransport(system, (serializer, value, use), static asked => new Payload(
             asked.serializer.Identifier,
             AkkaSerialization.ManifestFor(asked.serializer, asked.value),
             BytesOf(asked.serializer, asked.value, asked.use)));
+        // An answer may share the application's memory. If that changes before it is sent, the client must notice.
+        if (use == PayloadUse.Answer) _ = payload.Checksum;
+        return payload;
+    }
 
     public static object? Read(ExtendedActorSystem system, Serializer serializer, Payload payload) =>
         serializer is IZeroCopySerializer shared
