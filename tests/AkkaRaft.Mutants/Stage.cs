@@ -101,6 +101,7 @@ internal sealed class SimulationStage(int seeds) : Stage
         .Select(part => $"FullyQualifiedName~Simulation.Tests.{part}."));
 
     static readonly string[] Actions = ["Actions", "Timers", "Outbox", "Feeds"];
+    static readonly string[] ScriptedFolders = ["StateMachine", "Upgrades", "Builds", "Requests", "Writes"];
 
     public override string Name => "sim";
 
@@ -127,7 +128,7 @@ internal sealed class SimulationStage(int seeds) : Stage
     // Whatever caught the mutant last comes first: a test, or else the seeds.
     static IEnumerable<string> FiltersFor(Tree tree, Mutant? mutant, string? caughtBy)
     {
-        string[] filters = mutant is null || IsIn(["StateMachine", "Upgrades", "Clients"], tree, mutant)
+        string[] filters = mutant is null || IsIn(ScriptedFolders, tree, mutant)
             ? [Scripted, RandomRuns]
             : [RandomRuns];
         return caughtBy is null ? filters
@@ -142,9 +143,9 @@ internal sealed class SimulationStage(int seeds) : Stage
             ["AKKARAFT_HUNT_SEEDS"] = seeds.ToString(CultureInfo.InvariantCulture),
             ["AKKARAFT_HUNT_FAULTS"] = IsIn(Actions, tree, mutant) ? "Recoveries,All" : FaultsFor(mutant),
             ["AKKARAFT_HUNT_MACHINES"] = IsIn(Actions, tree, mutant) ? "actions"
-                : ConcernsOrder(mutant) ? "bank-actors,indexes-actors"
+                : ConcernsOrder(mutant) ? "bank-actors,indexes-actors,tables-actors"
                 : IsIn(["Indexes", "LongQueries"], tree, mutant) ? "indexes,indexes-on-disk"
-                : IsIn(["Transactions", "Idempotency"], tree, mutant) ? "bank,reminders"
+                : IsIn(["Transactions", "Idempotency", "EvaluatedWrites.cs"], tree, mutant) ? "bank,reminders"
                 : IsIn(["Archive"], tree, mutant) ? "tables-archived,bank-archived"
                 : IsIn(["Proposals.cs"], tree, mutant) ? "map,tables,bank"
                 : IsIn(["Tables"], tree, mutant) ? "tables-on-disk,tables" : "map,tables",
@@ -160,6 +161,7 @@ internal sealed class SimulationStage(int seeds) : Stage
     // What members agree on matters only where they differ.
     static string FaultsFor(Mutant? mutant) =>
         mutant?.Changes.Any(change => change.File.EndsWith("Agreement.cs", StringComparison.Ordinal)
+            || change.File.EndsWith("CommandAcceptance.cs", StringComparison.Ordinal)
             || change.File.EndsWith("Upgrades.cs", StringComparison.Ordinal)) == true
             ? "Upgrades" : "All";
 }

@@ -11,7 +11,7 @@ public sealed class ActorOrderTests
 
     public sealed record Appended : IRaftQuery<string>;
 
-    [Theory, InlineData(true), InlineData(false)]
+    [Theory, InlineData(true), InlineData(false), Trait("Category", "Hunt")]
     public void Commands_behind_a_lost_one_wait_for_it(bool isTransactional)
     {
         using var cluster = Started(isTransactional);
