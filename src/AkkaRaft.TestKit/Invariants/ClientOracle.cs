@@ -16,6 +16,7 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
     readonly HashSet<(LogIndex Session, long Sequence)> _copies = [];
     readonly Dictionary<(object Input, LogIndex Index), (Operation Operation, string Output)> _answers = [];
     readonly Dictionary<LogIndex, LogIndex> _lastRepeats = [];
+    readonly Dictionary<LogIndex, long> _lowestUnanswered = [];
     LogIndex _counted;
 
     public override string Name => "Clients Are Told The Truth";
@@ -28,7 +29,8 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
         while (_counted < committed.Last)
         {
             _counted = _counted.Next;
-            if (committed[_counted].Entry is not CommandEntry entry) continue;
+            FollowSession(committed[_counted].Entry);
+            if (committed[_counted].Entry is not CommandEntry entry || IsOutOfTurn(entry)) continue;
             if (cluster.Transactions.CommandOf(entry) is { } command) Count(entry with { Command = command }, cluster);
             if (cluster.Transactions.Find(entry)?.Repeats is { } first) _lastRepeats[first] = _counted;
         }
@@ -58,6 +60,21 @@ internal sealed class ClientOracle(CommittedLog committed) : ClusterInvariant
                 break;
         }
     }
+
+    void FollowSession(LogEntry entry)
+    {
+        var (session, lowest) = entry switch
+        {
+            CommandEntry { Stamp: { } stamp } => (stamp.Session, stamp.LowestUnanswered),
+            KeepSessionEntry keep => (keep.Session, keep.LowestUnanswered),
+            _ => (LogIndex.Zero, 0),
+        };
+        if (lowest > _lowestUnanswered.GetValueOrDefault(session)) _lowestUnanswered[session] = lowest;
+    }
+
+    /// <summary>Every replica skips such a copy. <see cref="ActorsKeepOrder"/> checks that.</summary>
+    bool IsOutOfTurn(CommandEntry entry) => entry is { IsOrdered: true, Stamp: var (session, sequence, _) }
+        && sequence > _lowestUnanswered[session] && !_copies.Contains((session, sequence - 1));
 
     /// <summary>Counts copies within a session once; <see cref="AppliedAtMostOnce"/> checks that one runs.</summary>
     void Count(CommandEntry entry, ClusterView cluster)
