@@ -75,7 +75,8 @@ internal sealed class RaftLog
     {
         var end = LogIndex.Min(last, Last.Index);
         if (first > end) return [];
-        var slice = new EntryList((int)Math.Min(maxEntries, end - first + 1));
+        var mostThatFit = Math.Min(maxEntries, (maxBytes / LogEntry.Overhead) + 1);
+        var slice = new EntryList((int)Math.Min(mostThatFit, end - first + 1));
         for (var index = first; index <= end; index = first + slice.Count)
         {
             var part = PartAt(index);
