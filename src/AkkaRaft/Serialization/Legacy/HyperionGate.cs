@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Numerics;
 using Hyperion;
 using Hyperion.SerializerFactories;
 using Hyperion.ValueSerializers;
@@ -9,7 +10,8 @@ namespace AkkaRaft.Serialization;
 /// <summary>Restricts Hyperion, the serializer of formats 1 and 2, to writing registered and plain types.</summary>
 internal sealed class HyperionGate(IAdmittedTypes types) : ValueSerializerFactory
 {
-    public override bool CanSerialize(Hyperion.Serializer serializer, Type type) => IsOurs(type);
+    public override bool CanSerialize(Hyperion.Serializer serializer, Type type) =>
+        type == typeof(BigInteger) || IsOurs(type);
 
     public override bool CanDeserialize(Hyperion.Serializer serializer, Type type) =>
         throw NestedObjectSerializer.NeverRead();
@@ -18,6 +20,8 @@ internal sealed class HyperionGate(IAdmittedTypes types) : ValueSerializerFactor
     public override ValueSerializer BuildSerializer(
         Hyperion.Serializer serializer, Type type, ConcurrentDictionary<Type, ValueSerializer> typeMapping)
     {
+        if (type == typeof(BigInteger)) return typeMapping.GetOrAdd(type, new HyperionBigInteger.Writer());
+
         var fields = new ObjectSerializer(type);
         var nested = new NestedObjectSerializer(fields);
         if (!typeMapping.TryAdd(type, nested)) return typeMapping[type];

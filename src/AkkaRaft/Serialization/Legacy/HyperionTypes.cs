@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Hashing;
+using System.Numerics;
 
 namespace AkkaRaft.Serialization;
 
@@ -56,6 +57,7 @@ internal sealed class HyperionTypes(PayloadTypeSet registered, PayloadTypeSet co
         // The fields of a type that only its converter can create were never validated.
         if (contracts.Converters.Find(type) is not null && !compatible.Admits(type)) return null;
         if (manifest.Rank > 0) return HyperionContainers.For(type);
+        if (type == typeof(BigInteger)) return new HyperionBigInteger();
         var contract = contracts.Of(type);
         var fields = HyperionField.Of(manifest.Fields, contract);
         return new HyperionObject(fields, contract, isApplicationType: registered.Types.Contains(type));
