@@ -16,5 +16,5 @@ dotnet artifacts/build/bin/AkkaRaft.Build/release/AkkaRaft.Build.dll %*
 exit /b %errorlevel%
 
 :missing
-echo build.cmd: dotnet is not on the path. Install the .NET 10 SDK. 1>&2
+echo build.cmd: dotnet is not on the path. Install the .NET 11 SDK. 1>&2
 exit /b 127

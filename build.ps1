@@ -12,7 +12,7 @@ $program = 'artifacts/build/bin/AkkaRaft.Build/release/AkkaRaft.Build.dll'
 $PSNativeCommandUseErrorActionPreference = $false
 
 if (-not (Get-Command dotnet -ErrorAction SilentlyContinue)) {
-  [Console]::Error.WriteLine('build.ps1: dotnet is not on the path. Install the .NET 10 SDK.')
+  [Console]::Error.WriteLine('build.ps1: dotnet is not on the path. Install the .NET 11 SDK.')
   exit 127
 }
 

@@ -7,7 +7,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 program=artifacts/build/bin/AkkaRaft.Build/release/AkkaRaft.Build.dll
 
 if ! command -v dotnet >/dev/null; then
-  echo "build.sh: dotnet is not on the path. Install the .NET 10 SDK." >&2
+  echo "build.sh: dotnet is not on the path. Install the .NET 11 SDK." >&2
   exit 127
 fi
 if [ ! -f $program ] || [ -n "$(find build/AkkaRaft.Build/*.cs* Directory.*.props -newer $program)" ]; then

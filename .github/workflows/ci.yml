@@ -10,7 +10,7 @@ permissions:
 
 # Each job installs it into a folder of its own: global.json would also accept one of the runner's SDKs.
 env:
-  SDK: 10.0.401
+  SDK: 11.0.100
 
 jobs:
   linux:

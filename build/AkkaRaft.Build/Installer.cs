@@ -46,7 +46,7 @@ internal sealed class Installer(Shell shell)
 
     async Task NpmValidators()
     {
-        string[] packages = ["kubernetes-models@4.5.1", "dockerfile-utils@0.16.3", "yaml@2.9.1"];
+        string[] packages = ["kubernetes-models@5.1.0", "dockerfile-utils@0.16.3", "yaml@2.9.1"];
         if (Programs.Find("npm") is null) await Debian(["npm"]);
         await IntoTools(string.Join(", ", packages), "npm",
             ["install", "--prefix", Machine.Tools, "--ignore-scripts", "--no-audit", "--no-fund", .. packages]);

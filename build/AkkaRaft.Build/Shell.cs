@@ -29,7 +29,7 @@ internal sealed class Shell : IDisposable
         $"{Output(project)}/{name ?? Path.GetFileName(project)}.dll";
 
     /// <summary>The folder that a project is built into.</summary>
-    public static string Output(string project) => $"{project}/bin/Release/net10.0";
+    public static string Output(string project) => $"{project}/bin/Release/net11.0";
 
     /// <summary>The arguments of <c>dotnet</c> that build without analyzers, which <c>test slow</c> runs.</summary>
     public static string[] QuickBuild(string project) =>

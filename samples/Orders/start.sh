@@ -9,7 +9,7 @@ dotnet build -c Release --verbosity quiet
 trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
 for node in "$@"; do
   Raft__NodeId="$node" Raft__DataDir="${ORDERS_DATA:-orders-data}/$node" \
-    dotnet bin/Release/net10.0/orders.dll --urls "$url$node" --environment Development &
+    dotnet bin/Release/net11.0/orders.dll --urls "$url$node" --environment Development &
 done
 echo "$url$1/raft shows how the nodes are. Ctrl+C stops them."
 status=0

@@ -1,15 +1,18 @@
 # For a service created with `dotnet new akkaraft`. Copy this file there, and AkkaRaft's packages into the folder
 # `packages` beside it, unless a NuGet source in the service's nuget.config has them. Then run:
 #   docker build --tag orders:1 .
-# .NET comes from Ubuntu's archive, at its current patch level. Change the tag to update the rest.
+# .NET comes from Ubuntu's .NET backports, at its current patch level. Change the tag to update the rest.
 FROM ubuntu:noble-20261110.1 AS runtime
 RUN apt-get update \
-    && apt-get install --yes --no-install-recommends ca-certificates aspnetcore-runtime-10.0 \
+    && apt-get install --yes --no-install-recommends ca-certificates software-properties-common \
+    && add-apt-repository --yes ppa:dotnet/backports \
+    && apt-get install --yes --no-install-recommends aspnetcore-runtime-11.0 \
+    && apt-get purge --yes --auto-remove software-properties-common \
     && rm -rf /var/lib/apt/lists/*
 
 # The service and the tool are built here, for the image's system and processor.
 FROM runtime AS build
-RUN apt-get update && apt-get install --yes --no-install-recommends dotnet-sdk-10.0
+RUN apt-get update && apt-get install --yes --no-install-recommends dotnet-sdk-11.0
 WORKDIR /source
 COPY . .
 RUN mkdir --parents packages && dotnet nuget add source /source/packages --name image

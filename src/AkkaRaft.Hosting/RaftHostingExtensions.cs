@@ -44,10 +44,9 @@ public static class RaftHostingExtensions
         {
             SettingsCheck.AddTo(services);
             ScopedConstructorCheck.AddTo(services);
-            services.Insert(0, ServiceDescriptor.Singleton<IHostedService, DevelopmentDefaults>());
-            if (ServiceCommandLine.Arguments is not null)
-                services.Insert(0, ServiceDescriptor.Singleton<IHostedService, ServiceCommandLine>());
-            services.Insert(0, ServiceDescriptor.Singleton<IHostedService, StartFailure>());
+            EarlyStep.Prepend<DevelopmentDefaults>(services);
+            if (ServiceCommandLine.Arguments is not null) EarlyStep.Prepend<ServiceCommandLine>(services);
+            EarlyStep.Prepend<StartFailure>(services);
             services.AddSingleton<HostDrain>().AddHostedService(all => all.GetRequiredService<HostDrain>());
         }
 

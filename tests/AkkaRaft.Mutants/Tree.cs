@@ -3,7 +3,7 @@ namespace AkkaRaft.Mutants;
 /// <summary>A checkout, or a copy of one.</summary>
 internal sealed class Tree(string root)
 {
-    const string Output = "bin/Release/net10.0";
+    const string Output = "bin/Release/net11.0";
 
     public string Root { get; } = root;
 
@@ -20,7 +20,7 @@ internal sealed class Tree(string root)
 
     /// <summary>While this is the same, other projects need not be built again.</summary>
     public byte[] SurfaceOf(string library) =>
-        LibrarySurface.Read(PathOf($"src/{library}/obj/Release/net10.0/ref/{library}.dll"));
+        LibrarySurface.Read(PathOf($"src/{library}/obj/Release/net11.0/ref/{library}.dll"));
 
     public bool IsBuilt(string project) => File.Exists(TestsOf(project));
 

@@ -58,7 +58,7 @@ public sealed class TicketsTests(ITestOutputHelper output) : ClusterTest(output)
             var sample = RepositoryRoot.PathOf("samples", "Tickets");
             var node = ChildProcess.Start(new("dotnet",
             [
-                Path.Combine(sample, "bin", ReadmeUser.Configuration, "net10.0", "tickets.dll"),
+                Path.Combine(sample, "bin", ReadmeUser.Configuration, "net11.0", "tickets.dll"),
                 "--environment=Development", $"--Raft:Port={port}", $"--Raft:DataDir={folder}/1",
                 $"--urls={http.BaseAddress}", $"--Payments={payments.Prefixes.Single()}", "--Raft:RequestTimeout=1m",
             ]) { WorkingDirectory = folder }, new OutputLog(Path.Combine(folder, "node.log")));
@@ -118,7 +118,7 @@ public sealed class TicketsTests(ITestOutputHelper output) : ClusterTest(output)
 
         ChildProcess Start(int node) => ChildProcess.Start(new("dotnet",
         [
-            Path.Combine(sample, "bin", ReadmeUser.Configuration, "net10.0", "tickets.dll"), $"--Raft:NodeId={node}",
+            Path.Combine(sample, "bin", ReadmeUser.Configuration, "net11.0", "tickets.dll"), $"--Raft:NodeId={node}",
             $"--Raft:DataDir={folder}/{node}", "--urls", Url(node, ""), "--Raft:RequestTimeout=1m",
             .. Enumerable.Range(0, 3).Select(i => $"--Raft:Members:{i}={i + 1}=127.0.0.1:{port + i}"),
         ]) { WorkingDirectory = sample }, new OutputLog(Path.Combine(folder, $"node-{node}.log")));

@@ -23,7 +23,8 @@ sed -i 's/RetryMigration(timeout, CancellationToken.None)/Release(RaftHoldKind.B
 # The samples import the analyzers from their source. Here they come with the package.
 mkdir src/AkkaRaft.Analyzers
 echo '<Project />' > src/AkkaRaft.Analyzers/FromSource.props
-# An application that upgrades takes the dependencies that the new packages ask for.
+# An application that upgrades takes the framework and the dependencies that the new packages ask for.
+sed -i 's/net10\.0/net11.0/' Directory.Build.props
 cp "$here/../../Directory.Packages.props" .
 
 # One run of MSBuild for many projects saves most of the time.

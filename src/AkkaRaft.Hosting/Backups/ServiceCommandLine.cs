@@ -13,11 +13,8 @@ namespace AkkaRaft.Hosting.Backups;
 /// Runs <c>SERVICE akkaraft fold ...</c>, which needs the service's state machine, and ends the process. It needs no
 /// code in the service, because an operator may have only its image.
 /// </summary>
-/// <remarks>
-/// It does so in the constructor of the host's first service: that of any other may create the ActorSystem, which opens
-/// the port of a node that may be running.
-/// </remarks>
-internal sealed class ServiceCommandLine : IHostedService
+/// <remarks>It precedes the ActorSystem, which would open the port of a node that may be running.</remarks>
+internal sealed class ServiceCommandLine : EarlyStep
 {
     const string Word = "akkaraft";
     const int Usage = 2;
@@ -49,10 +46,6 @@ internal sealed class ServiceCommandLine : IHostedService
 
     /// <summary>The process's arguments after the first, if that is "akkaraft"; otherwise null.</summary>
     public static string[]? Arguments => Environment.GetCommandLineArgs() is [_, Word, .. var rest] ? rest : null;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     async Task<FoldSubject> Open(ParseResult result)
     {

@@ -4,11 +4,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
-/// <summary>
-/// Applies the Development environment, which <c>WithRaft</c> cannot see, to the nodes. It is the host's first service,
-/// because the constructor of any other may create the ActorSystem, which opens its port.
-/// </summary>
-internal sealed class DevelopmentDefaults : IHostedService
+/// <summary>Applies the Development environment, which <c>WithRaft</c> cannot see, to the nodes.</summary>
+internal sealed class DevelopmentDefaults : EarlyStep
 {
     public DevelopmentDefaults(IServiceProvider services)
     {
@@ -17,8 +14,4 @@ internal sealed class DevelopmentDefaults : IHostedService
             && services.GetService<AkkaConfigurationBuilder>() is { } akka)
             GroupStarts.UseDevelopment(akka, environment);
     }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Reading;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
@@ -16,8 +15,8 @@ internal sealed class InMemoryRaft
     {
         var inMemory = new InMemoryRaft();
         services.AddSingleton(inMemory);
-        // AddAkka may still follow. The constructor of any other service may create the ActorSystem, so this is first.
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService, FirstService>());
+        // AddAkka may still follow.
+        EarlyStep.Prepend<AtStart>(services);
         if (services.LastOrDefault(service => service.ServiceType == typeof(AkkaConfigurationBuilder))
             is not { ImplementationFactory: { } configured } builder) return;
         inMemory._followsAddAkka = true;
@@ -41,14 +40,10 @@ internal sealed class InMemoryRaft
         return _applied = akka;
     }
 
-    sealed class FirstService : IHostedService
+    sealed class AtStart : EarlyStep
     {
-        public FirstService(InMemoryRaft inMemory, IServiceProvider services) =>
+        public AtStart(InMemoryRaft inMemory, IServiceProvider services) =>
             inMemory.ApplyTo(services.GetService<AkkaConfigurationBuilder>() ?? throw new InvalidOperationException(
                 "UseInMemoryRaft has found no ActorSystem to change. Nothing was started. Call AddAkka."));
-
-        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

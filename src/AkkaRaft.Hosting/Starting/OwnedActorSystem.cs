@@ -3,19 +3,18 @@ using Akka.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 
 namespace AkkaRaft.Hosting.Starting;
 
 /// <summary>
 /// The ActorSystem of <c>builder.AddRaft</c>. Of several calls of <c>AddAkka</c>, Akka.Hosting silently uses only the
-/// last one, so this service refuses a host that has another.
+/// last one, so this step refuses a host that has another.
 /// </summary>
-internal sealed partial class OwnedActorSystem : IHostedService
+internal sealed partial class OwnedActorSystem : EarlyStep
 {
     const string DefaultName = "raft";
 
-    OwnedActorSystem(IServiceCollection services) => RefuseOthers(services, own: 1);
+    public OwnedActorSystem(IServiceCollection services) => RefuseOthers(services, own: 1);
 
     public static void AddTo(IServiceCollection services, IConfigurationSection section,
         Action<AkkaConfigurationBuilder> configure)
@@ -29,13 +28,8 @@ internal sealed partial class OwnedActorSystem : IHostedService
             configure(akka);
             return akka;
         }));
-        // First, because the constructor of any other service may create the ActorSystem.
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(_ => new OwnedActorSystem(services)));
+        Prepend<OwnedActorSystem>(services, services);
     }
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     static void RefuseOthers(IServiceCollection services, int own)
     {

@@ -8,8 +8,7 @@ namespace AkkaRaft.Hosting.Starting;
 /// Ends the process with a message and an exit code if a node refuses to start and the application does not catch the
 /// exception. The runtime would print a stack trace and abort, which looks like a crash and may write a core dump.
 /// </summary>
-/// <remarks>It works from its constructor, because that of a later service may create the ActorSystem.</remarks>
-internal sealed class StartFailure : IHostedService
+internal sealed class StartFailure : EarlyStep
 {
     const int Failed = 1;
     const int WrongSetting = 2;
@@ -27,10 +26,6 @@ internal sealed class StartFailure : IHostedService
         if (ended.ExceptionObject == wrong)
             Exit(WrongSetting, $"The options of AddRaft cannot be used, so nothing was started: {wrong.Message}");
     };
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     static void ExitIfRefusal(object sender, UnhandledExceptionEventArgs ended)
     {

@@ -17,7 +17,7 @@ public sealed class ApplicationBuildTests(BuiltPackages packages, ITestOutputHel
         user.Save("app.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
               </PropertyGroup>
               <ItemGroup>
@@ -77,7 +77,7 @@ public sealed class ApplicationBuildTests(BuiltPackages packages, ITestOutputHel
         Directory.CreateDirectory(Path.Combine(user.Folder, name));
         user.Save($"{name}/{name}.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
               <ItemGroup>
                 <PackageReference Include="AkkaRaft.Sql" Version="{BuiltPackages.Version}" />
                 {reference}

@@ -65,7 +65,7 @@ internal sealed class FakeCheckout
     public ChildProcess Start(string arguments, bool isCi = false)
     {
         var program = RepositoryRoot.PathOf(
-            "build", "AkkaRaft.Build", "bin", ReadmeUser.Configuration, "net10.0", "AkkaRaft.Build.dll");
+            "build", "AkkaRaft.Build", "bin", ReadmeUser.Configuration, "net11.0", "AkkaRaft.Build.dll");
         string[] command = [ThisMachine.PathOf("dotnet"), program, .. arguments.Split(' ')];
         // A shell starts background jobs, such as these tests, with SIGINT ignored, and children inherit that.
         if (OperatingSystem.IsLinux()) command = [ThisMachine.PathOf("env"), "--default-signal=INT", .. command];

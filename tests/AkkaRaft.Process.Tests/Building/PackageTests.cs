@@ -37,18 +37,17 @@ public sealed partial class PackageTests(BuiltPackages packages, ITestOutputHelp
             "Akka.Persistence.Sql [1.5.73, 1.6.0)",
             // As Akka.Remote.
             "Google.Protobuf 3.26.1",
-            // The first release for .NET 10.
-            "Microsoft.Data.Sqlite 10.0.0", "System.IO.Hashing 10.0.0",
+            // The first release for .NET 11.
+            "Microsoft.Data.Sqlite 11.0.0", "Microsoft.Extensions.DependencyInjection 11.0.0",
+            "System.IO.Hashing 11.0.0",
             // The first stable release.
             "System.CommandLine 2.0.0",
-            // The first release with keyed services.
-            "Microsoft.Extensions.DependencyInjection 8.0.0",
             // The first release whose operators do not clash with the framework's.
             "System.Linq.Async 7.0.0",
             // The oldest that have been tried.
             "AWSSDK.S3 4.0.23.3", "AWSSDK.SecurityToken 4.0.5.1", "Cronos 0.11.0", "DistributedLock.Core 1.0.8",
             // These read and write stored data, so nothing older than the tested version will do.
-            "Hyperion 0.12.2", "K4os.Compression.LZ4 1.3.8", "SQLitePCLRaw.bundle_e_sqlite3 2.1.13",
+            "Hyperion 0.12.2", "K4os.Compression.LZ4 1.3.8", "SQLitePCLRaw.bundle_e_sqlite3 3.0.5",
         ];
         var folder = await packages.Folder();
 

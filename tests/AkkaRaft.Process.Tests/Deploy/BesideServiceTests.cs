@@ -69,7 +69,7 @@ public sealed class BesideServiceTests(ITestOutputHelper output) : ClusterTest(o
     static async Task<(int ExitCode, string Errors)> Tool(string folder, string? environment, string line)
     {
         var program = RepositoryRoot.PathOf(
-            "src", "AkkaRaft.Tool", "bin", ReadmeUser.Configuration, "net10.0", "AkkaRaft.Tool.dll");
+            "src", "AkkaRaft.Tool", "bin", ReadmeUser.Configuration, "net11.0", "AkkaRaft.Tool.dll");
         await using var tool = ChildProcess.Start(
             new("dotnet", [program, .. line.Split(' ').Select(word => word == "BACKUP" ? s_backup : word)])
             {

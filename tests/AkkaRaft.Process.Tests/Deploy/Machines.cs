@@ -148,7 +148,7 @@ internal sealed class Machines : IAsyncDisposable
     }
 
     static string Built(string top, string project) =>
-        RepositoryRoot.PathOf(top, project, "bin", ReadmeUser.Configuration, "net10.0");
+        RepositoryRoot.PathOf(top, project, "bin", ReadmeUser.Configuration, "net11.0");
 
     string AddressOf(int host) => $"{_network}.{host + 10 + (Count * _moves[host])}";
 

@@ -16,7 +16,7 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
         """;
 
     static readonly string s_program =
-        RepositoryRoot.PathOf("samples", "Singleton", "bin", ReadmeUser.Configuration, "net10.0", "singleton.dll");
+        RepositoryRoot.PathOf("samples", "Singleton", "bin", ReadmeUser.Configuration, "net11.0", "singleton.dll");
 
     public static TheoryData<int> Rounds => [.. Enumerable.Range(1, Soak.DowningRounds)];
 

@@ -16,7 +16,7 @@ public sealed class LedgerSampleTests(ITestOutputHelper output) : ClusterTest(ou
         new ManualPage("docs/persistence.md")["the sample"].ShouldBe("dotnet run --project samples/Ledger\n");
         new ManualPage("docs/from-akka-net.md")["the sample"].ShouldBe("dotnet run --project samples/Ledger\n");
         var program =
-            RepositoryRoot.PathOf("samples", "Ledger", "bin", ReadmeUser.Configuration, "net10.0", "ledger.dll");
+            RepositoryRoot.PathOf("samples", "Ledger", "bin", ReadmeUser.Configuration, "net11.0", "ledger.dll");
         await using var demo = ChildProcess.Start(new ProcessStartInfo("dotnet", [program, $"--Hocon={Times}"])
             { Environment = { ["TMPDIR"] = folder, ["TMP"] = folder } });
 

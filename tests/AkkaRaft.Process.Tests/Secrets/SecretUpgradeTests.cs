@@ -20,7 +20,7 @@ public sealed class SecretUpgradeTests(ITestOutputHelper output) : ClusterTest(o
         var tokenOfB = (await Tool(folder, b, "secret", "issue", "ann", "--role", "operator")).Output;
         var file = Path.Combine(folder, "raft.secret");
         var current =
-            RepositoryRoot.PathOf("samples", "Ledger", "bin", ReadmeUser.Configuration, "net10.0", "ledger.dll");
+            RepositoryRoot.PathOf("samples", "Ledger", "bin", ReadmeUser.Configuration, "net11.0", "ledger.dll");
         await using var bank = new Bank(folder);
         foreach (var node in Bank.Nodes) bank.Start(node, await ReleasedPrograms.Of("Ledger"));
         await bank.Progress();

@@ -12,7 +12,7 @@ public sealed class ReleasedSamples(BuiltPackages packages) : IDisposable
     /// <summary>The path of a sample's assembly. The first call builds all samples.</summary>
     internal async Task<string> Program(string sample, string assembly)
     {
-        var folder = Path.Combine(await (_built ??= Build()), sample, "bin", "Release", "net10.0");
+        var folder = Path.Combine(await (_built ??= Build()), sample, "bin", "Release", "net11.0");
         CompiledAhead.Into(folder);
         return Path.Combine(folder, $"{assembly}.dll");
     }

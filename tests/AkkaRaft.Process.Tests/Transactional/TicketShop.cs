@@ -7,7 +7,7 @@ namespace AkkaRaft.Process.Tests.Transactional;
 internal sealed class TicketShop(string folder, string cluster, int size) : IAsyncDisposable
 {
     public static readonly string ThisBuild =
-        RepositoryRoot.PathOf("samples", "Tickets", "bin", ReadmeUser.Configuration, "net10.0", "tickets.dll");
+        RepositoryRoot.PathOf("samples", "Tickets", "bin", ReadmeUser.Configuration, "net11.0", "tickets.dll");
 
     readonly Dictionary<int, ChildProcess> _running = [];
     readonly HttpClient _http = new();

@@ -14,7 +14,7 @@ cat > "$work/Groups.csproj" <<P
 <Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <Nullable>enable</Nullable>
     <ImplicitUsings>enable</ImplicitUsings>
   </PropertyGroup>
@@ -31,6 +31,6 @@ dotnet build "$work" -c Release -v quiet
 mkdir -p "$target"
 for group in persistence coordination; do
   rm -f "$target/$group.backup"
-  dotnet "$work/bin/Release/net10.0/Groups.dll" $group "$work/$group" "$target"
+  dotnet "$work/bin/Release/net11.0/Groups.dll" $group "$work/$group" "$target"
   tar -C "$work/$group" -czf "$target/$group.tar.gz" .
 done

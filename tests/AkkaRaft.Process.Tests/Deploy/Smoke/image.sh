@@ -13,11 +13,12 @@ buildah() { command buildah --root "$PWD/storage" --runroot /run/storage --stora
 mkdir debian
 tar --extract --file "$1" --directory debian --exclude './dev/*'
 truncate --size 0 debian/etc/apt/sources.list debian/etc/resolv.conf
-for package in aspnetcore-runtime-10.0 dotnet-sdk-10.0; do
-  printf '%s\n' "Package: $package" 'Status: install ok installed' 'Version: 10' 'Architecture: all' \
+for package in aspnetcore-runtime-11.0 dotnet-sdk-11.0 software-properties-common; do
+  printf '%s\n' "Package: $package" 'Status: install ok installed' 'Version: 11' 'Architecture: all' \
     'Maintainer: none' 'Description: stand-in' '' >> debian/var/lib/dpkg/status
 done
 ln --symbolic /usr/share/dotnet/dotnet debian/usr/bin/dotnet
+ln --symbolic /bin/true debian/usr/bin/add-apt-repository
 mkdir --parents debian/root/.nuget/NuGet
 echo '<configuration><packageSources><add key="cache" value="/nuget" /></packageSources></configuration>' \
   > debian/root/.nuget/NuGet/NuGet.Config

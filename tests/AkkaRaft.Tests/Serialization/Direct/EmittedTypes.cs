@@ -116,9 +116,12 @@ internal sealed class EmittedTypes(int seed)
     Sampled Emit(Sampled[] members, bool isKey)
     {
         var isStruct = _random.Next(3) == 0;
+        var attributes = TypeAttributes.Public | (isStruct || _random.Next(2) == 0 ? TypeAttributes.Sealed : 0);
+        // As C# declares an empty struct. Without the size, the JIT of .NET 11.0.0 crashes on its Nullable.
+        var isEmptyStruct = isStruct && members.Length == 0;
         var builder = _module.DefineType($"Emitted.Type{_count++}",
-            TypeAttributes.Public | (isStruct || _random.Next(2) == 0 ? TypeAttributes.Sealed : 0),
-            isStruct ? typeof(ValueType) : typeof(object));
+            isEmptyStruct ? attributes | TypeAttributes.SequentialLayout : attributes,
+            isStruct ? typeof(ValueType) : typeof(object), typesize: isEmptyStruct ? 1 : 0);
         string[] names = [.. members.Select((_, i) => Pick($"Field{i}", $"_größe{i}", $"<Item{i}>k__BackingField"))];
         foreach (var (member, name) in members.Zip(names))
         {
