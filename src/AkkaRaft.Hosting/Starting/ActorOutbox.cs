@@ -14,6 +14,8 @@ internal sealed class ActorOutbox(Type outbox, Type key, Func<object, OutboxCont
 
     static readonly ConditionalWeakTable<AkkaConfigurationBuilder, Dictionary<Type, ActorOutbox>> Declared = [];
 
+    readonly TaskCompletionSource<IActorRef> _atStartup = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     string Call => $"WithRaftOutbox<{outbox.Name}, {key.Name}>";
 
     public static IReadOnlyDictionary<Type, ActorOutbox> AllOf(AkkaConfigurationBuilder akka) =>
@@ -24,14 +26,19 @@ internal sealed class ActorOutbox(Type outbox, Type key, Func<object, OutboxCont
         var all = Declared.GetOrCreateValue(akka);
         if (!all.TryAdd(outbox, this)) throw TwoReceivers(all[outbox].Call);
         // Startup tasks run after all actors are registered, in whichever order the application has declared them.
-        akka.AddStartup((system, registry) => Check(DependencyResolver.For(system).Resolver, registry));
+        akka.AddStartup((system, registry) =>
+        {
+            _atStartup.TrySetResult(CheckedReceiver(DependencyResolver.For(system).Resolver, registry));
+        });
     }
 
     public OutboxHandlers.Deliver HandlerIn(IServiceProvider services, TimeSpan timeout) =>
         async (message, context, cancellation) =>
         {
-            // A node may lead before the host has registered its other actors.
-            var actor = await services.GetRequiredService<ActorRegistry>().GetAsync(key, cancellation).NoContext();
+            // A node may lead before the host has registered its other actors. The registry's GetAsync would not do: it
+            // can miss a registration that happens at the same time.
+            if (!services.GetRequiredService<ActorRegistry>().TryGet(key, out var actor))
+                actor = await _atStartup.Task.WaitAsync(cancellation).NoContext();
             await Ask(actor, wrap(message, context), timeout * ShareOfTimeout, cancellation).NoContext();
             return null;
         };
@@ -56,15 +63,16 @@ internal sealed class ActorOutbox(Type outbox, Type key, Func<object, OutboxCont
                 + $"{error.Message}", error);
     }
 
-    void Check(IDependencyResolver resolver, IActorRegistry registry)
+    IActorRef CheckedReceiver(IDependencyResolver resolver, IActorRegistry registry)
     {
         var handler = typeof(IOutboxHandler<>).MakeGenericType(outbox);
         if (resolver.GetService<IServiceProviderIsService>()?.IsService(handler) == true)
             throw TwoReceivers($"the service IOutboxHandler<{outbox.Name}>");
-        if (!registry.TryGet(key, out _))
+        if (!registry.TryGet(key, out var actor))
             throw new InvalidOperationException($"{Call} has found no actor under the key {key}, so this node could "
                 + $"not deliver the outbox. The host stops. Call registry.Register<{key.Name}>(actor) in WithActors, "
                 + "or use that key for a shard region or its proxy, on every node of the group.");
+        return actor;
     }
 
     InvalidOperationException TwoReceivers(string other) =>
