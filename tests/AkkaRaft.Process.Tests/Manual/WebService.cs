@@ -3,7 +3,7 @@ namespace AkkaRaft.Process.Tests.Manual;
 /// <summary>A program that <c>dotnet run</c> has started.</summary>
 internal sealed class WebService(ProcessStartInfo start, ITestOutputHelper report) : IAsyncDisposable
 {
-    readonly ChildProcess _program = ChildProcess.Start(start);
+    readonly ChildProcess _program = ChildProcess.Start(InOwnProcessGroup(start));
 
     public IReadOnlyList<string> Output => _program.Output.Lines;
 
@@ -26,9 +26,16 @@ internal sealed class WebService(ProcessStartInfo start, ITestOutputHelper repor
 
     public async ValueTask DisposeAsync()
     {
-        // dotnet run passes it on.
-        _program.Terminate();
+        // To the whole group, as a terminal signals. If its build is up to date, dotnet run does not pass it on.
+        Signals.Terminate(-_program.Id);
         await _program.Exited.WaitAsync(ClusterTest.Patience);
         report.WriteLine(string.Join('\n', Output.Concat(_program.Errors.Lines)));
+    }
+
+    static ProcessStartInfo InOwnProcessGroup(ProcessStartInfo start)
+    {
+        start.ArgumentList.Insert(0, start.FileName);
+        start.FileName = "setsid";
+        return start;
     }
 }
