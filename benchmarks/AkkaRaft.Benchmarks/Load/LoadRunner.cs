@@ -14,10 +14,13 @@ internal sealed class LoadRunner
     /// <summary>Operations within this time start together: a wake-up for each would load the CPU.</summary>
     const int ShortestSleepMicroseconds = 100;
 
+    /// <summary>No value recurs within this many bytes, so that a store gains nothing by compressing a batch.</summary>
+    const int DistinctBytes = 128 * 1024;
+
     readonly IStoreClient _store;
     readonly LoadRequest _request;
     readonly LongConcurrentHistogram _latencies = Histograms.New();
-    readonly byte[] _value;
+    readonly byte[] _random;
     readonly List<long> _times = [];
     long _measureFrom;
     long _measureUntil;
@@ -35,8 +38,8 @@ internal sealed class LoadRunner
     {
         _store = store;
         _request = request;
-        _value = new byte[request.Bytes];
-        Random.Shared.NextBytes(_value);
+        _random = new byte[DistinctBytes + request.Bytes];
+        Random.Shared.NextBytes(_random);
     }
 
     public static async Task<LoadReport> Run(IStoreClient store, LoadRequest request)
@@ -97,12 +100,14 @@ internal sealed class LoadRunner
     async Task One(long begin)
     {
         Interlocked.Increment(ref _inFlight);
-        var key = (int)(Interlocked.Increment(ref _key) % LoadRequest.Keys);
+        var number = Interlocked.Increment(ref _key);
+        var key = (int)(number % LoadRequest.Keys);
+        var value = _random.AsMemory((int)(number * _request.Bytes % DistinctBytes), _request.Bytes);
         try
         {
             await (_request.Kind switch
             {
-                LoadKind.Write => _store.Write(key, _value),
+                LoadKind.Write => _store.Write(key, value),
                 LoadKind.Read => _store.Read(key),
                 LoadKind.HandOver => CoordinationLoad.Of(_store).HandOver(),
                 _ => CoordinationLoad.Of(_store).Notify(),

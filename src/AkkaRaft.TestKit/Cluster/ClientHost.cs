@@ -14,6 +14,9 @@ internal sealed class ClientHost(SimulationKernel kernel, SimulatedHost host, Ra
     {
         var settings = RaftClientSettings.Create(host.System!)
             .WithClusterId(cluster.ClusterId).WithGroupId(cluster.GroupId).WithContactPoints(cluster.Members);
+        // Each seed draws that limit. With one command more, the run of a full batch is cut too.
+        settings = settings with
+            { MaxBatchRequests = (int)Math.Min(settings.MaxBatchRequests, cluster.AppendMaxEntries + 1L) };
         if (cluster.MaxPayloadSize > 0)
         {
             var whole = Math.Min(settings.MaxCommandSize, cluster.MaxCommandSize);

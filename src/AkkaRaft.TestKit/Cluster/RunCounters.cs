@@ -183,6 +183,15 @@ internal sealed record RunCounters
     /// <summary>Committed commands and transactions that came in fragments.</summary>
     public long LargeCommands { get; set; }
 
+    /// <summary>Batches of commands that have reached a node as one block.</summary>
+    public long PackedBatches { get; set; }
+
+    /// <summary>Runs of commands that leaders have sent, whole or in part.</summary>
+    public long RunsSent { get; set; }
+
+    /// <summary>Those of them that were cut.</summary>
+    public long RunsCut { get; set; }
+
     /// <summary>Committed transactions.</summary>
     public long Transactions { get; set; }
 
@@ -252,6 +261,13 @@ internal sealed record RunCounters
         if (effect is CompactLog) Compactions++;
         if (effect is Send { Message: InstallSnapshotReply { Outcome: InstallOutcome.Gap } }) SnapshotGaps++;
         if (effect is PersistFloor { Floor: null }) Repairs++;
+        if (effect is not Send { Message: AppendEntries append }) return;
+        foreach (var part in append.Entries.Parts())
+        {
+            if (part.Holder is not EntryRun run) continue;
+            RunsSent++;
+            if (part.Count < run.Count) RunsCut++;
+        }
     }
 
     internal void Count(OperationOutcome outcome)
@@ -287,6 +303,7 @@ internal sealed record RunCounters
         + $"{Corruptions} corruptions {Repairs} repairs {BeyondRepair} runs beyond repair, {FailedCommands} failed and "
         + $"{LargeCommands} large commands, {StateChecks} state checks, {TimersFired} timers fired, "
         + $"{Transactions} transactions {RepeatedKeys} repeated keys {SkippedTransactions} skipped, "
+        + $"{PackedBatches} packed batches, {RunsSent} runs of commands sent {RunsCut} cut, "
         + $"{IndexSlices} index slices {ExpirySlices} expiry slices, "
         + $"{Deliveries} deliveries, {ChangesRead} changes read, {Folds} folds, {Cuts} cuts, "
         + $"{ClockChanges} clock changes, "

@@ -202,6 +202,7 @@ internal sealed class SimulatedNode : INodeObserver
         if (line.Message is ProposeBatch commands)
         {
             Host!.MachineStall.OnCommands();
+            if (commands.IsPacked) _world.Counters.PackedBatches++;
             foreach (var invariant in History.Invariants) invariant.OnCommandsArrived(View, commands, History.View);
         }
 

@@ -80,7 +80,7 @@ internal sealed record EvaluatedTransaction
     /// <summary>Parses it with the generated code, and so independently of the reader that replicas use.</summary>
     public static EvaluatedTransaction Of(Proposal proposal, Payload payload)
     {
-        var read = Proto.Transaction.Parser.ParseFrom(CompressedTransaction.Expand(payload).Span);
+        var read = Proto.Transaction.Parser.ParseFrom(CompressedTransaction.Expand(payload.Bytes).Span);
         return new EvaluatedTransaction
         {
             Command = proposal.Command,

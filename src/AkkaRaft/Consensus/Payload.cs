@@ -25,7 +25,6 @@ internal sealed class Payload : IEquatable<Payload>
         Bytes = bytes;
         _checksum = checksum ?? 0;
         IsIntact = checksum is null || checksum == Crc32.HashToUInt32(bytes.Span);
-        Size = bytes.Length + OverheadOf(manifest);
     }
 
     public int SerializerId { get; }
@@ -50,7 +49,7 @@ internal sealed class Payload : IEquatable<Payload>
     }
 
     /// <summary>An upper bound of its bytes on the wire.</summary>
-    public int Size { get; }
+    public int Size => field != 0 ? field : field = Bytes.Length + OverheadOf(Manifest);
 
     public bool IsIntact { get; }
 

@@ -15,7 +15,7 @@ public sealed partial class ArchitectureTests
     /// <summary>A folder may use only those before it, so there is no cycle between or within layers.</summary>
     static readonly string[][] Layers =
     [
-        ["Consensus", "Model"],
+        ["Collections", "Consensus", "Model"],
         ["Dispatch", "Settings", "Serialization", "Authorization"],
         ["Transport", "Storage", "Journals", "Backups"],
         ["StateMachine"],

@@ -1,3 +1,5 @@
+using AkkaRaft.Serialization;
+
 namespace AkkaRaft.Client;
 
 /// <summary>Commands or queries in one message to the leader, with the request id of each.</summary>
@@ -9,7 +11,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
     /// request id.
     /// </summary>
     public static ClientBatch Take(IEnumerable<CommandOrQuery> candidates, bool commands, ClientSession? session,
-        OperationTable table, RaftClientSettings settings, TimeSpan now)
+        OperationTable table, LeaderView view, RaftClientSettings settings, TimeSpan now)
     {
         var most = candidates.TryGetNonEnumeratedCount(out var count) ? Math.Min(count, settings.MaxBatchRequests) : 0;
         var operations = new List<(CommandOrQuery Operation, long RequestId)>(most);
@@ -37,18 +39,25 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
             bytes += operation.Size;
         }
 
+        var isPacked = Packs(requests, view);
         // The session's header is read last, because the commands of this batch count as unanswered.
         object message = commands
             ? new ProposeBatch(settings.ClusterId, settings.GroupId, requests)
             {
+                IsPacked = isPacked,
                 Session = session?.Header,
                 IsOrdered = settings.IsOrdered && operations.Exists(each => !session!.IsFirstInLine(each.Operation)),
             }
-            : operations[0].Operation.Options is { Inspects: false } options ? Queries(settings, requests, options)
-            : new InspectionBatch(Queries(settings, requests, QueryOptions.AtLeader));
+            : operations[0].Operation.Options is { Inspects: false } options
+                ? Queries(settings, requests, options) with { IsPacked = isPacked }
+                : new InspectionBatch(Queries(settings, requests, QueryOptions.AtLeader));
         if (operations is [({ IsEdit: true }, _), ..]) message = new EditBatch((ProposeBatch)message);
         return new ClientBatch(message, operations);
     }
+
+    /// <summary>Whether these requests travel as one block. Large ones would only get a second checksum.</summary>
+    public static bool Packs(List<ClientRequest> requests, LeaderView view) =>
+        view.ReadsPacked && requests is [var first, _, ..] && CallRecord.Suits(first.Body);
 
     /// <summary>Whether one more request, which would bring a batch to these bytes, must go into the next.</summary>
     public static bool IsFull(int requests, int bytes, RaftClientSettings settings) =>

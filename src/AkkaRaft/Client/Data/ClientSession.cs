@@ -1,3 +1,5 @@
+using AkkaRaft.Collections;
+
 namespace AkkaRaft.Client;
 
 /// <summary>
@@ -11,9 +13,9 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
 {
     const int MaxBackoffDoublings = 4;
 
-    // Sequence numbers are assigned in order and answered in any order. The queue yields the lowest unanswered one.
-    readonly HashSet<long> _unanswered = [];
-    readonly Queue<long> _assigned = [];
+    // Sequence numbers are assigned in order and answered in any order. All below the cursor are answered.
+    readonly SequenceMap<CommandOrQuery> _unanswered = new();
+    long _cursor;
     LogIndex? _id;
     SessionGrant _grant;
     long _nextSequence;
@@ -38,7 +40,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     /// <summary>Whether the log has decided the last command that has ended: it was not refused or timed out.</summary>
     public bool IsPredecessorDecided => _decided >= LowestUnanswered - 1;
 
-    /// <summary>When a reply last said that the log has decided a command.</summary>
+    /// <summary>When a reply last said that the log has decided a command of an ordered session.</summary>
     public TimeSpan DecidedAt { get; private set; }
 
     // A command that has timed out may still be in the network, and only a later entry of its own session stops it. So
@@ -49,8 +51,8 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     {
         get
         {
-            while (_assigned.TryPeek(out var oldest) && !_unanswered.Contains(oldest)) _assigned.Dequeue();
-            return _assigned.TryPeek(out var lowest) ? lowest : _nextSequence;
+            while (_cursor < _nextSequence && _unanswered.Find(_cursor) is null) _cursor++;
+            return _cursor;
         }
     }
 
@@ -96,8 +98,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         if (IsFull) return false;
         operation.Session = _id!.Value;
         operation.SessionSequence = _nextSequence++;
-        _unanswered.Add(operation.SessionSequence);
-        _assigned.Enqueue(operation.SessionSequence);
+        _unanswered.Set(operation.SessionSequence, operation);
         return true;
     }
 
@@ -149,7 +150,8 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         if (reply.Failure is not null || reply.Outcome is ClientOutcome.Ok or ClientOutcome.ResultUnavailable)
         {
             ConfirmAlive(operation.SentAt);
-            (_decided, DecidedAt) = (Math.Max(_decided, operation.SessionSequence), open.Now);
+            _decided = Math.Max(_decided, operation.SessionSequence);
+            if (settings.IsOrdered) DecidedAt = open.Now;
             return false;
         }
 
@@ -217,7 +219,7 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         switch (reply.Outcome)
         {
             case ClientOutcome.Ok when reply.Session is { } grant:
-                (_id, _grant, _nextSequence, _decided) = (reply.Index, grant, 1, 0);
+                (_id, _grant, _nextSequence, _cursor, _decided) = (reply.Index, grant, 1, 1, 0);
                 _aliveAt = _sentAt = _usedAt = open.Now;
                 flush();
                 break;
@@ -267,12 +269,13 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
         var due = unanswered.FindAll(each => now >= each.RetryAt && each.Attempt!.Node == router.View.Leader);
         for (var sent = 0; sent < due.Count;)
         {
-            var batch = ClientBatch.Take(due.Skip(sent), commands: true, this, table, settings, now);
+            var batch = ClientBatch.Take(due.Skip(sent), commands: true, this, table, router.View, settings, now);
             sent += batch.Operations.Count;
-            foreach (var (operation, _) in batch.Operations)
+            var attempt = router.NewAttempt(batch.Message, now);
+            foreach (var (operation, requestId) in batch.Operations)
             {
                 operation.MayBeApplied = true;
-                table.MarkRetried(operation, batch.Message, now);
+                table.MarkSent(operation, requestId, attempt);
                 operation.RetryAt = now + Backoff(++operation.Retries);
                 var copy = RequestCopies.Of(operation.Retries);
                 operation.Unrefused = operation.Unrefused.IsEmpty || copy.IsEmpty ? default
@@ -305,6 +308,6 @@ internal sealed class ClientSession(RaftClientSettings settings, OpenOperations 
     {
         (_id, _keepAlive, Opening) = (null, default, null);
         _unanswered.Clear();
-        _assigned.Clear();
+        _cursor = _nextSequence;
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Collections;
 
 namespace AkkaRaft.Client;
 
@@ -11,7 +12,7 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
     OwnReplica? replica, IActorRef self) : IRoute
 {
     readonly List<CommandOrQuery> _unsent = [];
-    readonly Dictionary<long, CommandOrQuery> _inFlight = [];
+    readonly SequenceMap<CommandOrQuery> _inFlight = new();
 
     NodeAddress Address => field ??= NodeAddress.Parse(replica!.Address);
 
@@ -25,7 +26,7 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
 
     public void End(CommandOrQuery query) => _inFlight.Remove(query.RequestId);
 
-    public CommandOrQuery? InFlight(long requestId) => _inFlight.GetValueOrDefault(requestId);
+    public CommandOrQuery? InFlight(long requestId) => _inFlight.Find(requestId);
 
     public void Send(TimeSpan now)
     {
@@ -90,7 +91,7 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
             var query = _unsent[next];
             if (ClientBatch.IsFull(requests.Count, bytes += query.Size, settings)) break;
             (query.RequestId, query.Attempt) = (table.NextRequestId(), attempt);
-            _inFlight.Add(query.RequestId, query);
+            _inFlight.Set(query.RequestId, query);
             requests.Add(new(query.RequestId, query.Body.Sent) { AnswerWithin = query.AnswerWithin(now) });
         }
 

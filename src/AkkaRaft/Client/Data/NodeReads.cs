@@ -81,7 +81,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
             {
                 if (ClientBatch.IsFull(requests.Count, bytes + read.Operation.Size, settings))
                 {
-                    router.Send(to, ClientBatch.Queries(settings, requests, options));
+                    Send(to, requests, options);
                     (requests, bytes) = ([], 0);
                 }
 
@@ -90,7 +90,7 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
                 bytes += read.Operation.Size;
             }
 
-            router.Send(to, ClientBatch.Queries(settings, requests, options));
+            Send(to, requests, options);
         }
     }
 
@@ -165,6 +165,14 @@ internal sealed class NodeReads(RaftClientSettings settings, OperationTable tabl
         if (read.Unanswered is not [var other, ..]) return false;
         read.At = other.To;
         return true;
+    }
+
+    // A retry is never packed: silence may mean that an older release has taken the node's address.
+    void Send(NodeAddress to, List<ClientRequest> requests, QueryOptions options)
+    {
+        var isPacked = ClientBatch.Packs(requests, router.View)
+            && requests.TrueForAll(request => _inFlight[request.RequestId].Tries == 1);
+        router.Send(to, ClientBatch.Queries(settings, requests, options) with { IsPacked = isPacked });
     }
 
     NodeAddress? NextAddress(NodeRead read, TimeSpan now)

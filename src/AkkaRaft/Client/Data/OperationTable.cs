@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using AkkaRaft.Collections;
 
 namespace AkkaRaft.Client;
 
@@ -7,13 +7,11 @@ internal sealed class OperationTable
 {
     readonly WaitingOperations _waitingCommands = new();
     readonly WaitingOperations _waitingQueries = new();
-    readonly Dictionary<long, CommandOrQuery> _inFlight = [];
+    readonly SequenceMap<CommandOrQuery> _inFlight = new();
 
-    // For each message: how many operations are unanswered, and when it was sent.
-    readonly Dictionary<object, (int Unanswered, TimeSpan SentAt)> _commandMessages =
-        new(ReferenceEqualityComparer.Instance);
-    readonly Dictionary<object, (int Unanswered, TimeSpan SentAt)> _queryMessages =
-        new(ReferenceEqualityComparer.Instance);
+    // The batches with unanswered operations.
+    readonly HashSet<Attempt> _commandMessages = [];
+    readonly HashSet<Attempt> _queryMessages = [];
     long _requestId;
 
     public bool HasWaiting => _waitingCommands.Count + _waitingQueries.Count > 0;
@@ -28,9 +26,9 @@ internal sealed class OperationTable
     public int MessagesInFlight(bool commands, TimeSpan since)
     {
         var count = 0;
-        foreach (var (_, sentAt) in Messages(commands).Values)
+        foreach (var message in Messages(commands))
         {
-            if (sentAt > since) count++;
+            if (message.SentAt > since) count++;
         }
 
         return count;
@@ -44,25 +42,18 @@ internal sealed class OperationTable
 
     public long NextRequestId() => ++_requestId;
 
+    /// <summary>Records that the operation was sent. A retry is sent under the request id that it has.</summary>
     public void MarkSent(CommandOrQuery operation, long requestId, Attempt attempt)
     {
         Remove(operation);
         operation.RequestId = requestId;
         operation.Attempt = attempt;
-        _inFlight.Add(requestId, operation);
-        Count(operation, 1);
-    }
-
-    /// <summary>Records that the operation was sent again in another message, under the same request id.</summary>
-    public void MarkRetried(CommandOrQuery operation, object message, TimeSpan now)
-    {
-        Count(operation, -1);
-        operation.Attempt = operation.Attempt! with { Message = message, SentAt = now };
-        Count(operation, 1);
+        _inFlight.Set(requestId, operation);
+        if (attempt.Unanswered++ == 0) Messages(operation.IsCommand).Add(attempt);
     }
 
     /// <summary>The operation in flight with this request id; null if the id is of an earlier attempt.</summary>
-    public CommandOrQuery? InFlight(long requestId) => _inFlight.GetValueOrDefault(requestId);
+    public CommandOrQuery? InFlight(long requestId) => _inFlight.Find(requestId);
 
     /// <summary>The operations in flight whose attempt matches, in the order of sending.</summary>
     public IReadOnlyList<CommandOrQuery> InFlight(Func<Attempt, bool> which) =>
@@ -80,21 +71,11 @@ internal sealed class OperationTable
         }
 
         _inFlight.Remove(operation.RequestId);
-        Count(operation, -1);
+        if (--operation.Attempt.Unanswered == 0) Messages(operation.IsCommand).Remove(operation.Attempt);
         operation.Attempt = null;
     }
 
-    Dictionary<object, (int Unanswered, TimeSpan SentAt)> Messages(bool commands) =>
-        commands ? _commandMessages : _queryMessages;
-
-    void Count(CommandOrQuery operation, int change)
-    {
-        var messages = Messages(operation.IsCommand);
-        var attempt = operation.Attempt!;
-        ref var message = ref CollectionsMarshal.GetValueRefOrAddDefault(messages, attempt.Message, out _);
-        message = (message.Unanswered + change, attempt.SentAt);
-        if (message.Unanswered <= 0) messages.Remove(attempt.Message);
-    }
+    HashSet<Attempt> Messages(bool commands) => commands ? _commandMessages : _queryMessages;
 
     // Sorted only here, because it is seldom needed. The order must be the same in each simulated run.
     IEnumerable<CommandOrQuery> InOrder => _inFlight.Values.OrderBy(operation => operation.RequestId);

@@ -19,7 +19,7 @@ internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool 
     {
         try
         {
-            var transaction = Parser<Proto.Transaction>.Read(CompressedTransaction.Expand(payload).Span);
+            var transaction = Parser<Proto.Transaction>.Read(CompressedTransaction.Expand(payload.Bytes).Span);
             var text = new ArrayBufferWriter<byte>();
             using (var json = new Utf8JsonWriter(text, new() { Encoder = PayloadText.Options.Encoder }))
                 new TransactionText(json, clock, raw).Write(transaction);

@@ -1,3 +1,5 @@
+using AkkaRaft.Collections;
+
 namespace AkkaRaft.Client;
 
 /// <summary>
@@ -7,7 +9,7 @@ namespace AkkaRaft.Client;
 internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider time)
 {
     readonly Lock _gate = new();
-    readonly Dictionary<long, Operation> _open = [];
+    readonly SequenceMap<Operation> _open = new();
     readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     readonly long _origin = time.GetTimestamp();
     readonly string _fullMessage =
@@ -52,7 +54,7 @@ internal sealed class OpenOperations(RaftClientSettings settings, TimeProvider t
                 throw ClientErrors.TooMany("max-pending-bytes", settings.MaxPendingBytes, _bytes + _largeBytes);
 
             operation.Sequence = ++_sequence;
-            _open.Add(operation.Sequence, operation);
+            _open.Set(operation.Sequence, operation);
             _bytes += operation.Size;
             _largeBytes += operation.LargeBytes;
             _arrived.Add(operation);

@@ -92,8 +92,21 @@ internal readonly record struct StateAnswer(Payload? Value, LogIndex Index, Node
 }
 
 /// <summary>One transmission of a request, to the leader of a term.</summary>
-internal sealed record Attempt(NodeId Node, NodeAddress Address, Term Term, object Message, TimeSpan SentAt)
+internal sealed class Attempt(NodeId node, NodeAddress address, Term term, object message, TimeSpan sentAt)
 {
+    public NodeId Node => node;
+
+    public NodeAddress Address => address;
+
+    public Term Term => term;
+
+    public object Message => message;
+
+    public TimeSpan SentAt => sentAt;
+
+    /// <summary>How many operations of a batch still wait for it. The <see cref="OperationTable"/> counts.</summary>
+    public int Unanswered { get; set; }
+
     public override string ToString() => $"{Node}={Address}";
 }
 
@@ -129,8 +142,9 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     public bool IsDirect => Route is DirectReads;
 
-    public override int Size => Body.Sent.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField)
-        + (KeyOwners.IsUser(Body.KeyOwner) ? KeyOwners.SizeAsField : 0);
+    public override int Size => field != 0 ? field
+        : field = Body.Sent.Size + RequestOverhead + (Span is null ? 0 : TraceFormat.SizeAsField)
+            + (KeyOwners.IsUser(Body.KeyOwner) ? KeyOwners.SizeAsField : 0);
 
     public override int LargeBytes => Body.Large?.Size ?? 0;
 

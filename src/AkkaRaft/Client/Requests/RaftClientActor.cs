@@ -341,7 +341,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         while (waiting.Count > 0 && MaySendBatch(commands, now))
         {
             var batch = ClientBatch.Take(order?.Sendable(waiting, now) ?? waiting.Values, commands, session, _table,
-                _settings, now);
+                View, _settings, now);
             if (batch.Operations.Count == 0) return;
             var attempt = _router.NewAttempt(batch.Message, now);
             foreach (var (operation, requestId) in batch.Operations) _table.MarkSent(operation, requestId, attempt);

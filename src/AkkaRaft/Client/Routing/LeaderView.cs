@@ -30,6 +30,9 @@ internal sealed class LeaderView
     /// <summary>Whether the leader has said that it checks the order rule (<see cref="CommandOrder"/>).</summary>
     public bool KeepsOrder => _keepsOrder == (Leader, Term);
 
+    /// <inheritdoc cref="LeaderHint.ReadsPacked" />
+    public bool ReadsPacked { get; private set; }
+
     /// <summary>Applies a hint; true if there is a new leader.</summary>
     public bool OnHint(NodeId from, LeaderHint hint, Func<NodeId, NodeAddress?> known)
     {
@@ -40,6 +43,7 @@ internal sealed class LeaderView
             return false;
         }
 
+        ReadsPacked = hint.ReadsPacked;
         if (from == leader) _keepsOrder = hint.KeepsOrder ? (leader, hint.Term) : null;
         var address = NodeAddress.OrNull(hint.Address) ?? known(leader);
         if (address is null) return false;

@@ -13,13 +13,16 @@ internal readonly record struct EntryPart(LogEntry Holder, LogIndex Index, int C
     /// <summary>The sum of <see cref="LogEntry.Size"/> of its entries.</summary>
     public int Size => Holder is EntryRun run ? run.SizeOf(Index, Count) : Holder.Size;
 
+    /// <summary>An upper bound of its bytes in a message.</summary>
+    public int PackedSize => Count > 1 ? ((EntryRun)Holder).PackedSizeOf(Index, Count) : Size;
+
     public static EntryPart Of(LogEntry whole) => new(whole, whole.Index, whole is EntryRun run ? run.Count : 1);
 
     /// <summary>Its beginning: as many entries as have at most this size, but at least one.</summary>
-    public EntryPart Within(long bytes)
+    public EntryPart Within(long bytes, Func<EntryPart, int> sizeOf)
     {
         var part = this;
-        while (part.Count > 1 && part.Size > bytes) part = part with { Count = part.Count - 1 };
+        while (part.Count > 1 && sizeOf(part) > bytes) part = part with { Count = part.Count - 1 };
         return part;
     }
 

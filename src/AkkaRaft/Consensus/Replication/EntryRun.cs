@@ -5,6 +5,9 @@ namespace AkkaRaft.Consensus;
 /// <summary>The serializer and the manifest of a command. A run names each once.</summary>
 internal readonly record struct CommandKind(int SerializerId, string Manifest);
 
+/// <summary>The records of a run, as they are or as an LZ4 block.</summary>
+internal sealed record StoredRecords(ReadOnlyMemory<byte> Bytes, bool IsCompressed);
+
 /// <summary>
 /// Consecutive commands that share term, time and moment. They are held, sent and stored as one block of bytes, with a
 /// <see cref="CommandRecord"/> for each. A run is only a representation: each command remains an entry with its own
@@ -16,6 +19,11 @@ internal sealed record EntryRun : LogEntry
     /// <summary>A larger command gains nothing from a run, which would only copy it.</summary>
     const int MaxCommandBytes = 4096;
 
+    /// <summary>The bytes besides kinds and records, rounded up.</summary>
+    const int FixedBytes = Overhead + LogMoment.Size + 16;
+
+    readonly int _headBytes;
+
     // For each record, and for the end: where it begins, and the Size of the entries before it.
     readonly (int Offset, int SizeBefore)[] _places;
 
@@ -26,17 +34,25 @@ internal sealed record EntryRun : LogEntry
     /// <param name="records">The records.</param>
     /// <param name="checksum">The CRC-32 that was computed when the records were written.</param>
     /// <exception cref="FormatException">The records are malformed.</exception>
-    public EntryRun(EntryId first, DateTimeOffset time, LogMoment moment, IReadOnlyList<CommandKind> kinds,
+    public EntryRun(EntryId first, DateTimeOffset time, LogMoment moment, CommandKind[] kinds,
         ReadOnlyMemory<byte> records, uint checksum)
         : base(first, time)
     {
         (Moment, Kinds, Records, Checksum) = (moment, kinds, records, checksum);
+        IsOfTransactions = Array.TrueForAll(kinds, kind => kind.SerializerId == Payload.TransactionId);
+        _headBytes = FixedBytes + kinds.Sum(kind => Payload.OverheadOf(kind.Manifest));
         _places = Locate();
     }
 
-    public IReadOnlyList<CommandKind> Kinds { get; }
+    public CommandKind[] Kinds { get; }
+
+    /// <summary>Whether each entry holds a whole transaction, so that applying it runs no application code.</summary>
+    public bool IsOfTransactions { get; }
 
     public ReadOnlyMemory<byte> Records { get; }
+
+    /// <summary>The records as they are sent and stored, once that is known. So a run is compressed only once.</summary>
+    public StoredRecords? Stored { get; set; }
 
     public uint Checksum { get; }
 
@@ -48,7 +64,7 @@ internal sealed record EntryRun : LogEntry
 
     protected override int OwnSize => _places[^1].SizeBefore - Overhead - LogMoment.Size;
 
-    /// <summary>Joins neighboring commands into runs whose entries have at most this size.</summary>
+    /// <summary>Joins neighboring commands into runs that have at most this <see cref="PackedSizeOf"/>.</summary>
     public static EntryList Join(ReadOnlySpan<LogEntry> entries, int maxBytes)
     {
         var joined = new EntryList(entries.Length);
@@ -65,12 +81,17 @@ internal sealed record EntryRun : LogEntry
     /// <summary>Makes a new object at each call.</summary>
     public CommandEntry At(LogIndex index)
     {
-        var offset = _places[PlaceOf(index)].Offset;
-        var record = new CommandRecord(Records.Span[offset..]);
+        var record = RecordAt(index);
         var (serializer, manifest) = Kinds[record.Kind];
-        var command = new Payload(serializer, manifest, Records.Slice(offset + CommandRecord.HeadBytes, record.Length));
-        return new CommandEntry(new EntryId(index, Term), Time, command)
+        return new CommandEntry(new EntryId(index, Term), Time, new Payload(serializer, manifest, BytesAt(index)))
             { Moment = Moment, Stamp = record.Stamp, IsOrdered = record.IsOrdered };
+    }
+
+    /// <summary>The bytes of an entry's command.</summary>
+    public ReadOnlyMemory<byte> BytesAt(LogIndex index)
+    {
+        var place = PlaceOf(index);
+        return Records[(_places[place].Offset + CommandRecord.HeadBytes).._places[place + 1].Offset];
     }
 
     public CommandRecord RecordAt(LogIndex index) => new(Records.Span[_places[PlaceOf(index)].Offset..]);
@@ -79,7 +100,7 @@ internal sealed record EntryRun : LogEntry
     public IEnumerable<CommandEntry> FirstOfEachKind(LogIndex first, int count)
     {
         HashSet<int> seen = [];
-        for (var i = 0; i < count && seen.Count < Kinds.Count; i++)
+        for (var i = 0; i < count && seen.Count < Kinds.Length; i++)
         {
             if (seen.Add(RecordAt(first + i).Kind)) yield return At(first + i);
         }
@@ -88,6 +109,10 @@ internal sealed record EntryRun : LogEntry
     /// <summary>The sum of <see cref="LogEntry.Size"/> of some entries, as if they were in no run.</summary>
     public int SizeOf(LogIndex first, int count) =>
         _places[PlaceOf(first) + count].SizeBefore - _places[PlaceOf(first)].SizeBefore;
+
+    /// <summary>An upper bound of the bytes of some entries as a run of their own, which names each kind once.</summary>
+    public int PackedSizeOf(LogIndex first, int count) =>
+        _headBytes + _places[PlaceOf(first) + count].Offset - _places[PlaceOf(first)].Offset;
 
     /// <summary>Some of the entries, as a run of their own or as a single entry.</summary>
     public LogEntry Cut(LogIndex first, int count)
@@ -106,14 +131,16 @@ internal sealed record EntryRun : LogEntry
         if (!first.Moment.Rules.HasRuns) return 0;
         List<CommandKind> kinds = [];
         var count = 0;
-        var bytes = 0;
+        var bytes = FixedBytes;
         foreach (var entry in entries)
         {
             if (entry is not CommandEntry { Command.Bytes.Length: <= MaxCommandBytes } next) break;
             if (next.Term != first.Term || next.Time != first.Time || next.Moment != first.Moment) break;
-            bytes += next.Size;
-            if (bytes > maxBytes) break;
-            if (NumberOf(next.Command, kinds) > CommandRecord.MaxKind) break;
+            var known = kinds.Count;
+            var kind = NumberOf(next.Command, kinds);
+            if (kind == known) bytes += Payload.OverheadOf(next.Command.Manifest);
+            bytes += CommandRecord.HeadBytes + next.Command.Bytes.Length;
+            if (bytes > maxBytes || kind > CommandRecord.MaxKind) break;
             count++;
         }
 
@@ -135,7 +162,7 @@ internal sealed record EntryRun : LogEntry
         }
 
         var first = commands[0];
-        return new EntryRun(first.Id, first.Time, first.Moment, kinds, records, Crc32.HashToUInt32(records));
+        return new EntryRun(first.Id, first.Time, first.Moment, [.. kinds], records, Crc32.HashToUInt32(records));
     }
 
     /// <summary>Finds the command's kind in the table, or adds it.</summary>
@@ -155,7 +182,7 @@ internal sealed record EntryRun : LogEntry
         var records = Records.Span;
         var count = 0;
         for (var offset = 0; offset < records.Length; count++)
-            offset += CommandRecord.Measure(records[offset..], Kinds.Count);
+            offset += CommandRecord.Measure(records[offset..], Kinds.Length);
 
         int[] overheads = [.. Kinds.Select(kind => Overhead + LogMoment.Size + Payload.OverheadOf(kind.Manifest))];
         var places = new (int Offset, int SizeBefore)[count + 1];

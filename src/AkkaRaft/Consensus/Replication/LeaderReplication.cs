@@ -159,7 +159,7 @@ internal static class LeaderReplication
             }
 
             var most = Math.Max(node.Options.MaxAppendEntries, MemberStorages.InseparableAfter(node, previous));
-            var entries = node.Log.Slice(peer.Next, node.Log.Last.Index, most, node.Options.MaxAppendBytes);
+            var entries = node.Log.SliceToSend(peer.Next, most, node.Options.MaxAppendBytes);
             if (entries.Count == 0 && peer.State == ProgressState.Replicate) return;
             effects.Send(peer.Node, new AppendEntries(node.Self, node.Term, node.Leadership!.Round, previous, entries,
                 node.CommitIndex));

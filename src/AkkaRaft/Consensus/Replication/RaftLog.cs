@@ -71,7 +71,15 @@ internal sealed class RaftLog
     /// <summary>
     /// As many entries as both bounds allow, but at least one if there is one. A bound cuts only the first run.
     /// </summary>
-    public IReadOnlyList<LogEntry> Slice(LogIndex first, LogIndex last, int maxEntries, long maxBytes)
+    public IReadOnlyList<LogEntry> Slice(LogIndex first, LogIndex last, int maxEntries, long maxBytes) =>
+        Slice(first, last, maxEntries, maxBytes, static part => part.Size);
+
+    /// <summary>A slice from here on for one message, in which runs are shorter than their entries.</summary>
+    public IReadOnlyList<LogEntry> SliceToSend(LogIndex first, int maxEntries, long maxBytes) =>
+        Slice(first, Last.Index, maxEntries, maxBytes, static part => part.PackedSize);
+
+    IReadOnlyList<LogEntry> Slice(LogIndex first, LogIndex last, int maxEntries, long maxBytes,
+        Func<EntryPart, int> sizeOf)
     {
         var end = LogIndex.Min(last, Last.Index);
         if (first > end) return [];
@@ -81,10 +89,11 @@ internal sealed class RaftLog
         {
             var part = PartAt(index);
             part = part with { Count = (int)Math.Min(part.Count, end - index + 1) };
-            if (slice.Count == 0) part = (part with { Count = Math.Min(part.Count, maxEntries) }).Within(maxBytes);
-            else if (part.Count > maxEntries - slice.Count || part.Size > maxBytes) break;
+            if (slice.Count == 0)
+                part = (part with { Count = Math.Min(part.Count, maxEntries) }).Within(maxBytes, sizeOf);
+            else if (part.Count > maxEntries - slice.Count || sizeOf(part) > maxBytes) break;
             slice.Add(part);
-            maxBytes -= part.Size;
+            maxBytes -= sizeOf(part);
         }
 
         return slice;

@@ -13,6 +13,9 @@ internal interface IClientBatch : IRefusable
     /// <summary>The newest wire format version that the client reads.</summary>
     int HighestFormat { get; }
 
+    /// <summary>Whether its requests travel as one block, which needs <see cref="LeaderHint.ReadsPacked"/>.</summary>
+    bool IsPacked { get; }
+
     /// <summary>Release 0.6 leaves out its format in a batch that has only a session's call.</summary>
     bool IsOfUnsupportedClient => HighestFormat < Formats.Oldest && Requests.Count > 0;
 
@@ -36,6 +39,8 @@ internal record ProposeBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<Cli
     public bool IsOrdered { get; init; }
 
     public int HighestFormat { get; init; } = Formats.Newest;
+
+    public bool IsPacked { get; init; }
 }
 
 /// <summary>
@@ -81,6 +86,8 @@ internal record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<Clien
     public IReadOnlyList<long> Canceled { get; init; } = [];
 
     public int HighestFormat { get; init; } = Formats.Newest;
+
+    public bool IsPacked { get; init; }
 }
 
 /// <summary>
@@ -158,6 +165,9 @@ internal readonly record struct ClientRequest(long RequestId, Payload Body)
 internal sealed record ClientReplyBatch(NodeId From, LeaderHint Leader, IReadOnlyList<ClientReply> Replies)
     : IRaftWireMessage
 {
+    /// <summary>Whether the replies travel as one block, which a client of release 0.6 cannot read.</summary>
+    public bool IsPacked { get; init; }
+
     /// <summary>Refuses a whole batch. Only the first reply has the error text, so that all fit into a frame.</summary>
     public static ClientReplyBatch Refusal(NodeId from, LeaderHint leader, IClientBatch batch, ClientOutcome outcome,
         string why) => new(
@@ -177,6 +187,9 @@ internal sealed record LeaderHint(Term Term, NodeId? Leader, string? Address)
 {
     /// <summary>Whether the node, if it leads, takes a batch that <see cref="ProposeBatch.IsOrdered"/>.</summary>
     public bool KeepsOrder { get; init; }
+
+    /// <summary>Whether the group has a format in which all members read <see cref="IClientBatch.IsPacked"/>.</summary>
+    public bool ReadsPacked { get; init; }
 
     public static LeaderHint Nobody(Term term = default) => new(term, null, null);
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Node;
 
@@ -8,12 +9,15 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
     LeaderSubscribers subscribers)
 {
     public LeaderHint Current => node.State.Leader is { } leader
-        ? new LeaderHint(node.State.Term, leader, peers.AddressOf(leader)) { KeepsOrder = KeepsOrder }
+        ? new LeaderHint(node.State.Term, leader, peers.AddressOf(leader))
+            { KeepsOrder = KeepsOrder, ReadsPacked = ReadsPacked }
         : Nobody;
 
     public LeaderHint Nobody => LeaderHint.Nobody(node.State.TermAndVote.DurableTerm);
 
     bool KeepsOrder => agreement.IsTransactional || node.State.LastMoment.Rules.OrdersCommands;
+
+    bool ReadsPacked => node.State.LastMoment.Format >= PackedCalls.Version;
 
     // This node may know a new address before the log has it.
     LeaderReply Reply => new(context.Id, Current)

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Akka.Actor;
 using AkkaRaft.Serialization;
 using AkkaRaft.Settings;
@@ -17,9 +16,10 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
     const string UnknownRequest = "The node cannot read the request. Use the tool of its release.";
 
     readonly RaftSettings _settings = context.Settings;
-    readonly Dictionary<Type, RequestCost> _commandCosts = [];
-    readonly Dictionary<Type, RequestCost> _queryCosts = [];
-    long _lastId;
+    readonly RequestTypes _commands = new(type => new RequestType(types.IsCommand(type), types.IsRetired(type)));
+    readonly RequestTypes _queries = new(type => new RequestType(types.IsQuery(type), isRetired: false));
+    long _lastWrite;
+    long _lastRead;
     TimeSpan _now;
 
     public void OnPiece(Piece piece, IActorRef client)
@@ -38,7 +38,7 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
     // A command that this node cannot read must not reach the log, where it would stop every node at every restart.
     void AdmitCommands(ProposeBatch batch, IActorRef client)
     {
-        connections.OnRequest(client);
+        connections.OnRequest(client, batch.HighestFormat);
         foreach (var request in batch.Requests)
         {
             if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
@@ -52,7 +52,7 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
                 else replies.Refuse(client, request.RequestId, error);
             }
             else if (decoded.Unknown is not null && Defers(client, request, null, decoded, isQuery: false)) continue;
-            else if (types.IsRetired(decoded.Value.GetType()))
+            else if (_commands.Of(decoded.Value).IsRetired)
                 replies.Refuse(client, request.RequestId, "The application has retired commands of type "
                     + $"{decoded.Value.GetType()}. This one was definitely not applied. Send the command that replaces "
                     + "it.");
@@ -73,16 +73,16 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
 
     void AdmitIfRoom(ProposeBatch batch, ClientRequest request, IActorRef client, DecodedPayload decoded)
     {
-        var (cost, copy) = (CostOf(decoded, _commandCosts), RequestCopies.Of(request.Retry));
+        var (type, copy) = (_commands.Of(decoded.Value), RequestCopies.Of(request.Retry));
         if (writes.Count >= _settings.MaxPendingProposals)
             replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposals, copies: copy);
         else if (!writes.HasRoomFor(request.Body))
             replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes, copies: copy);
-        else if (writes.Shedder.ExcessiveWait(DeadlineOf(request), cost) is { } wait)
+        else if (writes.Shedder.ExcessiveWait(DeadlineOf(request), type.Cost) is { } wait)
             replies.RefuseLate(client, request, wait, isQuery: false);
         else if (FitsBuffer(client, request.RequestId))
-            writes.Add(Pending(request, client, decoded, cost, terms: null),
-                new Proposal(_lastId, request.Body)
+            writes.Add(Pending(++_lastWrite, request, client, decoded, type, terms: null),
+                new Proposal(_lastWrite, request.Body)
                     { Stamp = StampOf(batch, request), IsOrdered = batch.IsOrdered, KeyOwner = request.KeyOwner });
     }
 
@@ -96,13 +96,13 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
         if (writes.Count >= _settings.MaxPendingProposals)
             replies.RefuseOverload(client, call.RequestId, SettingKeys.MaxPendingProposals);
         else if (FitsBuffer(client, call.RequestId))
-            writes.Add(new PendingRequest(++_lastId, client, call.RequestId, default),
-                new Proposal(_lastId, null) { Session = SessionReplies.ProposalOf(call, session, _settings) });
+            writes.Add(new PendingRequest(++_lastWrite, client, call.RequestId, default),
+                new Proposal(_lastWrite, null) { Session = SessionReplies.ProposalOf(call, session, _settings) });
     }
 
     void AdmitQueries(QueryBatch batch, IActorRef client)
     {
-        var connection = connections.OnRequest(client);
+        var connection = connections.OnRequest(client, batch.HighestFormat);
         foreach (var request in batch.Requests)
         {
             if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
@@ -120,12 +120,12 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
             else if (reads.Count - connections.Delayed >= _settings.MaxPendingReads
                 || !connections.MayDelay(connection))
                 replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
-            else if (CostOf(decoded, _queryCosts) is var cost
-                && reads.ShedderOf(cost, connections.MustDelay(connection, decoded.Value.GetType()))
-                    .ExcessiveWait(DeadlineOf(request), cost) is { } wait)
+            else if (_queries.Of(decoded.Value) is var type
+                && reads.ShedderOf(type, connections.MustDelay(connection, decoded.Value.GetType()))
+                    .ExcessiveWait(DeadlineOf(request), type.Cost) is { } wait)
                 replies.RefuseLate(client, request, wait, isQuery: true);
             else if (FitsBuffer(client, request.RequestId, isQuery: true))
-                reads.Add(Pending(request, client, decoded, cost, batch.Options));
+                reads.Add(Pending(++_lastRead, request, client, decoded, type, batch.Options));
         }
     }
 
@@ -139,20 +139,17 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
         return builds.TryDefer(gap, () => replies.Batches.AddOrDrop(client, retry));
     }
 
-    PendingRequest Pending(ClientRequest request, IActorRef client, DecodedPayload decoded, RequestCost cost,
-        QueryOptions? terms) => new(++_lastId, client, request.RequestId, decoded)
+    PendingRequest Pending(long id, in ClientRequest request, IActorRef client, DecodedPayload decoded,
+        RequestType type, QueryOptions? terms) => new(id, client, request.RequestId, decoded)
         {
             Options = terms,
             Trace = context.Traced.Arrived(request.Trace),
             Deadline = DeadlineOf(request),
-            Cost = cost,
+            Type = type,
             Copies = RequestCopies.Of(request.Retry),
         };
 
     Deadline DeadlineOf(ClientRequest request) => new(_now, request.AnswerWithin);
-
-    static RequestCost CostOf(DecodedPayload request, Dictionary<Type, RequestCost> costs) =>
-        CollectionsMarshal.GetValueRefOrAddDefault(costs, request.Value.GetType(), out _) ??= new RequestCost();
 
     /// <summary>Refuses a request that is too large, and starts the download of one that has a reference.</summary>
     bool HasBody(IClientBatch batch, ClientRequest request, IActorRef client)
@@ -171,10 +168,9 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
         {
             using var limit = PayloadLimit.ForMessage(_settings.LargestRequest);
             decoded = context.Options.Codec.Inspect(body);
-            var type = decoded.Value.GetType();
-            return (isQuery ? types.IsQuery(type) : types.IsCommand(type)) ? null
-                : $"The state machine has no handler for the {(isQuery ? "query" : "command")} {type}. Nothing was "
-                  + "changed. Register one in its constructor.";
+            return (isQuery ? _queries : _commands).Of(decoded.Value).HasHandler ? null
+                : $"The state machine has no handler for the {(isQuery ? "query" : "command")} "
+                  + $"{decoded.Value.GetType()}. Nothing was changed. Register one in its constructor.";
         }
         catch (PayloadUnreadableException unreadable)
         {

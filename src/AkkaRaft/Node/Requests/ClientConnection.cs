@@ -36,6 +36,9 @@ internal sealed class ClientConnection(string address)
 
     public TimeSpan ProbedAt { get; set; }
 
+    /// <summary>The newest format that the process reads, by its last request.</summary>
+    public int HighestFormat { get; set; }
+
     /// <summary>Whether a request has arrived since the last probe.</summary>
     public bool HasNewRequest { get; set; }
 }

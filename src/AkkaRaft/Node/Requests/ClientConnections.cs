@@ -56,10 +56,12 @@ internal sealed class ClientConnections(long maxBytes, int largestAnswer, int ma
         return connection;
     }
 
-    public ClientConnection OnRequest(IActorRef client)
+    public ClientConnection OnRequest(IActorRef client, int highestFormat)
     {
         var connection = Of(client);
-        if (!connection.IsLocal) connection.HasNewRequest = true;
+        if (connection.IsLocal) return connection;
+        connection.HasNewRequest = true;
+        connection.HighestFormat = highestFormat;
         return connection;
     }
 

@@ -1,6 +1,6 @@
-using System.Collections;
 using Akka.Actor;
 using Akka.Event;
+using AkkaRaft.Collections;
 using AkkaRaft.Settings;
 
 namespace AkkaRaft.Node;
@@ -9,7 +9,8 @@ namespace AkkaRaft.Node;
 internal sealed class ClientReplies(NodeContext context, ClientConnections connections, UInt128 seed)
 {
     readonly RaftSettings _settings = context.Settings;
-    readonly List<ICollection> _backlog = [];
+    readonly int _maxMessageBytes = context.Settings.AppendMaxBytes;
+    readonly List<SequenceMap<PendingRequest>> _backlog = [];
     readonly Throttle _warnings = new(TimeSpan.FromMinutes(1));
     readonly string _tooLate = $"Node {context.Id} is overloaded or stalled: the request would not get its turn within "
         + "the caller's timeout. Nothing was done. Retry later, or send fewer requests.";
@@ -25,9 +26,9 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
     public TimeSpan? RetryAfter => Rate.TimeFor((_backlog.Sum(pending => pending.Count) + 1) / 2);
 
     /// <summary>Creates a table of pending requests, whose size counts toward <see cref="RetryAfter"/>.</summary>
-    public Dictionary<TKey, PendingRequest> NewBacklog<TKey>() where TKey : notnull
+    public SequenceMap<PendingRequest> NewBacklog()
     {
-        Dictionary<TKey, PendingRequest> pending = [];
+        var pending = new SequenceMap<PendingRequest>();
         _backlog.Add(pending);
         return pending;
     }
@@ -39,7 +40,7 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
             && ResultLimit.WhyNotSent(ref value, _settings, context.Options.Codec) is { } why)
             Fail(request, ClientOutcome.ResultUnavailable, why, index);
         // No frame limits a message to a client in this process.
-        else if (value is { } large && large.Size > _settings.AppendMaxBytes && !connections.Of(request.Client).IsLocal
+        else if (value is { } large && large.Size > _maxMessageBytes && !connections.Of(request.Client).IsLocal
             && (value = Lent.Lend(large, request.Client)) is null)
         {
             if (!request.IsQuery) WithholdResult(request, index);
@@ -119,7 +120,7 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
             AnswerRate.Bounded(wait / 2)));
 
     /// <summary>The node stops: refuses all requests of a table, in order of arrival.</summary>
-    public void RefuseAll(Dictionary<long, PendingRequest> pending)
+    public void RefuseAll(SequenceMap<PendingRequest> pending)
     {
         foreach (var request in pending.Values.OrderBy(each => each.Id)) Refuse(request, RequestRefusal.NotLeader);
         pending.Clear();

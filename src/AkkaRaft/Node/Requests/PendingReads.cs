@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using AkkaRaft.Collections;
 using AkkaRaft.Settings;
 using AkkaRaft.StateMachine;
 
@@ -14,11 +15,9 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     LongQueryScheduler longQueries)
 {
     readonly ReadBatch _batch = new();
-    readonly Dictionary<long, PendingRequest> _pending = replies.NewBacklog<long>();
+    readonly SequenceMap<PendingRequest> _pending = replies.NewBacklog();
     readonly Throttle _reprobes = new(ClientConnections.ReprobeAfter);
 
-    // Each type of query has its own turns, and so its own wait.
-    readonly Dictionary<RequestCost, LoadShedder> _shedders = [];
     readonly List<LoadShedder> _busyShedders = [];
     bool _mayResume;
     int _pauses = stops.Pauses;
@@ -35,18 +34,14 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
     public void Add(PendingRequest query)
     {
-        _pending.Add(query.Id, query);
+        _pending.Set(query.Id, query);
         _batch.Add(query.Id, query.Options!);
         if (query.Options is { AnyNode: true, IsDirect: false }) replies.Batches.Retried.Add(query);
     }
 
     /// <summary>The shedder of the queue that a query of this type would join.</summary>
-    public LoadShedder ShedderOf(RequestCost type, bool isDelayed)
-    {
-        if (isDelayed) return OfDelayed;
-        if (!_shedders.TryGetValue(type, out var shedder)) _shedders.Add(type, shedder = new LoadShedder(RefuseLate));
-        return shedder;
-    }
+    public LoadShedder ShedderOf(RequestType type, bool isDelayed) =>
+        isDelayed ? OfDelayed : type.Shedder ??= new LoadShedder(RefuseLate);
 
     /// <summary>Refuses the queries that are too late, and gives the state machine its next batch.</summary>
     public void Advance()
@@ -117,7 +112,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (batch.IsLong) longQueries.OnAnswered(batch.Answers[0].ReadId);
         else scheduler.OnAnswered(batch, now);
         if (batch.Warning is { } warning) context.Log.Warning("node {0}: {1}", context.Id, warning);
-        if (batch.Answers is [var first, ..] && _pending.TryGetValue(first.ReadId, out var query))
+        if (batch.Answers is [var first, ..] && _pending.Find(first.ReadId) is { } query)
             query.Cost?.OnAnswered(query.BeganAt, now);
         foreach (var answer in batch.Answers) OnAnswered(answer);
     }
@@ -157,7 +152,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         var now = context.Monotonic;
         foreach (var run in connections.TakeReady())
         {
-            var query = _pending[run.ReadId];
+            var query = _pending.Find(run.ReadId)!;
             query.HasReservation = true;
             if (query.Options!.MaxStaleness is null)
             {
@@ -214,7 +209,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
     public void OnReady(long id)
     {
-        if (!_pending.TryGetValue(id, out var query) || FailsWhilePaused(query)) return;
+        if (_pending.Find(id) is not { } query || FailsWhilePaused(query)) return;
         var run = new RunQuery(id, query.Options!.Inspects
             ? Inspection.Of((Serialization.Proto.Inspection)query.Decoded.Value, node.State)
             : query.Decoded.Value, query) { MayShare = query.Options.IsDirect };
@@ -222,7 +217,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (!query.HasReservation)
         {
             query.HasReservation = connections.ReserveOrDelay(connections.Of(query.Client), run);
-            var shedder = ShedderOf(query.Cost!, isDelayed: !query.HasReservation);
+            var shedder = ShedderOf(query.Type!, isDelayed: !query.HasReservation);
             if (shedder.IsIdle) _busyShedders.Add(shedder);
             shedder.Add(query, now);
         }
@@ -273,7 +268,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
 
     public void OnRefused(ReadRefused refused)
     {
-        if (!_pending.TryGetValue(refused.ReadId, out var query)) return;
+        if (_pending.Find(refused.ReadId) is not { } query) return;
         if (refused.Reason == RequestRefusal.NotLeader && node.WasTransferring)
         {
             // It waits here until the next leader is known.

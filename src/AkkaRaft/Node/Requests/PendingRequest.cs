@@ -37,8 +37,11 @@ internal sealed class PendingRequest(long id, IActorRef client, long requestId, 
         init => (field, ExpiresAt) = (value, value.ExpiresAt);
     }
 
-    /// <summary>What requests of its type have taken recently; null for a session call.</summary>
-    public RequestCost? Cost { get; init; }
+    /// <summary>Null for a session call.</summary>
+    public RequestType? Type { get; init; }
+
+    /// <summary>What requests of its type have taken recently.</summary>
+    public RequestCost? Cost => Type?.Cost;
 
     /// <summary>Its share of the <see cref="ApplyWindow"/>.</summary>
     public TimeSpan WindowShare { get; set; }

@@ -1,3 +1,4 @@
+using AkkaRaft.Collections;
 using AkkaRaft.StateMachine;
 
 namespace AkkaRaft.Node;
@@ -11,10 +12,11 @@ internal sealed class PendingWrites(NodeContext context, Agreement agreement, Cl
     ClientConnections connections, WaitingProposals waiting, DeterministicReplica deterministic) : IProposer
 {
     readonly Throttle _cleanups = new(TimeSpan.FromMilliseconds(100));
-    readonly Dictionary<long, PendingRequest> _unappended = replies.NewBacklog<long>();
+    readonly SequenceMap<PendingRequest> _unappended = replies.NewBacklog();
 
-    // By index and term: another leader may commit another entry at the same index (B51).
-    readonly Dictionary<EntryId, PendingRequest> _appended = replies.NewBacklog<EntryId>();
+    // By index. They all have the term of the current leadership.
+    readonly SequenceMap<PendingRequest> _appended = replies.NewBacklog();
+    Term _term;
 
     // Only while this node leads a deterministic group.
     ApplyWindow? _window;
@@ -36,7 +38,7 @@ internal sealed class PendingWrites(NodeContext context, Agreement agreement, Cl
 
     public void Add(PendingRequest request, Proposal proposal)
     {
-        _unappended.Add(request.Id, request);
+        _unappended.Set(request.Id, request);
         waiting.Buffer(proposal, this, request, BytesOf(proposal.Command));
         if (proposal.Command is not null) Shedder.Add(request, request.Deadline.ArrivedAt);
         if (proposal.Stamp is not null) replies.Batches.Retried.Add(request);
@@ -81,11 +83,12 @@ internal sealed class PendingWrites(NodeContext context, Agreement agreement, Cl
     public void OnAppended(long proposalId, EntryId entry)
     {
         if (!_unappended.Remove(proposalId, out var request)) return;
-        _appended.Add(entry, request);
+        _term = entry.Term;
+        _appended.Set(entry.Index.Value, request);
         if (request.Trace is { } trace) context.Traced.Appended(trace, entry.Index);
     }
 
-    public PendingRequest? RequestOf(long proposalId) => _unappended.GetValueOrDefault(proposalId);
+    public PendingRequest? RequestOf(long proposalId) => _unappended.Find(proposalId);
 
     public void OnRefused(long proposalId, RequestRefusal reason)
     {
@@ -101,7 +104,7 @@ internal sealed class PendingWrites(NodeContext context, Agreement agreement, Cl
         {
             for (var index = part.Index; index <= part.Last.Index; index = index.Next)
             {
-                var request = _appended.GetValueOrDefault(part.First with { Index = index });
+                var request = AppendedAs(part.First with { Index = index });
                 entries[place++] = new CommittedEntry(part.Holder, request is not null)
                 {
                     Index = index,
@@ -123,7 +126,8 @@ internal sealed class PendingWrites(NodeContext context, Agreement agreement, Cl
         replies.Rate.Count(results.Count, now);
         foreach (var result in results)
         {
-            if (!_appended.Remove(result.Entry, out var request)) continue;
+            if (AppendedAs(result.Entry) is not { } request) continue;
+            _appended.Remove(result.Entry.Index.Value);
             if (request.WindowShare > TimeSpan.Zero) request.Cost?.OnApplied(applied.UpTo, request.ApplyTime);
             _window?.Leave(request);
             request.Cost?.OnAnswered(request.BeganAt, now);
@@ -146,7 +150,10 @@ internal sealed class PendingWrites(NodeContext context, Agreement agreement, Cl
 
     public void Close() => replies.RefuseAll(_unappended);
 
-    void Answer(PendingRequest request, EntryResult result)
+    // Another leader may commit another entry at the same index (B51).
+    PendingRequest? AppendedAs(EntryId entry) => entry.Term == _term ? _appended.Find(entry.Index.Value) : null;
+
+    void Answer(PendingRequest request, in EntryResult result)
     {
         var index = result.AppliedAt ?? result.Entry.Index;
         if (SessionReplies.Refusal(result) is { } refusal)

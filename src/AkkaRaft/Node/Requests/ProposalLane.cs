@@ -22,62 +22,50 @@ internal sealed class WaitingProposal(Proposal proposal, IProposer? proposer) : 
 /// <summary>Proposals that keep their order: first those that are ready to be evaluated, then the buffered.</summary>
 internal sealed class ProposalLane(ProposalBudget budget)
 {
-    readonly LinkedList<WaitingProposal> _all = [];
-    LinkedListNode<WaitingProposal>? _firstBuffered;
+    readonly Queue<WaitingProposal> _ready = [];
+    readonly Queue<WaitingProposal> _buffered = [];
 
-    public int BufferedCount { get; private set; }
+    public int BufferedCount => _buffered.Count;
 
-    public int ReadyCount => _all.Count - BufferedCount;
+    public int ReadyCount => _ready.Count;
 
-    public WaitingProposal? NextBuffered => _firstBuffered?.Value;
+    public WaitingProposal? NextBuffered => _buffered.TryPeek(out var next) ? next : null;
 
-    public WaitingProposal? NextReady => ReadyCount > 0 ? _all.First!.Value : null;
+    public WaitingProposal? NextReady => _ready.TryPeek(out var next) ? next : null;
 
-    public IEnumerable<WaitingProposal> Ready => _all.Take(ReadyCount);
+    public IReadOnlyCollection<WaitingProposal> Ready => _ready;
 
     public void Add(WaitingProposal proposal)
     {
-        var node = proposal.IsBuffered || _firstBuffered is null ? _all.AddLast(proposal)
-            : _all.AddBefore(_firstBuffered, proposal);
+        (proposal.IsBuffered ? _buffered : _ready).Enqueue(proposal);
         budget.Waiting += proposal.Bytes;
-        if (proposal.IsBuffered && BufferedCount++ == 0) _firstBuffered = node;
     }
 
     /// <summary>Makes <see cref="NextBuffered"/> ready, in its place.</summary>
     public void ReleaseNext()
     {
-        NextBuffered!.SetDecoded(NextBuffered.Request?.TakeDecoded());
-        Unbuffer(_firstBuffered!);
+        var next = _buffered.Dequeue();
+        next.SetDecoded(next.Request?.TakeDecoded());
+        next.IsBuffered = false;
+        _ready.Enqueue(next);
     }
 
-    public WaitingProposal TakeBuffered() => Remove(_firstBuffered!);
+    public WaitingProposal TakeBuffered() => Removed(_buffered.Dequeue());
 
-    public WaitingProposal TakeReady() => Remove(_all.First!);
+    public WaitingProposal TakeReady() => Removed(_ready.Dequeue());
 
-    public List<WaitingProposal> TakeAll(Predicate<WaitingProposal> isChosen)
+    public List<WaitingProposal> TakeAll(Func<WaitingProposal, bool> isChosen)
     {
         List<WaitingProposal> taken = [];
-        for (var node = _all.First; node is not null;)
-        {
-            (var current, node) = (node, node.Next);
-            if (isChosen(current.Value)) taken.Add(Remove(current));
-        }
-
-        return taken;
+        _ready.RemoveAll(isChosen, taken.Add);
+        _buffered.RemoveAll(isChosen, taken.Add);
+        return taken.ConvertAll(Removed);
     }
 
-    WaitingProposal Remove(LinkedListNode<WaitingProposal> node)
+    WaitingProposal Removed(WaitingProposal proposal)
     {
-        if (node.Value.IsBuffered) Unbuffer(node);
-        _all.Remove(node);
-        budget.Waiting -= node.Value.Bytes;
-        return node.Value;
-    }
-
-    void Unbuffer(LinkedListNode<WaitingProposal> node)
-    {
-        if (node == _firstBuffered) _firstBuffered = node.Next;
-        node.Value.IsBuffered = false;
-        BufferedCount--;
+        proposal.IsBuffered = false;
+        budget.Waiting -= proposal.Bytes;
+        return proposal;
     }
 }

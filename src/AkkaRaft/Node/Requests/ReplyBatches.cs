@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Serialization;
 using AkkaRaft.Transport;
 
 namespace AkkaRaft.Node;
@@ -6,7 +7,11 @@ namespace AkkaRaft.Node;
 /// <summary>The replies that a node has not sent yet, batched by client.</summary>
 internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConnections connections)
 {
-    readonly Dictionary<IActorRef, List<ClientReply>> _replies = [];
+    /// <summary>The replies to this many clients are bundled, because some may share a process.</summary>
+    const int ManyClients = 4;
+
+    readonly int _maxBytes = settings.AppendMaxBytes;
+    readonly Dictionary<IActorRef, List<ClientReply>> _replies = new(ClientComparer.Instance);
 
     // Consecutive replies usually go to the same client, and hashing its path is expensive.
     (IActorRef Client, List<ClientReply> Replies) _last;
@@ -70,10 +75,14 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
             {
                 var bytes = 0;
                 var to = from;
-                while (to < replies.Count && (to == from || bytes + SizeOf(replies[to]) <= settings.AppendMaxBytes))
+                while (to < replies.Count && (to == from || bytes + SizeOf(replies[to]) <= _maxBytes))
                     bytes += SizeOf(replies[to++]);
-                var batch = new ClientReplyBatch(me, leader, replies.GetRange(from, to - from));
-                bundler.Tell(client, batch, self);
+                var batch = new ClientReplyBatch(me, leader, replies.GetRange(from, to - from))
+                {
+                    IsPacked = connection.HighestFormat >= PackedCalls.Version && to - from > 1
+                        && CallRecord.Suits(replies[from].Value),
+                };
+                bundler.Tell(client, batch, self, isOneOfMany: _replies.Count >= ManyClients);
                 if (connections.OnSent(connection, client, bytes, now) is { } probe)
                 {
                     bundler.Tell(client, probe, self);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using AkkaRaft.Collections;
 
 namespace AkkaRaft.Node;
 
@@ -8,29 +9,41 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class RetriedRequests
 {
-    readonly Dictionary<Key, PendingRequest> _unanswered = [];
+    // By client and request id. A client without such requests has no entry.
+    readonly Dictionary<IActorRef, SequenceMap<PendingRequest>> _unanswered = new(ClientComparer.Instance);
 
-    public void Add(PendingRequest request) => _unanswered[new Key(request.Client, request.RequestId)] = request;
+    // Requests and replies come in batches of one client.
+    (IActorRef? Client, SequenceMap<PendingRequest>? Requests) _last;
+
+    public void Add(PendingRequest request)
+    {
+        if (Of(request.Client) is not { } requests)
+        {
+            _unanswered.Add(request.Client, requests = new());
+            _last = (request.Client, requests);
+        }
+
+        requests.Set(request.RequestId, request);
+    }
 
     public void Remove(IActorRef client, long requestId)
     {
-        if (_unanswered.Count > 0) _unanswered.Remove(new Key(client, requestId));
+        if (Of(client) is not { } requests || !requests.Remove(requestId) || requests.Count > 0) return;
+        _unanswered.Remove(client);
+        _last = default;
     }
 
     /// <summary>Whether an earlier copy is still unanswered, and now stands for this one too.</summary>
-    public bool TryJoin(IActorRef client, ClientRequest copy)
+    public bool TryJoin(IActorRef client, in ClientRequest copy)
     {
-        if (!_unanswered.TryGetValue(new Key(client, copy.RequestId), out var first)) return false;
+        if (Of(client)?.Find(copy.RequestId) is not { } first) return false;
         first.Copies = first.Copies.With(RequestCopies.Of(copy.Retry));
         return true;
     }
 
-    // Hashing or comparing an actor's whole path is expensive.
-    readonly record struct Key(IActorRef Client, long RequestId)
+    SequenceMap<PendingRequest>? Of(IActorRef client)
     {
-        public bool Equals(Key other) =>
-            RequestId == other.RequestId && (ReferenceEquals(Client, other.Client) || Client.Equals(other.Client));
-
-        public override int GetHashCode() => (int)(RequestId + Client.Path.Uid);
+        if (!ReferenceEquals(client, _last.Client)) _last = (client, _unanswered.GetValueOrDefault(client));
+        return _last.Requests;
     }
 }

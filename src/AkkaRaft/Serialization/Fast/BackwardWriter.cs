@@ -76,8 +76,9 @@ internal ref struct BackwardWriter(Span<byte> target)
         bytes[^1] = (byte)value;
     }
 
+    /// <summary>The bytes before those that are written, for the caller to fill.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    Span<byte> Take(int count)
+    public Span<byte> Take(int count)
     {
         Start -= count;
         return _target.Slice(Start, count);

@@ -36,17 +36,18 @@ internal static class ElementsWriter
     }
 
     /// <summary>Serializes a batch, with the requests between its other fields, in field number order.</summary>
-    public static byte[] Write(Proto.ClientRequestBatch batch, IReadOnlyList<ClientRequest> requests)
+    public static byte[] Write(Proto.ClientRequestBatch batch, IReadOnlyList<ClientRequest> requests, RequestForm form)
     {
         var before = new Proto.ClientRequestBatch
             { Version = batch.Version, Cluster = batch.Cluster, Group = batch.Group };
         (batch.Version, batch.Cluster, batch.Group) = (0, "", "");
         return Write(before, Proto.ClientRequestBatch.RequestsFieldNumber, requests,
-            MaxSizeOf, ClientFormat.Write, after: batch).Take();
+            MaxSizeOf, form.WriteMessage, after: batch).Take();
     }
 
     public static byte[] Write(Proto.ClientReplyBatch head, IReadOnlyList<ClientReply> replies) =>
-        Write(head, Proto.ClientReplyBatch.RepliesFieldNumber, replies, MaxSizeOf, ClientFormat.Write).Take();
+        Write(head, Proto.ClientReplyBatch.RepliesFieldNumber, replies, MaxSizeOf, default(ReplyForm).WriteMessage)
+            .Take();
 
     public static int MaxSizeOf(ClientRequest request) => Overhead + request.Body.Size;
 

@@ -7,18 +7,25 @@ internal static class BundleFormat
 {
     public const string Manifest = "MB";
 
-    /// <summary>An upper bound for both actor paths, the header and the fixed fields of one message.</summary>
-    const int Overhead = 1024;
+    /// <summary>An upper bound for the header and the fixed fields of a message between nodes.</summary>
+    const int PeerOverhead = 1024;
 
-    /// <summary>An upper bound of a message's size. Null for infrequent kinds, which are not bundled.</summary>
-    public static int? MostBytesOf(object message) => Overhead + message switch
+    /// <summary>An upper bound for the fields of a client's or a node's batch, without their names and calls.</summary>
+    const int BatchOverhead = 128;
+
+    /// <summary>
+    /// An upper bound of a message's size, without its actor paths. Null for infrequent kinds, which are not bundled.
+    /// </summary>
+    public static int? MostBytesOf(object message) => message switch
     {
-        PeerMessage { Message: AppendEntries append } => (int)append.Entries.Size(),
-        PeerMessage { Message: AppendEntriesReply } => 0,
-        ProposeBatch batch and not EditBatch => batch.Requests.Sum(ElementsWriter.MaxSizeOf),
-        QueryBatch { Canceled.Count: 0 } batch and not InspectionBatch => batch.Requests.Sum(ElementsWriter.MaxSizeOf),
-        ClientReplyBatch batch => batch.Replies.Sum(ElementsWriter.MaxSizeOf),
-        _ => (int?)null,
+        PeerMessage { Message: AppendEntries append } => PeerOverhead + (int)append.Entries.Size(),
+        PeerMessage { Message: AppendEntriesReply } => PeerOverhead,
+        ProposeBatch batch and not EditBatch => MostBytesOf(batch),
+        QueryBatch { Canceled.Count: 0 } batch and not InspectionBatch => MostBytesOf(batch),
+        ClientReplyBatch { Leader: var hint } batch => BatchOverhead + batch.From.Value.Length
+            + (hint.Leader?.Value.Length ?? 0) + (hint.Address?.Length ?? 0)
+            + batch.Replies.Sum(ElementsWriter.MaxSizeOf),
+        _ => null,
     };
 
     public static Proto.MessageBundle Write(MessageBundle bundle)
@@ -44,4 +51,7 @@ internal static class BundleFormat
         new([.. bundle.Messages.Select(one => one.Manifest == Manifest
             ? throw WireChecks.Bad("it has a bundle inside a bundle")
             : new BundledMessage(one.To, one.From, WireMessages.Read(one.Manifest, one.Data.ToByteArray())))]);
+
+    static int MostBytesOf(IClientBatch batch) => BatchOverhead + batch.Cluster.Value.Length + batch.Group.Value.Length
+        + batch.Requests.Sum(ElementsWriter.MaxSizeOf);
 }

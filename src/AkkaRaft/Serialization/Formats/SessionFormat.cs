@@ -145,7 +145,7 @@ internal static class SessionFormat
                 ? null
                 : new BatchSession(new LogIndex(written.Session), written.LowestUnanswered),
             Call = written.SessionCall is { } call ? new SessionCall(call.RequestId, Read(call.Act)) : null,
-            IsOrdered = written.Version == OrderedBatchVersion,
+            IsOrdered = written.Version == OrderedBatchVersion || written.IsOrdered,
         };
         if (written.Version < BatchVersion && (read.Session is not null || read.Call is not null))
             throw WireChecks.Bad($"it belongs to a session, but its format version is {written.Version}");

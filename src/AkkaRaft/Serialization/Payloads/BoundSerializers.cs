@@ -37,8 +37,8 @@ internal static class BoundSerializers
             asked.serializer.Identifier,
             AkkaSerialization.ManifestFor(asked.serializer, asked.value),
             BytesOf(asked.serializer, asked.value, asked.use)));
-        // An answer may share the application's memory. If that changes before it is sent, the client must notice.
-        if (use == PayloadUse.Answer) _ = payload.Checksum;
+        // A large answer may share the application's memory. If that changes before it is sent, the client must notice.
+        if (use == PayloadUse.Answer && !CallRecord.Suits(payload)) _ = payload.Checksum;
         return payload;
     }
 
@@ -58,7 +58,7 @@ internal static class BoundSerializers
         return use switch
         {
             PayloadUse.Borrowed => bytes,
-            PayloadUse.Answer when shared is not null => Trimmed(bytes),
+            PayloadUse.Answer when shared is not null && bytes.Length > CallRecord.MaxValueBytes => Trimmed(bytes),
             _ => bytes.ToArray(),
         };
     }

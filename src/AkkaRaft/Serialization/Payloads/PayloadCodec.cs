@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Serialization;
+using AkkaRaft.Collections;
 using AkkaRaft.Serialization.Json;
 
 namespace AkkaRaft.Serialization;
@@ -325,7 +326,10 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
             : throw PayloadTypes.NotRegistered(TypeNames.Of(value.GetType()));
     }
 
-    Serializer? BoundTo(Type type) => _bound.GetOrAdd(type, static (type, by) => by.BoundTo(type), bindings);
+    Serializer? BoundTo(Type type) => RecentlyBound[type];
+
+    TypeCache<Serializer?> RecentlyBound =>
+        field ??= new(type => _bound.GetOrAdd(type, static (type, by) => by.BoundTo(type), bindings));
 
     /// <summary>Why one of these serializers of registered types is not one of <see cref="SafeSerializers"/>.</summary>
     public string? WhyUnsafe(Func<Serializer, bool> which) => Bindings(types.All)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Reflection.Metadata;
 using System.Runtime.Serialization;
+using AkkaRaft.Collections;
 
 namespace AkkaRaft.Serialization;
 
@@ -20,6 +21,7 @@ internal sealed class PayloadTypeSet
     readonly Lazy<ILookup<string, Type>> _byBareName;
     readonly ConcurrentDictionary<string, Type?> _moved = new();
 
+    readonly TypeCache<bool> _admits;
     readonly bool _hasStandardConverters;
 
     public PayloadTypeSet(IEnumerable<Type> types) : this(types, TypeChanges.InSourceOnly, false)
@@ -29,6 +31,7 @@ internal sealed class PayloadTypeSet
     public PayloadTypeSet(IEnumerable<Type> types, TypeChanges changes, bool hasStandardConverters)
     {
         _hasStandardConverters = hasStandardConverters;
+        _admits = new(IsAdmitted);
         Types = types.ToFrozenSet();
         Mutability = new Mutability(Types);
         var named = new Dictionary<string, Type>();
@@ -61,11 +64,7 @@ internal sealed class PayloadTypeSet
     /// <summary>Why a former name is ambiguous; null if none is.</summary>
     public string? Contradiction { get; }
 
-    public bool Admits(Type type) =>
-        Types.Contains(type) || PlainTypes.Values.Contains(type)
-        || (type.IsArray && AdmitsAsDeclared(type.GetElementType()!))
-        || ((PlainTypes.IsContainer(type) || (_hasStandardConverters && StandardConverters.Has(type)))
-            && type.GetGenericArguments().All(AdmitsAsDeclared));
+    public bool Admits(Type type) => _admits[type];
 
     /// <summary>Whether a field may be declared as this type, such as IReadOnlyList{Order}.</summary>
     public bool AdmitsAsDeclared(Type type) =>
@@ -84,6 +83,12 @@ internal sealed class PayloadTypeSet
         if (_moved.Count < MaxCached) _moved.TryAdd(name, known);
         return known;
     }
+
+    bool IsAdmitted(Type type) =>
+        Types.Contains(type) || PlainTypes.Values.Contains(type)
+        || (type.IsArray && AdmitsAsDeclared(type.GetElementType()!))
+        || ((PlainTypes.IsContainer(type) || (_hasStandardConverters && StandardConverters.Has(type)))
+            && type.GetGenericArguments().All(AdmitsAsDeclared));
 
     Type? Find(string name, Func<string, Type?> named)
     {

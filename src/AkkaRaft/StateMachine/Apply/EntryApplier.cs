@@ -41,12 +41,14 @@ internal sealed class EntryApplier(
         if (entries is [.., { WantsResult: true }]) output.Results.Capacity = entries.Count;
         try
         {
+            LogEntry? previous = null;
             for (var i = 0; i < entries.Count; i++)
             {
                 var entry = entries[i];
                 var began = entry.Timed is null ? 0 : Time.GetTimestamp();
-                Apply(entry, output);
+                Apply(entry, continues: ReferenceEquals(entry.Holder, previous), output);
                 entry.Timed?.ApplyTime = Time.GetElapsedTime(began);
+                previous = entry.Holder;
             }
 
             trial.OnApplied(output);
@@ -60,13 +62,39 @@ internal sealed class EntryApplier(
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    void Apply(CommittedEntry committed, ApplyOutput output)
+    void Apply(in CommittedEntry committed, bool continues, ApplyOutput output)
+    {
+        if (committed.Index != state.Applied.Next)
+            Invariant.Broken($"the state machine has applied up to {state.Applied} and is given entry "
+                + $"{committed.Entry.Id}; indexes must be consecutive");
+        if (committed.Holder is EntryRun { IsOfTransactions: true } run) ApplyInRun(run, committed, continues, output);
+        else ApplyAlone(committed, output);
+    }
+
+    // The entries of a run have the same clocks, so only the first can move the state's. None needs an object.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    void ApplyInRun(EntryRun run, in CommittedEntry committed, bool continues, ApplyOutput output)
+    {
+        if (continues)
+        {
+            Activity.Continue(committed.Index.Value);
+        }
+        else
+        {
+            Activity.Begin(MachineWork.Entry, committed.Index.Value);
+            state.Advance(run);
+        }
+
+        var ended = _transactions.Apply(run, committed.Index, continues, output);
+        if (ended is { } answer && committed.WantsResult) output.Results.Add(answer);
+        state.Applied = committed.Index;
+        Observer?.Applied(committed.Entry, null);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    void ApplyAlone(in CommittedEntry committed, ApplyOutput output)
     {
         var entry = committed.Entry;
-        if (entry.Index != state.Applied.Next)
-            Invariant.Broken($"the state machine has applied up to {state.Applied} and is given entry {entry.Id}; "
-                + "indexes must be consecutive");
-
         Activity.Begin(MachineWork.Entry, entry.Index.Value);
         if (!KeptWrites.Outlast(entry)) machine.Tables?.Kept.RollBack();
         state.Advance(entry);

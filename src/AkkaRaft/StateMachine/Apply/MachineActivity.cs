@@ -118,6 +118,13 @@ internal sealed class MachineActivity(HandlerMarker? marker = null)
         _steps++;
     }
 
+    /// <summary>Goes on to the next entry of a run of transactions. The marker keeps the first.</summary>
+    public void Continue(long index)
+    {
+        Number = index;
+        _steps++;
+    }
+
     /// <summary>Begins a migration or a trial. A death in it counts like one in a handler.</summary>
     public void BeginSteps(LogIndex applied)
     {

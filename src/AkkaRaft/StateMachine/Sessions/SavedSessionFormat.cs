@@ -36,7 +36,7 @@ internal static class SavedSessionFormat
         foreach (var result in saved.Results)
         {
             if (WireChecks.Sequence(result.Sequence) < session.LowestUnanswered
-                || session.Results.ContainsKey(result.Sequence))
+                || session.Results.Find(result.Sequence) is not null)
                 throw WireChecks.Bad($"session {session.Id} has a result of sequence {result.Sequence} twice, or of "
                     + "one that is answered");
             session.Add(result.Sequence, new SessionResult(

@@ -1,3 +1,5 @@
+using AkkaRaft.Collections;
+
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
@@ -39,7 +41,7 @@ internal sealed class Session(LogIndex id, SessionLimits limits)
     public long LowestUnanswered { get; set; } = 1;
 
     /// <summary>The result of every applied sequence from <see cref="LowestUnanswered"/> on.</summary>
-    public Dictionary<long, SessionResult> Results { get; private init; } = [];
+    public SequenceMap<SessionResult> Results { get; private init; } = new();
 
     public long Bytes { get; private set; }
 
@@ -52,12 +54,12 @@ internal sealed class Session(LogIndex id, SessionLimits limits)
     public Session CopyFor(long epoch) => new(Id, Limits)
     {
         LastActive = LastActive, LowestUnanswered = LowestUnanswered,
-        Results = new Dictionary<long, SessionResult>(Results), Bytes = Bytes, Epoch = epoch,
+        Results = Results.Copy(), Bytes = Bytes, Epoch = epoch,
     };
 
     public void Add(long sequence, SessionResult result)
     {
-        Results.Add(sequence, result);
+        Results.Set(sequence, result);
         Bytes += result.Size;
     }
 
@@ -71,7 +73,7 @@ internal sealed class Session(LogIndex id, SessionLimits limits)
         else
         {
             // After a large jump, scanning the kept results is less work.
-            foreach (var sequence in Results.Keys)
+            foreach (var sequence in Results.Keys.ToList())
             {
                 if (sequence < lowestUnanswered) Forget(sequence);
             }
@@ -93,10 +95,10 @@ internal sealed class Session(LogIndex id, SessionLimits limits)
     {
         if (Bytes <= Limits.MaxResultBytes) return;
         foreach (var (sequence, result) in Results.Where(pair => pair.Value.Size > 0).OrderBy(pair => pair.Value.Index)
-            .ToList())
+            .ThenBy(pair => pair.Key).ToList())
         {
             if (Bytes <= Limits.MaxResultBytes / 2) return;
-            Results[sequence] = result.Forgotten();
+            Results.Set(sequence, result.Forgotten());
             Bytes -= result.Size;
         }
     }

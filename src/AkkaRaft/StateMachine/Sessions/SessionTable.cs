@@ -65,9 +65,9 @@ internal sealed class SessionTable : IStateSection
     /// <summary>Keeps a session alive, or closes it. False if it is unknown.</summary>
     public bool Keep(LogIndex id, long lowestUnanswered, bool closes)
     {
-        if (!_sessions.ContainsKey(id)) return false;
+        if (!_sessions.TryGetValue(id, out var session)) return false;
         if (closes) Close(id);
-        else Touch(id, lowestUnanswered);
+        else Touch(session, lowestUnanswered);
         return true;
     }
 
@@ -76,10 +76,11 @@ internal sealed class SessionTable : IStateSection
     public EntryVerdict Judge(SessionStamp stamp, out SessionResult? result)
     {
         result = null;
-        if (!_sessions.ContainsKey(stamp.Session)) return EntryVerdict.SessionExpired;
-        var session = Touch(stamp.Session, stamp.LowestUnanswered);
+        if (!_sessions.TryGetValue(stamp.Session, out var session)) return EntryVerdict.SessionExpired;
+        session = Touch(session, stamp.LowestUnanswered);
         if (stamp.Sequence < session.LowestUnanswered) return EntryVerdict.Answered;
-        if (session.Results.TryGetValue(stamp.Sequence, out result)) return EntryVerdict.Done;
+        result = session.Results.Find(stamp.Sequence);
+        if (result is not null) return EntryVerdict.Done;
         return stamp.Sequence - session.LowestUnanswered >= session.Limits.MaxResults
             ? EntryVerdict.BeyondLimit
             : EntryVerdict.New;
@@ -89,12 +90,12 @@ internal sealed class SessionTable : IStateSection
     public bool IsNew(SessionStamp stamp, DateTimeOffset now) =>
         _sessions.TryGetValue(stamp.Session, out var session) && session.Deadline > now
         && stamp.Sequence - Math.Max(session.LowestUnanswered, stamp.LowestUnanswered) is >= 0 and var ahead
-        && ahead < session.Limits.MaxResults && !session.Results.ContainsKey(stamp.Sequence);
+        && ahead < session.Limits.MaxResults && session.Results.Find(stamp.Sequence) is null;
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Record(SessionStamp stamp, SessionResult result)
     {
-        var session = Writable(stamp.Session);
+        var session = Writable(_sessions[stamp.Session]);
         session.Add(stamp.Sequence, result);
         session.ForgetOldest();
     }
@@ -103,14 +104,14 @@ internal sealed class SessionTable : IStateSection
     public void Fail(FailedCommand failed)
     {
         if (failed.Stamp is not { } stamp || !_sessions.TryGetValue(stamp.Session, out var known)
-            || !known.Results.ContainsKey(stamp.Sequence)) return;
-        Writable(stamp.Session).Forget(stamp.Sequence);
+            || known.Results.Find(stamp.Sequence) is null) return;
+        Writable(known).Forget(stamp.Sequence);
         Record(stamp, new SessionResult(failed.Index, null, null) { Failure = failed.Failure });
     }
 
     /// <summary>Whether one result alone exceeds its session's byte limit.</summary>
     public bool IsTooLarge(SessionStamp stamp, SessionResult result) =>
-        result.Size > _sessions[stamp.Session].Limits.MaxResultBytes;
+        result.Size is > 0 and var size && size > _sessions[stamp.Session].Limits.MaxResultBytes;
 
     /// <summary>The sessions, sorted by id. No later entry changes them.</summary>
     public IReadOnlyList<Session> Copy()
@@ -142,7 +143,7 @@ internal sealed class SessionTable : IStateSection
     /// <summary>Marks each session as just used, after the clock was reset to this time.</summary>
     public void RestartClock(DateTimeOffset now)
     {
-        foreach (var id in _sessions.Keys.ToList()) Writable(id).LastActive = now;
+        foreach (var session in _sessions.Values.ToList()) Writable(session).LastActive = now;
         _byLastUse = null;
         RebuildDue();
     }
@@ -163,21 +164,20 @@ internal sealed class SessionTable : IStateSection
     PriorityQueue<LogIndex, (DateTimeOffset, LogIndex)> ByLastUse() =>
         new(_sessions.Values.Select(session => (session.Id, (session.LastActive, session.Id))));
 
-    Session Touch(LogIndex id, long lowestUnanswered)
+    Session Touch(Session known, long lowestUnanswered)
     {
-        var session = Writable(id);
+        var session = Writable(known);
         session.LastActive = _now;
         session.Answered(lowestUnanswered);
         return session;
     }
 
     // Copy-on-write: a captured copy of the table must not change (B58).
-    Session Writable(LogIndex id)
+    Session Writable(Session session)
     {
-        var session = _sessions[id];
         if (session.Epoch == _epoch) return session;
         session = session.CopyFor(_epoch);
-        _sessions[id] = session;
+        _sessions[session.Id] = session;
         return session;
     }
 

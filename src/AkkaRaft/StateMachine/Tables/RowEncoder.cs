@@ -73,6 +73,7 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
         if (kept is { Value: null } or { Before: null, IsVerbatim: false }) return false;
         if (WriteDirectly(kept.Table, kept.Value, out _) is { IsEmpty: false } json && json.SequenceEqual(before))
             return false;
+        if (Aside(kept, static (encoder, kept) => encoder.HasFormerBytes(kept))) return false;
         if (BytesOf(kept) is not { } now) return true;
         // A serializer whose bytes vary by themselves proves nothing. Nor does a row that another release has written.
         return !before.SequenceEqual(now) && now.AsSpan().SequenceEqual(BytesOf(kept))
@@ -97,6 +98,9 @@ internal sealed class RowEncoder(TableStore store, IPayloadCodec codec, ApplySco
         form = DirectRows.FormOf(direct);
         return direct.Write(value);
     }
+
+    bool HasFormerBytes(RowObject kept) => Encode(kept.Table, kept.Row.Key, kept.Value!, kept.Row.Bytes.Length)
+        .Payload.Bytes.Span.SequenceEqual(kept.Before ?? kept.Row.Value.Span);
 
     bool DiffersOnlyByGetters(RowObject kept)
     {

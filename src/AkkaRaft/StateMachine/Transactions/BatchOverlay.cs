@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.StateMachine;
@@ -28,19 +29,16 @@ internal readonly record struct OverlayPart(SessionStamp? Stamp, MachineNote? Ca
 /// </summary>
 internal sealed class BatchOverlay(ReplicatedState state)
 {
-    readonly Dictionary<LogIndex, long> _lowestUnanswered = [];
-    readonly HashSet<(LogIndex Session, long Sequence)> _commands = [];
+    readonly Dictionary<LogIndex, SessionPart> _sessions = [];
+
+    // The commands outside the range of their session, which follow a gap or a retry.
+    readonly HashSet<(LogIndex Session, long Sequence)> _strays = [];
     readonly HashSet<string> _timers = [];
     readonly HashSet<ActionOrdinal> _deliveries = [];
 
     public void Add(OverlayPart transaction)
     {
-        if (transaction.Stamp is var (session, sequence, lowest))
-        {
-            _commands.Add((session, sequence));
-            _lowestUnanswered[session] = Math.Max(lowest, _lowestUnanswered.GetValueOrDefault(session));
-        }
-
+        if (transaction.Stamp is { } stamp) Add(stamp);
         if (transaction.Cause is TimerFired fired) _timers.Add(fired.Name);
         if (transaction.Cause is DeliveryEnded ended) _deliveries.Add(ended.Message);
         if (transaction.Timers is { } timers) _timers.UnionWith(timers);
@@ -49,11 +47,13 @@ internal sealed class BatchOverlay(ReplicatedState state)
     /// <summary>Whether a command's handler must run: no copy of it has, and its session still wants it.</summary>
     public bool IsNew(SessionStamp stamp, LogMoment moment)
     {
-        if (!_lowestUnanswered.TryGetValue(stamp.Session, out var lowest))
+        if (!_sessions.TryGetValue(stamp.Session, out var session))
             return state.Sessions.IsNew(stamp, ReplicatedState.ClockAt(moment));
+        if (stamp.Sequence >= session.First && stamp.Sequence <= session.Last) return false;
+        if (_strays.Contains((stamp.Session, stamp.Sequence))) return false;
         // A preceding command has renewed the session.
-        return !_commands.Contains((stamp.Session, stamp.Sequence)) && state.Sessions.IsNew(
-            stamp with { LowestUnanswered = Math.Max(lowest, stamp.LowestUnanswered) }, state.Clock);
+        var lowest = Math.Max(session.LowestUnanswered, stamp.LowestUnanswered);
+        return state.Sessions.IsNew(stamp with { LowestUnanswered = lowest }, state.Clock);
     }
 
     /// <summary>
@@ -68,9 +68,21 @@ internal sealed class BatchOverlay(ReplicatedState state)
 
     public void Clear()
     {
-        _lowestUnanswered.Clear();
-        _commands.Clear();
+        _sessions.Clear();
+        _strays.Clear();
         _timers.Clear();
         _deliveries.Clear();
     }
+
+    void Add(SessionStamp stamp)
+    {
+        ref var session = ref CollectionsMarshal.GetValueRefOrAddDefault(_sessions, stamp.Session, out var isKnown);
+        if (!isKnown) session = new SessionPart(stamp.Sequence, stamp.Sequence, 0);
+        else if (stamp.Sequence == session.Last + 1) session.Last++;
+        else _strays.Add((stamp.Session, stamp.Sequence));
+        session.LowestUnanswered = Math.Max(session.LowestUnanswered, stamp.LowestUnanswered);
+    }
+
+    /// <summary>A range of a session's commands, and the highest number that all its commands have reported.</summary>
+    record struct SessionPart(long First, long Last, long LowestUnanswered);
 }

@@ -39,11 +39,11 @@ internal static class CompressedTransaction
     }
 
     /// <summary>The <c>Transaction</c> message in a payload, whether that is compressed or not.</summary>
-    /// <param name="payload">The payload of a transaction.</param>
+    /// <param name="bytes">The bytes of a transaction's payload.</param>
     /// <param name="buffer">Reused for the result, if given.</param>
-    public static ReadOnlyMemory<byte> Expand(Payload payload, ArrayBufferWriter<byte>? buffer = null)
+    public static ReadOnlyMemory<byte> Expand(ReadOnlyMemory<byte> bytes, ArrayBufferWriter<byte>? buffer = null)
     {
-        if (payload.Bytes.Span is not [Mark, var low, var high, .. var block]) return payload.Bytes;
+        if (bytes.Span is not [Mark, var low, var high, .. var block]) return bytes;
         var length = low | (high << 8);
         var plain = buffer?.GetMemory(length)[..length] ?? new byte[length];
         return LZ4Codec.Decode(block, plain.Span) == length ? plain

@@ -19,10 +19,13 @@ internal sealed class KeptTransaction(Payload plain)
     /// <summary>The entry that was found to have its bytes. An id never names another entry (Raft 5.3).</summary>
     public EntryId? LoggedAs { get; private set; }
 
-    public bool Is(EntryId entry, Payload logged)
+    public bool Is(in LoggedTransaction logged)
     {
-        if (LoggedAs != entry && logged.Equals(Compressed ?? plain)) LoggedAs = entry;
-        return LoggedAs == entry;
+        if (LoggedAs == logged.Id) return true;
+        var appended = Compressed ?? plain;
+        if (logged.Kind != appended.Kind || !logged.Bytes.Span.SequenceEqual(appended.Bytes.Span)) return false;
+        LoggedAs = logged.Id;
+        return true;
     }
 }
 
@@ -63,8 +66,10 @@ internal sealed class KeptWrites(UndoLog undo)
             {
                 if (!kept.MoveNext()) return false;
                 if (kept.Current.LoggedAs == id) continue;
-                var logged = (part.Holder as EntryRun)?.At(id.Index) ?? (CommandEntry)part.Holder;
-                if (!kept.Current.Is(id, logged.Command)) return false;
+                var logged = part.Holder is CommandEntry single
+                    ? LoggedTransaction.Of(single, single.Command)
+                    : LoggedTransaction.In((EntryRun)part.Holder, id.Index);
+                if (!kept.Current.Is(logged)) return false;
             }
         }
 
@@ -73,9 +78,9 @@ internal sealed class KeptWrites(UndoLog undo)
 
     /// <summary>Makes the writes of a committed transaction final, or else rolls back all kept writes.</summary>
     /// <returns>The transaction without compression; null if its writes are not in the tables.</returns>
-    public Payload? Commit(EntryId entry, Payload committed)
+    public Payload? Commit(in LoggedTransaction committed)
     {
-        if (!_kept.TryPeek(out var oldest) || !oldest.Is(entry, committed))
+        if (!_kept.TryPeek(out var oldest) || !oldest.Is(committed))
         {
             RollBack();
             return null;

@@ -16,22 +16,35 @@ internal sealed class TransactionReader(TableStore? tables)
     readonly List<StateWrite> _writes = [];
     readonly ArrayBufferWriter<byte> _expanded = new();
 
-    // Valid within one transaction, because tables can be dropped or renamed between two.
-    (Target? Target, StoredTable Table) _last;
+    // The target that was read last, which the next transaction usually has too.
+    Target? _last;
+
+    // Counts the calls of ForgetTables.
+    long _generation = 1;
 
     /// <param name="payload">The payload of a transaction.</param>
+    /// <returns>A transaction whose list of writes is valid until the next call.</returns>
+    public Transaction Read(Payload payload)
+    {
+        if (!payload.IsIntact) throw WireChecks.Bad("the checksum of its transaction does not match");
+        ForgetTables();
+        return Read(payload.Bytes, withTables: true);
+    }
+
+    /// <summary>Call it if tables may have been dropped, renamed or restored since the last transaction.</summary>
+    public void ForgetTables() => _generation++;
+
+    /// <param name="bytes">A transaction whose checksum was verified.</param>
     /// <param name="withTables">False leaves out the writes to tables.</param>
     /// <returns>A transaction whose list of writes is valid until the next call.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public Transaction Read(Payload payload, bool withTables = true)
+    public Transaction Read(ReadOnlyMemory<byte> bytes, bool withTables)
     {
-        if (!payload.IsIntact) throw WireChecks.Bad("the checksum of its transaction does not match");
         _targets.Clear();
         _writes.Clear();
-        _last = default;
         (MachineNote? cause, Payload? result, CommandFailure? failure, var isSkipped) = (null, null, null, false);
         RepeatedCommand? repeats = null;
-        var fields = new MessageFields(CompressedTransaction.Expand(payload, _expanded));
+        var fields = new MessageFields(CompressedTransaction.Expand(bytes, _expanded));
         while (fields.MoveNext())
         {
             switch (fields.Tag)
@@ -72,7 +85,7 @@ internal sealed class TransactionReader(TableStore? tables)
     /// <summary>Adds the tables that a transaction writes to the set, without reading the writes.</summary>
     public void CollectTables(Payload payload, HashSet<(string Name, string KeyShape)> written)
     {
-        var fields = new MessageFields(CompressedTransaction.Expand(payload, _expanded));
+        var fields = new MessageFields(CompressedTransaction.Expand(payload.Bytes, _expanded));
         while (fields.MoveNext() && fields.Tag != TransactionTags.Write)
         {
             if (fields.Tag == TransactionTags.Target && ReadTarget(fields.Bytes().Span) is { KeyShape: not "" } table)
@@ -86,8 +99,9 @@ internal sealed class TransactionReader(TableStore? tables)
 
     Target ReadTarget(ReadOnlySpan<byte> bytes)
     {
+        if (_last is { } last && bytes.SequenceEqual(last.Bytes)) return last;
         var hash = XxHash3.HashToUInt64(bytes);
-        if (_known.TryGetValue(hash, out var known) && bytes.SequenceEqual(known.Bytes)) return known;
+        if (_known.TryGetValue(hash, out var known) && bytes.SequenceEqual(known.Bytes)) return _last = known;
         var read = Parser<Proto.WriteTarget>.Read(bytes);
         return _known[hash] = new Target(bytes.ToArray(), read.Name, read.KeyShape,
             read.Form is { } form ? new ValueForm(form.Serializer, form.Manifest) : null);
@@ -112,12 +126,15 @@ internal sealed class TransactionReader(TableStore? tables)
         if (kind > Proto.WriteKind.Clear)
             return new StateWrite(kind, Row.Of(key, Row.NoValue, value)) { Feed = target?.Name };
 
-        if (!ReferenceEquals(WireChecks.Present(target, "table"), _last.Target))
-            _last = (target, tables!.Named(target.Name, target.KeyShape));
-        var table = _last.Table;
+        if (WireChecks.Present(target, "table").Found.Generation != _generation)
+            target.Found = (tables!.Named(target.Name, target.KeyShape), _generation);
+        var table = target.Found.Table;
         return new StateWrite(kind, target.Form is { } form ? table.RowOf(key, form, value) : table.RowOf(key, null))
             { Table = table };
     }
 
-    sealed record Target(byte[] Bytes, string Name, string KeyShape, ValueForm? Form);
+    sealed record Target(byte[] Bytes, string Name, string KeyShape, ValueForm? Form)
+    {
+        public (StoredTable Table, long Generation) Found { get; set; }
+    }
 }

@@ -39,8 +39,8 @@ internal sealed class Bundler : IExtension, IRunnable
     /// <summary>The system's bundler. From the first call on, the system also receives bundles.</summary>
     public static Bundler Of(ActorSystem system) => system.WithExtension<Bundler, Provider>();
 
-    /// <summary>Sends a message, in a bundle if this process is busy.</summary>
-    public void Tell(ICanTell to, object message, IActorRef? sender)
+    /// <summary>Sends a message, in a bundle if this process is busy, or if the message is one of many.</summary>
+    public void Tell(ICanTell to, object message, IActorRef? sender, bool isOneOfMany = false)
     {
         if (to is not RemoteActorRef remote)
         {
@@ -51,7 +51,7 @@ internal sealed class Bundler : IExtension, IRunnable
         if (_remoting.HasEnded) return;
         lock (_gate)
         {
-            if (_queued.Count == 0 && !WorkerPool.IsBusy)
+            if (_queued.Count == 0 && !WorkerPool.IsBusy && !isOneOfMany)
             {
                 to.Tell(message, sender);
                 return;
@@ -89,22 +89,21 @@ internal sealed class Bundler : IExtension, IRunnable
         var to = TextsOf(next.To.Path);
         if (!_open.TryGetValue(to.Process, out var bundle)) _open.Add(to.Process, bundle = new OpenBundle());
         // A message that cannot be bundled counts as a full bundle, so it is sent alone and in order.
-        var known = next.Sender is null ? null : BundleFormat.MostBytesOf(next.Message);
-        var bytes = known ?? MaxBytes;
+        var from = next.Sender is null ? null : TextsOf(next.Sender.Path);
+        var bytes = to.Local.Length + from?.Full.Length + BundleFormat.MostBytesOf(next.Message) ?? MaxBytes;
         if (bundle.Bytes + bytes > MaxBytes) Send(bundle);
-        bundle.Messages.Add(next);
+        bundle.Messages.Add((next, to, from));
         bundle.Bytes += bytes;
     }
 
     void Send(OpenBundle bundle)
     {
-        if (bundle.Messages is [var only]) TellNow(only.To, only.Message, only.Sender);
+        if (bundle.Messages is [var (only, _, _)]) TellNow(only.To, only.Message, only.Sender);
         else if (bundle.Messages is [var first, ..])
         {
-            var messages = bundle.Messages.ConvertAll(one => new BundledMessage(TextsOf(one.To.Path).Local,
-                TextsOf(one.Sender!.Path).Full, (IRaftWireMessage)one.Message));
-            TellNow(_provider.ResolveActorRef(TextsOf(first.To.Path).Receiver), new MessageBundle(messages),
-                ActorRefs.NoSender);
+            var messages = bundle.Messages.ConvertAll(one =>
+                new BundledMessage(one.To.Local, one.From!.Full, (IRaftWireMessage)one.Outgoing.Message));
+            TellNow(_provider.ResolveActorRef(first.To.Receiver), new MessageBundle(messages), ActorRefs.NoSender);
         }
 
         bundle.Messages.Clear();
@@ -124,7 +123,7 @@ internal sealed class Bundler : IExtension, IRunnable
 
     sealed class OpenBundle
     {
-        public List<Outgoing> Messages { get; } = [];
+        public List<(Outgoing Outgoing, PathTexts To, PathTexts? From)> Messages { get; } = [];
 
         public int Bytes { get; set; }
     }

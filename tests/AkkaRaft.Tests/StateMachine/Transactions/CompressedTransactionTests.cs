@@ -22,7 +22,7 @@ public sealed class CompressedTransactionTests : CodecTest
         var entry = (CommandEntry)leader.Unapplied.Single();
         leader.Evaluate(leader.Command(() => leader.Purses[rows].Coins));
 
-        (CompressedTransaction.Expand(entry.Command).Length > entry.Command.Bytes.Length).ShouldBe(isCompressed);
+        (CompressedTransaction.Expand(entry.Command.Bytes).Length > entry.Command.Bytes.Length).ShouldBe(isCompressed);
         leader.Commit().Select(leader.Decode).ShouldBe(["stored", rows]);
         leader.Purses.Values.Select(purse => purse.Coins).ShouldBe(Enumerable.Range(1, rows));
         StoredEntries.Of([entry], raw: false).Single().Json!.ShouldContain($"{leader.Purses[rows].Id}");
