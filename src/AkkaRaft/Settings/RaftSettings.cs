@@ -333,7 +333,7 @@ public sealed class RaftSettings
     /// <summary>The size of one part of a large command or transaction in the log.</summary>
     internal int FragmentBytes => Math.Clamp(AppendMaxBytes - EntryOverhead, 2048, 64 * 1024);
 
-    /// <summary>The most bytes of entries in one journal event, which holds any AppendEntries.</summary>
+    /// <summary>The most bytes of entries in one journal event, which holds the largest entry.</summary>
     internal int JournalMaxEventBytes => Math.Max(1024 * 1024, AppendMaxBytes);
 
     /// <summary>A snapshot's bytes in one message.</summary>

@@ -31,6 +31,16 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
         proposals.Select(p => ResultOf(p)).ShouldBe(Enumerable.Range(1, 50).Select(i => 2L * i));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void They_are_packed_only_if_all_members_read_that(bool readsPacked)
+    {
+        Waiting(NewClient(), 5);
+
+        Tell(new LeaderReply(Id(1), HintOf(2, 7) with { ReadsPacked = readsPacked }), from: 1);
+
+        ExpectProposals(2).IsPacked.ShouldBe(readsPacked);
+    }
+
     [Fact]
     public void Message_carries_no_more_requests_than_max_batch_requests()
     {

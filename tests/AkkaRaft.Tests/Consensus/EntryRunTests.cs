@@ -1,6 +1,7 @@
 using AkkaRaft.Journals;
 using AkkaRaft.Serialization;
 using CsCheck;
+using Google.Protobuf;
 
 namespace AkkaRaft.Tests.Consensus;
 
@@ -37,6 +38,56 @@ public sealed class EntryRunTests
                 (slice.Count == 1 || slice.Size() <= maxBytes).ShouldBeTrue();
                 Read(Write(previous, slice)).ToArray().ShouldBe(expected);
             });
+
+    [Fact]
+    public void A_slice_for_a_message_has_at_most_its_bytes() =>
+        Gen.Select(Logs, Gen.Int[1, 3000]).Sample((entries, maxBytes) =>
+        {
+            var log = new RaftLog(EntryId.Zero, EntryRun.Join(entries, maxBytes: 2000));
+
+            var slice = log.SliceToSend(new LogIndex(1), int.MaxValue, maxBytes);
+
+            var written = Write(EntryId.Zero, slice);
+            Read(written).ToArray().ShouldBe(entries[..slice.Count]);
+            if (slice.Count > 1) (written.Length - Write(EntryId.Zero, []).Length).ShouldBeLessThanOrEqualTo(maxBytes);
+        });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_long_run_is_compressed_if_that_halves_it(bool repeats)
+    {
+        var random = new Random(1);
+        LogEntry[] entries = [.. Enumerable.Range(0, 50).Select(place =>
+        {
+            var bytes = new byte[200];
+            random.NextBytes(bytes.AsSpan(repeats ? 190 : 0));
+            return Command(place) with { Command = new Payload(7, "put", bytes) };
+        })];
+
+        var written = Write(EntryId.Zero, EntryRun.Join(entries, int.MaxValue));
+
+        (written.Length < 50 * 200 / 2).ShouldBe(repeats);
+        Read(written).ToArray().ShouldBe(entries);
+        Write(EntryId.Zero, Read(written)).ShouldBe(written);
+    }
+
+    [Fact]
+    public void No_changed_byte_of_a_compressed_run_changes_its_entries()
+    {
+        LogEntry[] entries = [.. Enumerable.Range(0, 20).Select(place => Command(place, bytes: 250))];
+        var run = EntryRun.Join(entries, int.MaxValue);
+        var written = Write(EntryId.Zero, run);
+        var stored = ((EntryRun)run.PartAt(0).Holder).Stored.ShouldNotBeNull();
+        stored.IsCompressed.ShouldBeTrue();
+
+        for (var place = written.Length - stored.Bytes.Length; place < written.Length; place++)
+        {
+            byte[] changed = [.. written];
+            changed[place] ^= 1;
+            // A changed reference may lead to equal bytes.
+            if (Record.Exception(() => Read(changed)) is { } error) error.Message.ShouldContain(" run");
+            else Read(changed).ToArray().ShouldBe(entries);
+        }
+    }
 
     [Fact]
     public void A_journal_event_that_is_split_keeps_all_entries() =>
@@ -109,6 +160,18 @@ public sealed class EntryRunTests
             changed[place] ^= 1;
             Should.Throw<Exception>(() => Read(changed)).Message.ShouldContain("its run");
         }
+    }
+
+    [Theory, InlineData(-1), InlineData(1)]
+    public void A_run_with_a_wrong_index_is_refused(int error)
+    {
+        LogEntry[] entries = [.. Enumerable.Range(0, 8).Select(place => Command(place, term: 1 + (place / 4)))];
+        var written = Write(EntryId.Zero, EntryRun.Join(entries, int.MaxValue));
+        var changed = AkkaRaft.Serialization.Proto.EntriesAppended.Parser.ParseFrom(written);
+
+        changed.Entries[1].Index += error;
+
+        Should.Throw<Exception>(() => Read(changed.ToByteArray())).Message.ShouldContain("in the place of entry 5");
     }
 
     [Fact]

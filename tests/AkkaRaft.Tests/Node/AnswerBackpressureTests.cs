@@ -28,6 +28,20 @@ public sealed class AnswerBackpressureTests(ITestOutputHelper output) : NodeTest
         stopped.Answers.Order().ShouldBe(Enumerable.Range(0, 200).Select(i => (long)i));
     }
 
+    [Theory, InlineData(Formats.Oldest, false), InlineData(Formats.Newest, true)]
+    public void Replies_are_packed_only_for_a_client_that_reads_that(int highestFormat, bool isPacked)
+    {
+        var node = StartLeader(Settings(1));
+        CommitNoOp();
+        var (client, far) = FarClient(1);
+        ClientRequest[] queries = [new(1, TextCodec.Of("small")), new(2, TextCodec.Of("small"))];
+
+        node.Tell(new QueryBatch(Cluster, GroupName, queries) { HighestFormat = highestFormat }, far);
+        Serve(valueBytes: 1);
+
+        client.Probe.ExpectMsg<Wrapped>().Message.ShouldBeOfType<ClientReplyBatch>().IsPacked.ShouldBe(isPacked);
+    }
+
     [Fact]
     public void A_hundred_stalled_clients_block_no_other()
     {
@@ -158,10 +172,9 @@ public sealed class AnswerBackpressureTests(ITestOutputHelper output) : NodeTest
             + number)) / "user" / "client", ((ExtendedActorSystem)Sys).Provider));
     }
 
-    // Each answer is large.
-    void Serve()
+    void Serve(int valueBytes = ValueBytes)
     {
-        var value = TextCodec.Of(new string('x', ValueBytes));
+        var value = TextCodec.Of(new string('x', valueBytes));
         while (true)
         {
             if (LogJournal.HasMessages)

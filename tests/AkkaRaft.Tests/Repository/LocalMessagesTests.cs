@@ -31,9 +31,10 @@ public sealed class LocalMessagesTests
         Array.ForEach([typeof(IRaftWireMessage), typeof(Effect), typeof(Input)], Reach);
 
         reached.ShouldContain(typeof(Payload));
-        // The checksum only remembers what follows from the bytes.
+        // These only remember what follows from the bytes.
         reached.SelectMany(FieldsOf).Where(field => !field.IsInitOnly)
-            .Select(field => $"{field.DeclaringType!.Name}.{field.Name}").ShouldBe(["Payload._checksum"]);
+            .Select(field => $"{field.DeclaringType!.Name}.{field.Name}")
+            .ShouldBe(["Payload._checksum", "Payload.<Size>k__BackingField", "EntryRun.<Stored>k__BackingField"]);
 
         void Reach(Type type)
         {

@@ -46,7 +46,7 @@ internal static class MessageGen
     });
 
     static readonly Gen<LeaderHint> Hint = Gen.Select(Term, MaybeNode, MaybeAddress,
-        (t, n, a) => new LeaderHint(t, n, a) { KeepsOrder = t.Value % 2 == 1 });
+        (t, n, a) => new LeaderHint(t, n, a) { KeepsOrder = t.Value % 2 == 1, ReadsPacked = t.Value % 3 == 1 });
 
     static readonly Gen<PeerHeader> Header =
         Gen.Select(Name, Name, Node, Node, Storage, Address, Gen.ULong, (c, g, to, from, s, a, i) =>
@@ -168,13 +168,15 @@ internal static class MessageGen
                 [.. r.Select((request, i) => request with { Sequence = s + i })])
             {
                 Session = new BatchSession(new LogIndex(s), s), Call = r.Length > 2 ? null : new SessionCall(s, act),
-                IsOrdered = r.Length > 3,
+                IsOrdered = r.Length > 3, IsPacked = s % 2 == 0,
             })),
         Gen.Select(Name, Name, Requests, (c, g, r) =>
             (IRaftWireMessage)new QueryBatch(ClusterId.Parse(c), GroupId.Parse(g), r)),
         Gen.Select(Name, Name, Requests, Terms, (c, g, r, t) =>
-            (IRaftWireMessage)new QueryBatch(ClusterId.Parse(c), GroupId.Parse(g), r) { Options = t }),
-        Gen.Select(Node, Hint, Reply.Array[0, 5], (n, h, r) => (IRaftWireMessage)new ClientReplyBatch(n, h, r)),
+            (IRaftWireMessage)new QueryBatch(ClusterId.Parse(c), GroupId.Parse(g), r)
+                { Options = t, IsPacked = r.Length % 2 == 0 }),
+        Gen.Select(Node, Hint, Reply.Array[0, 5], Gen.Bool, (n, h, r, packed) =>
+            (IRaftWireMessage)new ClientReplyBatch(n, h, r) { IsPacked = packed }),
         Gen.Select(Name, Name, (c, g) => (IRaftWireMessage)new WhoLeadsRequest(ClusterId.Parse(c), GroupId.Parse(g))),
         Gen.Select(Name, Name, (c, g) => (IRaftWireMessage)new StatusRequest(ClusterId.Parse(c), GroupId.Parse(g))),
         Gen.Select(Name, Name, Gen.Long, MaybeNode, (c, g, r, n) =>

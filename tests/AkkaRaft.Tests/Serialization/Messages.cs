@@ -252,6 +252,10 @@ internal static class Messages
         {
             Session = new BatchSession(new LogIndex(6), 250), Call = new SessionCall(2, SessionAction.Keep),
         },
+        ["propose-batch-packed"] = new ProposeBatch(Header.Cluster, Header.Group, [
+            new ClientRequest(1, Command) { Sequence = 300, AnswerWithin = TimeSpan.FromSeconds(5) },
+            new ClientRequest(2, Command) { Sequence = 301, Retry = 1 },
+        ]) { Session = new BatchSession(new LogIndex(6), 250), IsOrdered = true, IsPacked = true },
         ["propose-batch-traced"] = new ProposeBatch(Header.Cluster, Header.Group,
             [new ClientRequest(1, Command) { Trace = Span }]),
         ["propose-batch-open-session"] = new ProposeBatch(Header.Cluster, Header.Group, [])
@@ -266,6 +270,11 @@ internal static class Messages
             new ClientReply(2, ClientOutcome.Ok, new LogIndex(8), null, null),
             new ClientReply(3, ClientOutcome.ResultUnavailable, new LogIndex(9), null, "The result has 2 MB."),
         ]),
+        ["client-reply-batch-packed"] = new ClientReplyBatch(Header.From, Hint with { ReadsPacked = true }, [
+            new ClientReply(1, ClientOutcome.Ok, new LogIndex(7), Command, null),
+            new ClientReply(2, ClientOutcome.Ok, new LogIndex(8), null, null),
+            new ClientReply(3, ClientOutcome.ResultUnavailable, new LogIndex(9), null, "The result has 2 MB."),
+        ]) { IsPacked = true },
         ["client-reply-batch-session"] = new ClientReplyBatch(Header.From, Hint, [
             new ClientReply(1, ClientOutcome.Ok, new LogIndex(6), null, null)
                 { Session = new SessionGrant(TimeSpan.FromMinutes(10), 4096) },

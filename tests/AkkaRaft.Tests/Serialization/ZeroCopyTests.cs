@@ -28,7 +28,7 @@ public sealed class ZeroCopyTests : IDisposable
         akka.actor.serialization-bindings { "{{typeof(Picture).FullName}}, AkkaRaft.Tests" = picture }
         """);
 
-    readonly byte[] _frame = [.. Enumerable.Range(0, 8000).Select(i => (byte)i)];
+    readonly byte[] _frame = [.. Enumerable.Range(0, 16_000).Select(i => (byte)i)];
     readonly PayloadCodec _codec;
 
     public ZeroCopyTests()
@@ -49,8 +49,20 @@ public sealed class ZeroCopyTests : IDisposable
         new Payload(written.SerializerId, written.Manifest, written.Bytes, written.Checksum).IsIntact.ShouldBeFalse();
     }
 
+    /// <summary>It has no checksum of its own in a packed batch.</summary>
+    [Fact]
+    public void A_small_answer_does_not_follow_a_later_change()
+    {
+        var pixels = new byte[CallRecord.MaxValueBytes];
+        var written = _codec.EncodeAnswer(new Picture(pixels), Formats.Newest);
+
+        pixels[0] = 1;
+
+        written.Bytes.ToArray().ShouldAllBe(pixel => pixel == 0);
+    }
+
     /// <summary>A small value would keep a whole frame alive.</summary>
-    [Theory, InlineData(7000, true), InlineData(1000, true), InlineData(999, false)]
+    [Theory, InlineData(14_000, true), InlineData(2000, true), InlineData(1999, false)]
     public void Memory_is_shared_unless_it_is_a_small_part_of_its_array(int length, bool isShared)
     {
         var pixels = _frame.AsMemory(3, length);

@@ -51,7 +51,7 @@ internal sealed record EntryRun : LogEntry
 
     public ReadOnlyMemory<byte> Records { get; }
 
-    /// <summary>The records as they are sent and stored, once that is known. So a run is compressed only once.</summary>
+    /// <summary>The records as they are sent and stored, if known. So a run is compressed only once.</summary>
     public StoredRecords? Stored { get; set; }
 
     public uint Checksum { get; }
@@ -110,7 +110,7 @@ internal sealed record EntryRun : LogEntry
     public int SizeOf(LogIndex first, int count) =>
         _places[PlaceOf(first) + count].SizeBefore - _places[PlaceOf(first)].SizeBefore;
 
-    /// <summary>An upper bound of the bytes of some entries as a run of their own, which names each kind once.</summary>
+    /// <summary>An upper bound of the bytes of some entries as a run, which names each kind once.</summary>
     public int PackedSizeOf(LogIndex first, int count) =>
         _headBytes + _places[PlaceOf(first) + count].Offset - _places[PlaceOf(first)].Offset;
 

@@ -17,7 +17,8 @@ internal sealed class LeaderHints(NodeContext context, ActiveNode node, PeerLink
 
     bool KeepsOrder => agreement.IsTransactional || node.State.LastMoment.Rules.OrdersCommands;
 
-    bool ReadsPacked => node.State.LastMoment.Format >= PackedCalls.Version;
+    // Until the format is committed, a member that was rolled back may still become the leader.
+    bool ReadsPacked => node.State.MomentOf(node.State.CommitIndex).Format >= PackedCalls.Version;
 
     // This node may know a new address before the log has it.
     LeaderReply Reply => new(context.Id, Current)

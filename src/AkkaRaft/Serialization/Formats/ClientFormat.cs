@@ -7,7 +7,6 @@ internal static class ClientFormat
     {
         var written = WriteBatch(m.Cluster, m.Group, m.HighestFormat);
         SessionFormat.Write(m, written);
-        written.IsOrdered = m.IsPacked && m.IsOrdered;
         return Write(written, m, new RequestForm("command"));
     }
 

@@ -41,7 +41,16 @@ internal static class EntryFormat
     {
         if (elements.Count == 0) return [];
         var read = new EntryList(elements.Count);
-        for (var i = 0; i < elements.Count; i++) read.Add(ReadEntryOrRun(elements[i]));
+        for (var i = 0; i < elements.Count; i++)
+        {
+            var entry = ReadEntryOrRun(elements[i]);
+            // The list numbers the commands of a run by their places, so it would hide a wrong index.
+            var expected = previous.Index + (read.Count + 1);
+            if (entry is EntryRun && entry.Index != expected)
+                throw WireChecks.Bad($"its run at entry {entry.Id} stands in the place of entry {expected}");
+            read.Add(entry);
+        }
+
         CheckOrder(previous, read);
         return read;
     }

@@ -127,6 +127,7 @@ internal static class SessionFormat
         Check(batch);
         if (batch.Session is null && batch.Call is null) return;
         written.Version = batch.IsOrdered ? OrderedBatchVersion : BatchVersion;
+        written.IsOrdered = batch.IsOrdered && batch.IsPacked;
         if (batch.Session is { } session)
         {
             written.Session = session.Id.Value;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor.Setup;
 using Akka.Event;
 using AkkaRaft.Archive;
+using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Tests.Groups.Archive;
 
@@ -103,6 +104,13 @@ internal sealed class ArchivedCluster : IAsyncDisposable
 
     public string SegmentWith(LogIndex index) => Segments.First(file =>
         long.Parse(Path.GetFileName(file).Split('+')[0], CultureInfo.InvariantCulture) >= index.Value);
+
+    /// <summary>Where the archived runs begin. A segment's message lies between head and checksum.</summary>
+    public IEnumerable<LogIndex> FirstOfEachRun() => Segments
+        .SelectMany(file => Proto.ArchiveSegment.Parser.ParseFrom(File.ReadAllBytes(file)[21..^8]).Entries)
+        .Select(Proto.Entry.Parser.ParseFrom)
+        .Where(entry => entry.Run is not null)
+        .Select(entry => new LogIndex(entry.Index));
 
     /// <summary>Gives each entry a segment of its own: a segment may end anywhere.</summary>
     /// <param name="change">Gets all archived entries, and returns those to archive instead.</param>

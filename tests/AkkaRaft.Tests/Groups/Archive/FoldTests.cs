@@ -49,6 +49,22 @@ public sealed class FoldTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_point_between_two_commands_of_one_run_has_only_the_first()
+    {
+        await Begin();
+        var opened = await Task.WhenAll(Enumerable.Range(10, 50).Select(i => _group.Propose(new Open($"a{i}", 10))));
+        await _group.Archived();
+        await _group.Stop();
+        var point = _group.FirstOfEachRun().First();
+
+        var accounts = await _group.AccountsAt(At(point));
+
+        var expected = Enumerable.Range(10, 50).Where(i => opened[i - 10] <= point).Select(i => $"a{i}=10");
+        accounts.ShouldBe(string.Join(' ', expected));
+        opened.ShouldContain(point.Next);
+    }
+
+    [Fact]
     public async Task A_point_among_the_fragments_of_a_large_command_has_none_of_it()
     {
         _group.Cluster.Configure("akka.raft { max-command-size = 4KiB, max-payload-size = 1MiB }");

@@ -29,6 +29,17 @@ public sealed class BatchOverlayTests : CodecTest
     }
 
     [Theory, MemberData(nameof(InOneBatch))]
+    public void Each_command_runs_once_in_whatever_order_its_copies_come(bool inOneBatch)
+    {
+        long[] sequences = [3, 4, 7, 1, 7, 5, 4, 1, 6, 7, 2, 3];
+
+        var results = Run(inOneBatch, [.. sequences.Select(sequence => Counted(sequence))]);
+
+        results.Select(_leader.Decode).ShouldBe([1, 2, 3, 4, 3, 5, 2, 4, 6, 3, 7, 1]);
+        _runs.ShouldBe(7);
+    }
+
+    [Theory, MemberData(nameof(InOneBatch))]
     public void A_command_that_its_client_has_given_up_does_not_overtake_a_later_one(bool inOneBatch)
     {
         Run(inOneBatch, Counted(2, lowest: 2), Counted(1))[1].Verdict.ShouldBe(EntryVerdict.Answered);
