@@ -42,6 +42,22 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
     }
 
     [Fact]
+    public void Canceling_one_query_of_a_batch_names_only_that_one_to_the_node()
+    {
+        var client = NewClient();
+        using var cancellation = new CancellationTokenSource();
+        _ = client.Query<long>(new Get());
+        _ = client.Query<long>(new Get(), cancellationToken: cancellation.Token);
+        ExpectLeaderRequest(1);
+        Hint(1, leader: 2, term: 7);
+        var sent = ExpectQueries(2);
+
+        cancellation.Cancel();
+
+        ExpectQueries(2).Canceled.ShouldBe([sent.Requests[1].RequestId]);
+    }
+
+    [Fact]
     public void Message_carries_no_more_requests_than_max_batch_requests()
     {
         var client = NewClient(Settings.WithMaxBatchRequests(20));
