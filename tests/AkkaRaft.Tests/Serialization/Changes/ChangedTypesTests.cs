@@ -221,9 +221,7 @@ public sealed class ChangedTypesTests : IDisposable
 
     static IReadOnlyDictionary<string, object> LoadSamples()
     {
-        // The same configuration and framework folder as this assembly's, such as bin/Release/net11.0.
-        var build = Path.GetRelativePath(Path.Combine(AppContext.BaseDirectory, "../../.."), AppContext.BaseDirectory);
-        var path = RepositoryRoot.PathOf("tests", "fixtures", "Shop", "Before", build, "Shop.dll");
+        var path = Path.Combine(AppContext.BaseDirectory, "before", "Shop.dll");
         var assembly = new AssemblyLoadContext("before").LoadFromAssemblyPath(path);
         var samples = assembly.GetType("Shop.Samples", throwOnError: true)!.GetProperty("All")!;
         return (IReadOnlyDictionary<string, object>)samples.GetValue(null)!;

@@ -155,6 +155,14 @@ public sealed class BatchOverlayTests : CodecTest
     }
 
     [Fact]
+    public void A_fatal_run_is_not_held_against_the_next_command_of_its_session()
+    {
+        _leader.Rules = _leader.Rules with { Withheld = new() { FatalRuns = [HandlerRunId.Of(Counted(1))] } };
+
+        Run(false, Counted(1), Counted(2)).Select(result => result.Failure is null).ShouldBe([false, true]);
+    }
+
+    [Fact]
     public void A_key_keeps_its_result_if_its_run_is_found_fatal_afterwards()
     {
         var keyed = new Proposal(1, new IdempotentPayload(7, _leader.Encode(Counting())).ToPayload());
