@@ -21,13 +21,18 @@ public static class RaftOutboxExtensions
     /// <param name="wrap">Creates what the actor gets in place of the message. Use it to pass on
     /// <see cref="OutboxContext.IdempotencyKey"/>, by which the actor can recognize a duplicate, or to put the message
     /// into a <c>ShardingEnvelope</c>.</param>
+    /// <param name="reply">Turns the message and the actor's reply into a command, which is applied exactly once, or
+    /// into null. A message may arrive twice, so the actor must answer a repeat as it did the first time. If this
+    /// function throws, the message is sent again.</param>
     /// <exception cref="InvalidOperationException">That outbox is already delivered to an actor.</exception>
     public static AkkaConfigurationBuilder WithRaftOutbox<TMessage, TActorKey>(this AkkaConfigurationBuilder akka,
-        Func<TMessage, OutboxContext, object>? wrap = null) where TMessage : notnull
+        Func<TMessage, OutboxContext, object>? wrap = null, Func<TMessage, object, object?>? reply = null)
+        where TMessage : notnull
     {
         ArgumentNullException.ThrowIfNull(akka);
         new ActorOutbox(typeof(TMessage), typeof(TActorKey),
-            (message, context) => wrap is null ? message : wrap((TMessage)message, context)).AddTo(akka);
+            (message, context) => wrap is null ? message : wrap((TMessage)message, context),
+            (message, answer) => reply?.Invoke((TMessage)message, answer)).AddTo(akka);
         return akka;
     }
 }

@@ -1,6 +1,8 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Hosting;
+using Akka.Persistence.Query;
 using AkkaRaft.Hosting;
 using AkkaRaft.Persistence.Setup;
 using Microsoft.Extensions.Configuration;
@@ -69,6 +71,31 @@ public static class PersistenceHostingExtensions
             ]).AddInMemoryCollection(section.AsEnumerable()).Build().GetSection(section.Path);
         return akka.WithRaftClient<PersistenceMachine>(HostedJournal.WithoutSlices(withDefaults)).WithPlugins(
             section[nameof(RaftClientOptions.GroupId)] ?? GroupDefaults.Group, section, journal, isDefaultPlugin);
+    }
+
+    /// <summary>
+    /// Turns each event with a tag into a command, which the group of <typeparamref name="TMachine"/> applies exactly
+    /// once (docs/projections.md). It reads every group of the journal, and keeps the order within each.
+    /// </summary>
+    /// <typeparam name="TMachine">The type that <c>WithRaft</c> is called with.</typeparam>
+    /// <param name="akka">The builder of <c>AddAkka</c>.</param>
+    /// <param name="name">The name under which the offsets are stored. A new one reads all events again.</param>
+    /// <param name="tag">The tag of the events.</param>
+    /// <param name="command">Makes an event's command; null ignores the event. It may run more than once.</param>
+    /// <exception cref="ArgumentException">The tag or the name is empty, or the name is declared already.</exception>
+    public static AkkaConfigurationBuilder WithRaftProjection<TMachine>(this AkkaConfigurationBuilder akka, string name,
+        string tag, Func<EventEnvelope, object?> command) where TMachine : TransactionalStateMachine
+    {
+        ArgumentException.ThrowIfNullOrEmpty(tag);
+        return akka.WithRaftProjection<TMachine>(name, GroupsOf, (system, group, offset) =>
+            system.ReadJournalFor<RaftReadJournal>(RaftReadJournal.Identifier).InGroup(group).EventsByTag(tag, offset),
+            command);
+
+        // From the settings, because the extension would wait for the groups, which may start after this one.
+        IEnumerable<string> GroupsOf(ActorSystem system) => system.Settings.Config.HasPath(RaftPersistence.ConfigPath)
+            ? DeclaredGroup.ReadAll(system.Settings.Config).Select(group => group.Name)
+            : throw new InvalidOperationException($"The projection \"{name}\" reads a tag of the Raft journal, which "
+                + "this process lacks. The host stops. Call WithRaftPersistence, or give the projection a query.");
     }
 
     static AkkaConfigurationBuilder BeforeNode(this AkkaConfigurationBuilder akka, string group,

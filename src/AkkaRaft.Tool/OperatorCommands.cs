@@ -20,6 +20,7 @@ public static class OperatorCommands
         .. ReplicaCommands.Create(app),
         .. ActionCommands.Create(app),
         HoldsCommand.Create(app),
+        ProjectionCommand.Create(app),
         RestoreCommand.Create(app),
         RecoverCommand.Create(app),
         BackupCommands.Create(app),

@@ -86,7 +86,8 @@ public sealed class Raft : IExtension
     }
 
     internal RaftGroup StartWith(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox,
-        long archiveBytes = 0, IServiceProvider? services = null)
+        long archiveBytes = 0, IServiceProvider? services = null,
+        IReadOnlyList<StateMachine.ProjectionSource>? projections = null)
     {
         ArgumentNullException.ThrowIfNull(outbox);
         ArgumentNullException.ThrowIfNull(stateMachine);
@@ -108,7 +109,7 @@ public sealed class Raft : IExtension
 
             PayloadTypes.Get(_system).Register([.. settings.PayloadTypeNames.Select(PayloadTypes.TypeNamed)]);
             var stores = NodeStores.Open(_system, settings, _setup.TimeProvider);
-            var group = Start(stateMachine, settings, outbox, stores, archiveBytes, services);
+            var group = Start(stateMachine, settings, outbox, stores, archiveBytes, services, projections ?? []);
             _groups.Add(settings.GroupId, group);
             if (FailoverRehearsal.DelayOf(_system, settings) is { } delay)
                 FailoverRehearsal.Schedule(_system, delay, _log);
@@ -222,7 +223,7 @@ public sealed class Raft : IExtension
     string Address => $"{_system.Provider.DefaultAddress.Host}:{_system.Provider.DefaultAddress.Port}";
 
     RaftGroup Start(Props stateMachine, RaftSettings settings, StateMachine.IOutboxSender outbox, NodeStores stores,
-        long archiveBytes, IServiceProvider? services)
+        long archiveBytes, IServiceProvider? services, IReadOnlyList<StateMachine.ProjectionSource> projections)
     {
         TraceFile? trace = null;
         var marker = OpenMarker(settings, stateMachine.Type);
@@ -245,6 +246,7 @@ public sealed class Raft : IExtension
                 HasSnapshotFiles = stores.HasSnapshotFiles,
                 Codec = NewCodec(),
                 Outbox = outbox,
+                Projections = projections,
                 Services = services,
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),
                 Reconnect = address => NodePath.Reconnect(_system, address),

@@ -106,6 +106,10 @@ public sealed class RaftGroup : IRaftClient
         CancellationToken cancellationToken = default) => Client.GetConfiguration(timeout, cancellationToken);
 
     /// <inheritdoc />
+    public IAsyncEnumerable<T> Watch<T>(object query, TimeSpan? timeout,
+        CancellationToken cancellationToken = default) => Client.Watch<T>(query, timeout, cancellationToken);
+
+    /// <inheritdoc />
     public IAsyncEnumerable<Change<T>> Changes<T>(string feed, ChangePosition after = default,
         CancellationToken cancellationToken = default) => Client.Changes<T>(feed, after, cancellationToken);
 

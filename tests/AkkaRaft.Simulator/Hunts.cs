@@ -22,7 +22,7 @@ public static class Hunts
 
     /// <summary>Those that switch are deterministic at first, and with upgrades begin in an older release.</summary>
     static readonly string[] Transactional =
-        ["bank", "reminders", "switch", "switch-actions", "migration", "indexes"];
+        ["bank", "reminders", "switch", "switch-actions", "migration", "indexes", "market"];
 
     public static readonly IReadOnlyList<string> Kinds =
     [
@@ -136,6 +136,7 @@ public static class Hunts
             .StateMachine(() => new TransactionalReminders(since: 2)).Faults(faults).WithReminderClients(),
         "migration" or "indexes" => cluster =>
             cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(hasIndexes: machine == "indexes"),
+        "market" => cluster => Watching.MarketApplication.Define(cluster.Faults(faults)),
         "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine,
             $"There is no such machine. There are: {string.Join(", ", Machines)}."),

@@ -7,7 +7,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace AkkaRaft.Hosting.Starting;
 
 /// <summary>One call of <c>WithRaftOutbox</c>: an outbox handler that asks a registered actor.</summary>
-internal sealed class ActorOutbox(Type outbox, Type key, Func<object, OutboxContext, object> wrap)
+internal sealed class ActorOutbox(Type outbox, Type key, Func<object, OutboxContext, object> wrap,
+    Func<object, object, object?> resultOf)
 {
     /// <summary>An attempt ends before the node's own timeout, whose error would not name the actor.</summary>
     const double ShareOfTimeout = 0.9;
@@ -39,16 +40,16 @@ internal sealed class ActorOutbox(Type outbox, Type key, Func<object, OutboxCont
             // can miss a registration that happens at the same time.
             if (!services.GetRequiredService<ActorRegistry>().TryGet(key, out var actor))
                 actor = await _atStartup.Task.WaitAsync(cancellation).NoContext();
-            await Ask(actor, wrap(message, context), timeout * ShareOfTimeout, cancellation).NoContext();
-            return null;
+            var reply = await Ask(actor, wrap(message, context), timeout * ShareOfTimeout, cancellation).NoContext();
+            return resultOf(message, reply);
         };
 
-    async Task Ask(IActorRef actor, object message, TimeSpan timeout, CancellationToken cancellation)
+    async Task<object> Ask(IActorRef actor, object message, TimeSpan timeout, CancellationToken cancellation)
     {
-        object? reply;
+        object reply;
         try
         {
-            reply = await actor.Ask<object?>(message, timeout, cancellation).NoContext();
+            reply = await actor.Ask<object>(message, timeout, cancellation).NoContext();
         }
         catch (AskTimeoutException cause)
         {
@@ -61,6 +62,8 @@ internal sealed class ActorOutbox(Type outbox, Type key, Func<object, OutboxCont
         if (reply is Exception error)
             throw new InvalidOperationException($"{actor.Path} ({Call}) has replied with an exception: "
                 + $"{error.Message}", error);
+
+        return reply;
     }
 
     IActorRef CheckedReceiver(IDependencyResolver resolver, IActorRegistry registry)

@@ -25,7 +25,8 @@ internal static class GroupStarts
         NodeChecks.Add(akka, node.Group.Value, declared, Declared.GetOrCreateValue(akka));
         if (BackupSchedule.HasArchive(options)) NodeChecks.AddArchive(akka, declared);
         // The resolver creates a new state machine each time the node restarts it.
-        return Add(akka, declared, (system, resolver) => node.Start(system, resolver, resolver.Props<TMachine>()));
+        return Add(akka, declared,
+            (system, resolver) => node.Start(system, resolver, resolver.Props<TMachine>(), typeof(TMachine)));
     }
 
     public static AkkaConfigurationBuilder AddClient<T>(AkkaConfigurationBuilder akka, OptionSource options)

@@ -13,7 +13,8 @@ internal static class InjectedOutboxHandlers
     public static OutboxHandlers In(IServiceProvider services, IReadOnlyDictionary<Type, ActorOutbox> actors,
         TimeSpan timeout) => new(outbox => actors.TryGetValue(outbox, out var actor)
             ? actor.HandlerIn(services, timeout)
-            : (OutboxHandlers.Deliver?)Generic.MakeGenericMethod(outbox).Invoke(null, [services]));
+            : (OutboxHandlers.Deliver?)Generic.MakeGenericMethod(outbox).Invoke(null, [services]))
+        { OfActors = [.. actors.Keys] };
 
     static OutboxHandlers.Deliver? Of<T>(IServiceProvider services)
     {

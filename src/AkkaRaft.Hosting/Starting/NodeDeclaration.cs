@@ -55,7 +55,7 @@ internal sealed class NodeDeclaration
     /// <exception cref="RaftSettingsException">Lists all errors.</exception>
     public void Validate(Config hocon, Func<Type, object?> services) => Read(hocon, null, SingleNode.Address, services);
 
-    public HostedGroup Start(ActorSystem system, IDependencyResolver resolver, Props machine)
+    public HostedGroup Start(ActorSystem system, IDependencyResolver resolver, Props machine, Type type)
     {
         if (ServiceCommandLine.Arguments is not null)
             throw new InvalidOperationException("The command line of AkkaRaft needs services.AddRaft(). No node was "
@@ -71,7 +71,7 @@ internal sealed class NodeDeclaration
         var services = resolver.GetService<IServiceProvider>();
         var group = Raft.Get(system).StartWith(machine, settings,
             InjectedOutboxHandlers.In(services, ActorOutbox.AllOf(_akka), settings.OutboxTimeout),
-            backups?.ArchiveBytes ?? 0, services);
+            backups?.ArchiveBytes ?? 0, services, DeclaredProjection.SourcesOf(_akka, type, system));
         var log = Logging.GetLogger(system, typeof(Raft));
         if (_developmentFolder is not null)
             log.Warning("{0}", $"Group \"{Group}\" has no members in its settings, so the Development environment runs "

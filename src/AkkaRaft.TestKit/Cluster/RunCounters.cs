@@ -216,6 +216,12 @@ internal sealed record RunCounters
     /// <summary>Outbox messages that have reached their receiver, repeats included.</summary>
     public long Deliveries { get; set; }
 
+    /// <summary>Answers that watchers have received.</summary>
+    public long WatchedAnswers { get; set; }
+
+    /// <summary>Events whose commands a projection has applied.</summary>
+    public long EventsProjected { get; set; }
+
     /// <summary>Changes that readers of feeds have received.</summary>
     public long ChangesRead { get; set; }
 
@@ -306,6 +312,7 @@ internal sealed record RunCounters
         + $"{PackedBatches} packed batches, {RunsSent} runs of commands sent {RunsCut} cut, "
         + $"{IndexSlices} index slices {ExpirySlices} expiry slices, "
         + $"{Deliveries} deliveries, {ChangesRead} changes read, {Folds} folds, {Cuts} cuts, "
+        + $"{WatchedAnswers} watched answers, {EventsProjected} projected events, "
         + $"{ClockChanges} clock changes, "
         + $"{Truncations} truncations, snapshots {SnapshotsTaken} taken {SnapshotChunks} chunks sent {SnapshotGaps} "
         + $"gaps {SnapshotsInstalled} installed {SnapshotStarts} started from {Compactions} compactions, network "

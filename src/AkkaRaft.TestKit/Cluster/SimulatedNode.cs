@@ -174,7 +174,7 @@ internal sealed class SimulatedNode : INodeObserver
         _world.Kernel.RunAs(Host,
             () => Group = Raft.Get(system).StartWith(
                 Props.CreateBy(new MachineProducer(() => Made(machine()))), settings, outbox,
-                _world.Archive?.Plan.ArchiveBytes ?? 0, _world.Options.Services));
+                _world.Archive?.Plan.ArchiveBytes ?? 0, _world.Options.Services, _world.ProjectionsOf?.Invoke(this)));
         _world.Archive?.StartOn(this);
         LocalCalls = new LocalCalls(Host, Group!.Client);
         StartNeighbor();
@@ -365,6 +365,7 @@ internal sealed class SimulatedNode : INodeObserver
         AppliedHash = StableHash.Mix(AppliedHash, (ulong)entry.Index.Value);
         foreach (var octet in MayFixHandlers ? [] : bytes.Span) AppliedHash = StableHash.Mix(AppliedHash, octet);
         History.Chains.Add(entry.Index, AppliedHash);
+        _world.EntryApplied?.Invoke(this);
         var view = Machine!.Replicated.View;
         Failure.Check(() =>
         {

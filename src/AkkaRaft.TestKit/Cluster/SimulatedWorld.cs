@@ -218,6 +218,12 @@ internal sealed class SimulatedWorld : IDisposable
     /// <summary>Called on a leader's state machine, when the steps of a migration have returned.</summary>
     public Action<SimulatedNode>? StepsEvaluated { get; set; }
 
+    /// <summary>Called on a node's state machine, after each entry that it has applied.</summary>
+    public Action<SimulatedNode>? EntryApplied { get; set; }
+
+    /// <summary>The projections that a node declares when it starts.</summary>
+    public Func<SimulatedNode, IReadOnlyList<StateMachine.ProjectionSource>>? ProjectionsOf { get; set; }
+
     public void OnElected(Term term, NodeId leader)
     {
         if ((term, leader) != _lastElected) Counters.Elections++;

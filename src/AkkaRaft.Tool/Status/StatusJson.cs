@@ -116,6 +116,15 @@ public static class StatusJson
                 ["needed_key_bytes"] = status.Actions.NeededKeyBytes,
                 ["changes"] = status.Actions.Changes,
             },
+            ["projections"] = Array(status.Projections, projection => new JsonObject
+            {
+                ["name"] = projection.Name,
+                ["journal"] = projection.Journal,
+                ["offset"] = projection.Offset,
+                ["event_age_ms"] = projection.EventAgeMs > 0 ? projection.EventAgeMs : null,
+                ["declared"] = projection.IsDeclared,
+                ["held"] = projection.ToHold() is not null,
+            }),
             ["machine"] = new JsonObject
             {
                 ["condition"] = Name(status.Machine.Condition),

@@ -60,6 +60,8 @@ public static class StatusText
 
         if (told.Explanations.MaxBy(answer => answer.Status.AppliedIndex)?.Status.Actions is { } actions
             && actions != RaftActionStatus.None) text += $"\n{actions}\n";
+        if (RaftProjectionStatus.Among([.. told.Explanations.Select(answer => answer.Status)]) is [_, ..] projections)
+            text += $"\n{string.Join('\n', projections.Select(one => PrintedText.Line($"{one}")))}\n";
         if (GroupIndex.RowsOf(told) is [_, ..] indexes)
             text += "\n" + Table([.. GroupIndex.Columns.Select(head => head.ToLowerInvariant())], 4, indexes);
         return (text + Releases(told)).TrimEnd('\n');

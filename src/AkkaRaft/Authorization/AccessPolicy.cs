@@ -32,6 +32,7 @@ internal static class AccessPolicy
         Pair("XQ", "XR", Right.Read, "a status request");
         Pair("HQ", "HR", Right.Read, "a status request");
         Pair("QB", "CR", Right.Read, "a query");
+        Pair("LC", "LN", Right.Read, "a watch");
         Pair("EQ", "ER", Right.Read, "a read of a change feed");
         rules.Add("PB", Request(Right.Write, "a command"));
         // Clients pull large answers, and nodes pull large requests.

@@ -60,6 +60,18 @@ public static class AkkaRaftClientExtensions
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         Required(raft).QueryDetailed<T>(query, options, timeout, cancellationToken);
 
+    /// <inheritdoc cref="IRaftClient.Watch" path="/*[not(self::param[@name='timeout'])]"/>
+    public static IAsyncEnumerable<T> Watch<T>(this IRaftClient raft, object query,
+        CancellationToken cancellationToken = default) => Required(raft).Watch<T>(query, null, cancellationToken);
+
+    /// <inheritdoc cref="IRaftClient.Watch" path="/*[not(self::param[@name='timeout'])]"/>
+    public static IAsyncEnumerable<T> Watch<T>(this IRaftClient raft, IRaftQuery<T> query,
+        CancellationToken cancellationToken = default) => Required(raft).Watch<T>(query, null, cancellationToken);
+
+    /// <inheritdoc cref="IRaftClient.Watch"/>
+    public static IAsyncEnumerable<T> Watch<T>(this IRaftClient raft, IRaftQuery<T> query, TimeSpan? timeout,
+        CancellationToken cancellationToken = default) => Required(raft).Watch<T>(query, timeout, cancellationToken);
+
     /// <summary>The same as <see cref="IRaftClient.Changes"/>, as an Akka.Streams source with backpressure.</summary>
     /// <inheritdoc cref="IRaftClient.Changes" path="/typeparam|/param[@name='feed' or @name='after']" />
     public static Source<Change<T>, NotUsed> ChangeSource<T>(this IRaftClient raft, string feed,

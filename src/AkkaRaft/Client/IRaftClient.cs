@@ -58,6 +58,20 @@ public interface IRaftClient
         CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Gives a query's answer, and then a new one whenever a committed write has changed it (docs/watches.md). It
+    /// continues through failovers and outages until it is canceled. A slow reader skips answers, and gets the latest.
+    /// </summary>
+    /// <typeparam name="T">The type of the answer.</typeparam>
+    /// <param name="query">Any query of the state machine.</param>
+    /// <param name="timeout">For each run; null for <see cref="RaftClientSettings.RequestTimeout"/>.</param>
+    /// <param name="cancellationToken">Ends the enumeration.</param>
+    /// <returns>
+    /// The enumeration fails as a query does if the handler refuses or throws, and with
+    /// <see cref="ClientClosedException"/> when the client is closed.
+    /// </returns>
+    IAsyncEnumerable<T> Watch<T>(object query, TimeSpan? timeout, CancellationToken cancellationToken = default);
+
+    /// <summary>
     /// Reads a change feed in order, with no gap or repeat, and then waits for further changes. It continues through
     /// failovers and outages until it is canceled. A slow consumer slows only itself.
     /// </summary>

@@ -45,6 +45,7 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable
         Channel = channel;
         Status = new StatusClient(channel);
         _data = new DataClient(channel, codec);
+        Watches = new WatchClient(channel, _data);
         _membership = new MembershipClient(channel, Status);
         _backups = new BackupClient(channel, Status, _membership);
         _actions = new ActionsClient(channel, codec);
@@ -370,6 +371,12 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable
     internal Task<RaftBackup> BackupTo(IBackupStore store, Func<LogIndex, string> nameOf,
         CancellationToken cancellation) => _backups.Backup(store, nameOf, cancellation);
 
+    internal WatchClient Watches { get; }
+
+    /// <inheritdoc />
+    public IAsyncEnumerable<T> Watch<T>(object query, TimeSpan? timeout,
+        CancellationToken cancellationToken = default) => Watches.Watch<T>(query, timeout, cancellationToken);
+
     /// <inheritdoc />
     public IAsyncEnumerable<Change<T>> Changes<T>(string feed, ChangePosition after = default,
         CancellationToken cancellationToken = default) => _actions.Changes<T>(feed, after, cancellationToken);
@@ -416,6 +423,11 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable
     /// <returns>How many timers or messages were released.</returns>
     internal Task<long> Release(RaftHoldKind kind, TimeSpan? timeout = null) =>
         _actions.Order(ActionOrder.Release(kind), timeout, CancellationToken.None);
+
+    /// <summary>Makes a projection continue after an offset.</summary>
+    /// <inheritdoc cref="ActionsClient.SetProjection" path="/returns" />
+    internal Task<bool> SetProjection(string name, string journal, long offset, TimeSpan? timeout = null) =>
+        _actions.SetProjection(name, journal, offset, timeout);
 
     /// <summary>Closes the client. Completes when all operations have ended: as not applied, or as unknown.</summary>
     public async ValueTask DisposeAsync() => await Channel.Close().NoContext();

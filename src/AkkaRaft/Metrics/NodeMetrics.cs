@@ -61,6 +61,17 @@ internal sealed class NodeMetrics(RaftSettings settings)
 
     public void Expired(int rows) => Interlocked.Add(ref _expiredRows, rows);
 
+    public Func<IEnumerable<RaftProjectionStatus>> Projections { get; init; } = () => [];
+
+    public IEnumerable<Measurement<long>> ProjectionOffsets =>
+        Projections().Select(one => new Measurement<long>(one.Offset, TagsOfProjection(one)));
+
+    public IEnumerable<Measurement<double>> ProjectionAges => Projections().Where(one => one.EventAgeMs > 0)
+        .Select(one => new Measurement<double>(one.EventAgeMs / 1000.0, TagsOfProjection(one)));
+
+    KeyValuePair<string, object?>[] TagsOfProjection(RaftProjectionStatus projection) =>
+        [.. _node, new("akkaraft.projection", projection.Name), new("akkaraft.journal", projection.Journal)];
+
     public IEnumerable<Measurement<long>> Changes => [new(Actions().Changes, _node)];
 
     public IEnumerable<Measurement<long>> DeliveryFailures => [new(Volatile.Read(ref _deliveryFailures), _node)];

@@ -80,6 +80,14 @@ internal static class RaftMeter
     public static readonly ObservableGauge<long> Changes = Meter.CreateObservableGauge("akkaraft.feed.changes",
         () => OfAll(node => node.Changes), "{change}", "The changes that a node's feeds retain.");
 
+    public static readonly ObservableGauge<long> ProjectionOffset = Meter.CreateObservableGauge(
+        "akkaraft.projection.offset", () => OfAll(node => node.ProjectionOffsets), "{offset}",
+        "The offset of the last event that a projection has handled.");
+
+    public static readonly ObservableGauge<double> ProjectionAge = Meter.CreateObservableGauge(
+        "akkaraft.projection.event_age", () => OfAll(node => node.ProjectionAges), "s",
+        "The age of the last event that a projection has handled.");
+
     static readonly ObservableGauge<int> Role = Meter.CreateObservableGauge<int>("akkaraft.node.role",
         () => OfAll(node => node.Roles), "{node}", "1 for the role that a node has, 0 for each other one.");
 

@@ -37,6 +37,9 @@ internal sealed class NodeInbox(NodeContext context, NodeParts parts)
             case WhoLeadsRequest:
                 parts.LeaderHints.OnWhoLeads(sender);
                 return true;
+            case WatchCheck:
+                parts.Watches.OnCheck(sender);
+                return true;
             case ChangesRequest request:
                 parts.FeedReaders.OnRequest(request, sender);
                 return true;
@@ -194,8 +197,8 @@ internal sealed class NodeInbox(NodeContext context, NodeParts parts)
             case ActionsDue:
                 leadership?.Actions.OnDue();
                 return true;
-            // The turn that follows is all that it asks for.
-            case IndexPauseEnded:
+            // The turn that follows is all that they ask for.
+            case IndexPauseEnded or EventsArrived:
                 return true;
             case VerifyRequest request when leadership is not null:
                 leadership.Checks.OnRequest(request, sender);

@@ -86,9 +86,10 @@ internal sealed class NodeParts
         var connections = retained.Connections;
         var replies = new ClientReplies(context, connections, node.State.Seed);
         Writes = new PendingWrites(context, Agreement, replies, connections, _waiting, Deterministic);
+        Watches = new WatchedQueries(context, node, Agreement, FeedReaders);
         Reads = new PendingReads(context, node, replies, connections, Builds, retained.HandlerStops,
             new QueryScheduler(context, node, () => _waiting.Count + _waiting.Buffered),
-            new LongQueryScheduler(context, node, machine));
+            new LongQueryScheduler(context, node, machine), Watches);
         DirectQueries = new DirectQueries(context, node, Agreement, Peers, Reads, machine);
         LargeRequests = new LargeRequests(context, replies, _budget);
         Admission = new Admission(context, node, _types, Agreement, Builds, connections, replies, Writes, Reads,
@@ -190,6 +191,8 @@ internal sealed class NodeParts
 
     public PendingReads Reads { get; }
 
+    public WatchedQueries Watches { get; }
+
     public DirectQueries DirectQueries { get; }
 
     public LargeRequests LargeRequests { get; }
@@ -232,15 +235,17 @@ internal sealed class NodeParts
             _trial);
         var upgrades = new GroupUpgrades(node, writes, Agreement, Keys, migration);
         var clock = new MajorityClock(context, node, Clocks);
+        var commands = new OwnCommands(context.Options.Codec, _types);
         var actions = new LeaderActions(context, node, writes, FeedReaders, SurvivedAttempts,
             new TimerFiring(context, node, writes, clock, fatal),
-            new OutboxDelivery(context, node, writes, upgrades, Agreement, Builds, _types, fatal),
+            new OutboxDelivery(context, node, writes, upgrades, Agreement, Builds, _types, fatal, commands),
             new FeedRetention(context, node, writes));
         Leadership = new Leadership(writes, migration, upgrades, actions,
             new ActionRequests(context, node, writes, LeaderHints),
             new StateChecks(context, node, writes, Peers, LeaderHints, Agreement, CheckSchedule, Digests,
                 all => DeterministicReplica.DigestOf(all, context.Options.Machine.Type, _types)),
-            new IndexUpkeep(context, node, writes, Indexes, clock, Agreement, _types.Machine));
+            new IndexUpkeep(context, node, writes, Indexes, clock, Agreement, _types.Machine),
+            [.. context.Options.Projections.Select(one => new LeaderProjection(context, node, writes, commands, one))]);
     }
 
     /// <summary>The node has stepped down, or leaves its group in any role. This may run inside a step.</summary>
@@ -279,6 +284,7 @@ internal sealed class NodeParts
         Membership.Close(why);
         Writes.Close();
         Reads.Close();
+        Watches.Close();
         DirectQueries.Close();
         Backups.Close(why);
         Transfers.Close(why);

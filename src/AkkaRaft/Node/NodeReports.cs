@@ -91,6 +91,7 @@ internal sealed class NodeReports(NodeContext context, RetainedState retained, J
             PlainPeers = context.Options.PlainPeers(),
             StateCheck = context.Machine.Check,
             Machine = context.Machine.Status,
+            Projections = context.Projections.Status(),
             Actions = context.Machine.ActionStatus with { NeededKeyBytes = status.Actions.NeededKeyBytes },
             Snapshot = status.Snapshot with { Trouble = retained.Snapshots.Error },
             Journal = outage.AddTo(status.Journal, now),

@@ -73,6 +73,7 @@ internal sealed class NodeTurn(NodeContext context, NodeParts parts)
 
         parts.Writes.OnTick();
         parts.Reads.OnTick();
+        parts.Watches.OnTick();
         parts.DirectQueries.OnTick();
         parts.LargeRequests.OnTick();
 
@@ -86,6 +87,7 @@ internal sealed class NodeTurn(NodeContext context, NodeParts parts)
         parts.Output.OnRestored(restored);
         parts.Agreement.Adopt(restored.Agreed, restored.IsTransactional);
         parts.UnreadableRows.OnRestored();
+        parts.Watches.OnRestored(restored.Last.Index);
         parts.Divergence.Adopt(restored.Check);
         parts.Deterministic.OnRestored(restored);
         AdoptActions(restored.Actions);
@@ -127,6 +129,8 @@ internal sealed class NodeTurn(NodeContext context, NodeParts parts)
         parts.Digests.OnApplied(applied);
         parts.Deterministic.OnApplied(applied);
         parts.ExtraSnapshots.OnApplied(applied);
+        parts.Watches.OnApplied(applied);
+        context.Projections.Stored = applied.Projections;
         AdoptActions(applied.Actions);
 
         if (parts.Leadership is { } leadership) leadership.OnApplied(applied);
@@ -178,6 +182,7 @@ internal sealed class NodeTurn(NodeContext context, NodeParts parts)
         parts.Reads.Advance();
         ScheduleFlush();
         parts.Clients.SendReplies();
+        parts.Watches.SendNotices();
         if (parts.Reads.ResumeDelayed()) ScheduleFlush();
     }
 

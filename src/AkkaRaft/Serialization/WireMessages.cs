@@ -60,6 +60,8 @@ internal static class WireMessages
         Of<ActionsReply, Proto.ActionsReply>("OR", MessageWriter.Write, MessageReader.Read),
         Of<ChangesRequest, Proto.ChangesRequest>("EQ", MessageWriter.Write, MessageReader.Read),
         Of<ChangesReply, Proto.ChangesReply>("ER", MessageWriter.Write, MessageReader.Read),
+        OfRequest("LC", (cluster, group) => new WatchCheck(cluster, group)),
+        Of<WatchNotice, Proto.WatchNotice>("LN", MessageWriter.Write, MessageReader.Read),
         Of<AttemptSurvived, Proto.AttemptSurvived>("AS", MessageWriter.Write, MessageReader.Read),
         OfRequest("EW", (cluster, group) => new ReadersWaiting(cluster, group)),
         Of<ClockRequest, Proto.ClockRequest>("UQ", MessageWriter.Write, MessageReader.Read),

@@ -160,8 +160,11 @@ public sealed class RaftSettings
     public long IdempotencyMaxBytes => Get(SettingKeys.IdempotencyMaxBytes) is not 0 and var given ? given
         : TableStore == RaftTableStore.Disk ? 16L << 30 : 256L << 20;
 
-    /// <summary>How many handlers of each outbox run at a time; 0 pauses delivery. Default 16.</summary>
-    public int OutboxMaxConcurrent => Get(SettingKeys.OutboxMaxConcurrent);
+    /// <summary>
+    /// How many handlers of each outbox run at a time; 0 pauses delivery. Default 64, and 1,024 for an outbox that is
+    /// delivered to an actor.
+    /// </summary>
+    public int OutboxMaxConcurrent => Get(SettingKeys.OutboxMaxConcurrent) ?? 64;
 
     /// <summary>The time limit of one delivery attempt. Default 30 s.</summary>
     public TimeSpan OutboxTimeout => Get(SettingKeys.OutboxTimeout);

@@ -54,7 +54,7 @@ internal static class SettingKeys
 
     public static readonly SettingKey<int> OutboxMaxMessages = Count("outbox.max-messages", min: 1);
     public static readonly SettingKey<long> OutboxMaxBytes = LongBytes("outbox.max-bytes", min: 1);
-    public static readonly SettingKey<int> OutboxMaxConcurrent = Count("outbox.max-concurrent", min: 0);
+    public static readonly SettingKey<int?> OutboxMaxConcurrent = CountOrAuto("outbox.max-concurrent", min: 0);
     public static readonly SettingKey<TimeSpan> OutboxTimeout = Duration("outbox.timeout");
     public static readonly SettingKey<int> OutboxMaxAttempts = Count("outbox.max-attempts", min: 1);
     public static readonly SettingKey<TimeSpan> OutboxBackoffMin = Duration("outbox.backoff-min");
@@ -133,6 +133,11 @@ internal static class SettingKeys
 
     static SettingKey<int> Count(string key, int min, int? max = null, [CallerMemberName] string name = "") =>
         Declare(name, key, reader => reader.Count(key), Bounds(min, max, value => SettingText.Number(value)));
+
+    /// <summary>A count that is null for <c>auto</c>.</summary>
+    static SettingKey<int?> CountOrAuto(string key, int min, [CallerMemberName] string name = "") =>
+        Declare(name, key, reader => reader.CountOrAuto(key),
+            value => value is { } count ? Bounds(min, null, each => SettingText.Number(each))(count) : null);
 
     /// <summary>A count that may be <c>unlimited</c>.</summary>
     static SettingKey<int> Limit(string key, int min, [CallerMemberName] string name = "") =>

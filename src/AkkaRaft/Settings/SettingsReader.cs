@@ -62,6 +62,12 @@ internal sealed class SettingsReader(
     public int Count(string key) => Read(key, "an integer, such as 1000", (config, k) =>
         int.Parse(SettingSpelling.TextAt(config, k), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
 
+    /// <summary>Reads a count; "auto" gives null.</summary>
+    public int? CountOrAuto(string key) => Read<int?>(key, "an integer, such as 16, or auto", (config, k) =>
+        SettingSpelling.TextAt(config, k) is var text && text == "AUTO"
+            ? null
+            : int.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
+
     /// <summary>Reads a count; "unlimited" gives <see cref="int.MaxValue"/>.</summary>
     public int Limit(string key) => Read(key, "an integer, such as 5, or unlimited", (config, k) =>
         SettingSpelling.TextAt(config, k) is var text && text == "UNLIMITED"

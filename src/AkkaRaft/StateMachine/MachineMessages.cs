@@ -100,8 +100,12 @@ internal sealed record MachineStarted(IReadOnlyList<Type> CommandTypes, IReadOnl
 }
 
 /// <summary>Node to machine: apply these, in log order. Answered by <see cref="EntriesApplied"/>.</summary>
-/// <seealso cref="EntryApplier.Apply(IReadOnlyList{CommittedEntry})" />
-internal sealed record ApplyEntries(IReadOnlyList<CommittedEntry> Entries) : INoSerializationVerificationNeeded;
+/// <seealso cref="EntryApplier.Apply(IReadOnlyList{CommittedEntry}, bool)" />
+internal sealed record ApplyEntries(IReadOnlyList<CommittedEntry> Entries) : INoSerializationVerificationNeeded
+{
+    /// <summary>Whether the node has watchers, and so wants <see cref="ApplyOutput.Written"/>.</summary>
+    public bool ReportsKeys { get; init; }
+}
 
 /// <summary>An entry to apply, and whether a client waits for its result at this node.</summary>
 /// <param name="Holder">The entry, or its run.</param>
@@ -150,6 +154,8 @@ internal sealed record EntriesApplied(LogIndex UpTo, IReadOnlyList<EntryResult> 
     public bool HasShrunk { get; init; }
 
     public ApplyOutput? Output { get; init; }
+
+    public ProjectionView Projections { get; init; } = ProjectionView.Empty;
 
     /// <summary>How long the machine took for an entry of this batch, on average.</summary>
     public TimeSpan TimePerEntry { get; init; }
@@ -209,6 +215,9 @@ internal readonly record struct RunQuery(long ReadId, object Query, WorkClaim? C
 {
     /// <summary>Whether the caller is in this process, and may get the answer as an object.</summary>
     public bool MayShare { get; init; }
+
+    /// <summary>Whether the answer must come with its <see cref="ReadSet"/>.</summary>
+    public bool IsWatched { get; init; }
 }
 
 /// <summary>Machine to node: the answers, in the order of the queries. A withdrawn query has none.</summary>
@@ -234,6 +243,9 @@ internal readonly record struct QueryAnswered(long ReadId, LogIndex Index, Paylo
 {
     /// <inheritdoc cref="ClientReply.Shared" />
     public object? Shared { get; init; }
+
+    /// <summary>Null unless the query is watched.</summary>
+    public ReadSet? Reads { get; init; }
 
     /// <summary>Whether the error is that this node's state was replaced, so that another node could answer.</summary>
     public bool IsInterrupted { get; init; }

@@ -62,8 +62,15 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <summary>The library's part of the replicated state. A snapshot holds it with the user's.</summary>
     internal ReplicatedState Replicated { get; } = new();
 
-    /// <summary>The state that the calling handler sees. That of a long query is frozen.</summary>
-    ReplicatedState Visible => Scope.View?.State ?? Replicated;
+    /// <summary>The position that the calling handler sees. That of a long query is frozen.</summary>
+    ReplicatedState Visible
+    {
+        get
+        {
+            Scope.Reads?.AddEverything();
+            return Scope.View?.State ?? Replicated;
+        }
+    }
 
     internal Replica Replica
     {
@@ -403,7 +410,8 @@ public abstract partial class RaftStateMachine : UntypedActor
     void Apply(ApplyEntries apply)
     {
         var began = NodeTime.GetTimestamp();
-        var output = Replica.Entries.Apply(apply.Entries);
+        var output = Replica.Entries.Apply(apply.Entries, apply.ReportsKeys);
+        var projections = ProjectionTable.Read(Definition.Tables, Replicated);
         Replica.EndReads();
         foreach (var (entry, cause) in output.Commands.UnwritableResults)
             Context.GetLogger().Warning(cause, "the result of entry {0} cannot be serialized: {1}", entry,
@@ -420,6 +428,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             StateBytes = Replica.Form?.Bytes,
             HasShrunk = Replica.Disk?.HasShrunk == true,
             Output = output,
+            Projections = projections,
             TimePerEntry = NodeTime.GetElapsedTime(began) / Math.Max(1, apply.Entries.Count),
         });
     }

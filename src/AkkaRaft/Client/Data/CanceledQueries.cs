@@ -13,6 +13,9 @@ internal sealed class CanceledQueries(RaftClientSettings settings, ClientRouter 
         return _unsent.Count > 0;
     }
 
+    /// <summary>For a watched query that has its answer: the node may forget its read set.</summary>
+    public void Add(long requestId, NodeAddress node) => _unsent.Add((requestId, node));
+
     public void Send()
     {
         if (_unsent.Count == 0) return;

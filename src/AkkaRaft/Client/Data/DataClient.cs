@@ -46,6 +46,18 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
             : ProposeDetailed<object?>(request, null, CancellationToken.None);
     }
 
+    public RequestBody EncodeQuery(object query) => _encoder.Encode(isCommand: false, query);
+
+    /// <summary>Runs a watched query once, and leaves its answer serialized.</summary>
+    public async Task<StateAnswer> AskWatched(RequestBody query, WatchCall call, TimeSpan timeout,
+        CancellationToken cancellation)
+    {
+        var operation = new CommandOrQuery(false, query, channel.LimitOf(timeout))
+            { Options = QueryOptions.Watched, MayBeDirect = query.Large is null, Watch = call };
+        var answer = await channel.Submit(operation, cancellation).NoContext();
+        return answer.Large is null ? answer : await Fetch(answer, patience: null, cancellation).NoContext();
+    }
+
     public static RaftResult<T> Typed<T>(object? value, StateAnswer answer) => value switch
     {
         T result => new RaftResult<T>(result, answer.Index, answer.Answerer),
@@ -183,7 +195,7 @@ internal sealed class DataClient(RequestChannel channel, IPayloadCodec codec)
     async ValueTask<RaftResult<T>> ReadLarge<T>(StateAnswer answer, CancellationToken cancellation) =>
         Decode<T>(await Fetch(answer, patience: null, cancellation).NoContext());
 
-    RaftResult<T> Decode<T>(StateAnswer answer)
+    public RaftResult<T> Decode<T>(StateAnswer answer)
     {
         var value = answer.Shared;
         if (answer.Value is { } payload)

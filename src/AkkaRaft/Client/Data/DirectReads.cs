@@ -83,10 +83,10 @@ internal sealed class DirectReads(RaftClientSettings settings, OperationTable ta
 
     QueryBatch TakeBatch(ref int next, TimeSpan now)
     {
-        var (consistency, requests) = (_unsent[next].Options.Consistency, new List<ClientRequest>());
-        var batch = ClientBatch.Queries(settings, requests, new(consistency) { AnyNode = true, IsDirect = true });
+        var (options, requests) = (_unsent[next].Options, new List<ClientRequest>());
+        var batch = ClientBatch.Queries(settings, requests, options with { AnyNode = true, IsDirect = true });
         var attempt = new Attempt(replica!.Id, Address, Term.Zero, batch, now);
-        for (var bytes = 0; next < _unsent.Count && _unsent[next].Options.Consistency == consistency; next++)
+        for (var bytes = 0; next < _unsent.Count && _unsent[next].Options == options; next++)
         {
             var query = _unsent[next];
             if (ClientBatch.IsFull(requests.Count, bytes += query.Size, settings)) break;

@@ -12,7 +12,12 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
     bool _wasSent;
     bool _wasLost;
 
-    protected override bool MayBeDone => _wasLost && order is not null;
+    /// <summary>If set, the request moves a projection instead.</summary>
+    public ProjectionOffset? Offset { get; init; }
+
+    bool IsQuery => order is null && Offset is null;
+
+    protected override bool MayBeDone => _wasLost && !IsQuery;
 
     public override Exception ClosedError => Unknown("before the client was closed") ?? base.ClosedError;
 
@@ -21,7 +26,7 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group)
     {
         _wasSent = true;
-        return new ActionsRequest(cluster, group, RequestId, ofOutbox) { From = from, Order = order };
+        return new ActionsRequest(cluster, group, RequestId, ofOutbox) { From = from, Order = order, Offset = Offset };
     }
 
     public override void OnReply(INodeReply message, RaftClientActor client)
@@ -36,8 +41,8 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
 
     Exception? Unknown(string when) => !_wasSent ? null : new OutcomeUnknownException(
         $"No leader answered {when}. "
-        + (order is null ? "Nothing was changed." : "The change may have been made. It is safe to retry."))
-        { IsQuery = order is null };
+        + (IsQuery ? "Nothing was changed." : "The change may have been made. It is safe to retry."))
+        { IsQuery = IsQuery };
 }
 
 /// <summary>Consecutive changes of a feed, from one node.</summary>

@@ -29,6 +29,14 @@ internal sealed class ActionsClient(RequestChannel channel, IPayloadCodec codec)
             .Changed;
     }
 
+    /// <returns>False if the leader knows no such projection.</returns>
+    public async Task<bool> SetProjection(string name, string journal, long offset, TimeSpan? timeout)
+    {
+        var order = new ProjectionOffset(name, journal, offset, RaftSetup.Of(channel.System).Entropy() | 1);
+        var operation = new ActionsOperation(ofOutbox: false, [], null) { Offset = order };
+        return (await channel.Ask(operation, timeout, CancellationToken.None).NoContext()).Changed > 0;
+    }
+
     async IAsyncEnumerable<T> List<T>(bool ofOutbox, Func<Row, ActionsReply, T> read, TimeSpan? timeout,
         [EnumeratorCancellation] CancellationToken cancellation)
     {

@@ -137,6 +137,9 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
     /// <summary>Whether the node in this process may answer in place of the leader.</summary>
     public bool MayBeDirect { get; init; }
 
+    /// <summary>Null unless it is a run of a watched query.</summary>
+    public WatchCall? Watch { get; init; }
+
     /// <summary>The route that has it; null until it has begun.</summary>
     public IRoute? Route { get; set; }
 
@@ -233,7 +236,7 @@ internal sealed class CommandOrQuery : Operation<StateAnswer>
 
     /// <summary>Makes it a new request to the leader. It must be certain that no copy is applied.</summary>
     public void Renew(LeaderRoute leader) => (Route, From, Options, Session, SessionSequence, MayBeApplied, Retries) =
-        (leader, ReadFrom.Leader, QueryOptions.AtLeader, LogIndex.Zero, 0, false, 0);
+        (leader, ReadFrom.Leader, Watch is null ? QueryOptions.AtLeader : Options, LogIndex.Zero, 0, false, 0);
 
     public override void Fail(Exception error) => base.Fail(
         IsCommand && error is OutcomeUnknownException unknown ? ClientErrors.WithKeyAdvice(unknown, HasKey) : error);

@@ -30,6 +30,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     readonly IRoute[] _routes;
     readonly ClientOverload _overload;
     readonly CanceledQueries _canceled;
+    readonly WatchingNodes _watches;
     readonly OperationMetrics _metrics;
     readonly RefusalDetails _details;
     readonly SystemClients _clients = SystemClients.Of(Context.System);
@@ -56,6 +57,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         _direct = new DirectReads(settings, _table, _leader, replica, Self);
         _routes = [_nodeReads, _direct, _leader];
         _canceled = new CanceledQueries(settings, _router);
+        _watches = new WatchingNodes(settings, _router, _canceled);
         _metrics = new OperationMetrics(settings, open);
         _details = new RefusalDetails(Serialization.PayloadCodec.Get(Context.System),
             Logging.GetLogger(Context.System, typeof(RaftClient)));
@@ -114,6 +116,9 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
             return;
         }
 
+        if (reply.WatchStamp != 0 && operation.Watch is { } watch)
+            _watches.OnConfirmed(watch, reply, operation.Attempt!, _open.Now);
+
         // A large result is fetched within the command's timeout, which this reply has restarted.
         if (_order?.LaterDeadline(operation, _open.Now) is { } deadline) operation.Prolong(deadline, _open.Now);
         var large = PayloadReference.In(reply.Value) is { } reference
@@ -153,6 +158,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
             operation.Fail(closed);
         }
 
+        _watches.Close();
         _open.Closed();
     }
 
@@ -179,6 +185,13 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
                 break;
             case ClientReplyBatch replies:
                 OnReplies(replies);
+                break;
+            case WatchNotice notice:
+                _watches.OnNotice(notice, _open.Now);
+                break;
+            case ReleaseWatch release:
+                _watches.Release(release.Call);
+                ScheduleFlush();
                 break;
             case LeaderReply { IsOtherCluster: true } reply:
                 _foreign.OnReply(reply, _open.Now);
@@ -426,6 +439,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
             foreach (var other in IsBusy ? Search.AllBut(leader) : []) AskWhoLeads(other);
         }
 
+        _watches.OnNodeGone(address => address.IsOf(remote, NodesSystem));
         _nodeReads.OnNodeGone(address => address.IsOf(remote, NodesSystem), _open.Now);
     }
 
@@ -492,6 +506,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
         }
 
         _session.OnTime(now);
+        _watches.OnTime(now);
         if (_nodeReads.OnTime(now)) ScheduleFlush();
         if (_router.MaySendToLeader(now) && _requests.Exists(request => request.MayGoToLeader(now))) ScheduleFlush();
 
@@ -537,7 +552,7 @@ internal sealed class RaftClientActor : UntypedActor, IWithTimers
     void SetTimer(TimeSpan now)
     {
         var next = _deadlines.Next().OrEarlier(_session.NextDue(now)).OrEarlier(_nodeReads.NextAt)
-            .OrEarlier(_postponed.NextAt)
+            .OrEarlier(_postponed.NextAt).OrEarlier(_watches.NextAt)
             .OrEarlier(MustSearch(now) ? Search.NextAskAt : IsBusy ? Search.SilentAt : null);
         foreach (var request in _requests)
         {

@@ -2,12 +2,23 @@ using AkkaRaft.Protocol;
 
 namespace AkkaRaft.Model;
 
-/// <summary>Client to leader: list timers or outbox messages from a key on, or resume or drop some.</summary>
+/// <summary>An operator's order: the projection continues after this offset.</summary>
+/// <param name="Name">The projection.</param>
+/// <param name="Journal">The group of its journal; empty if it has a single source.</param>
+/// <param name="Offset">The last event that counts as handled; 0 for none.</param>
+/// <param name="Id">Random, and stored with the position, so that a retry does not move the projection back.</param>
+internal sealed record ProjectionOffset(string Name, string Journal, long Offset, ulong Id);
+
+/// <summary>
+/// Client to leader: list timers or outbox messages from a key on, resume or drop some, or set a projection's offset.
+/// </summary>
 internal sealed record ActionsRequest(ClusterId Cluster, GroupId Group, long RequestId, bool OfOutbox) : IRefusable
 {
     public ReadOnlyMemory<byte> From { get; init; }
 
     public ActionOrder? Order { get; init; }
+
+    public ProjectionOffset? Offset { get; init; }
 
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
         new ActionsReply(from, leader, RequestId) { IsRefused = true };
@@ -67,7 +78,7 @@ internal sealed record ChangesReply(NodeId From, long Reader, ActionOrdinal Afte
     public bool HasMore { get; init; }
 }
 
-/// <summary>Follower to leader, each second while it has readers of a feed: announce commits at once.</summary>
+/// <summary>Follower to leader, each second while it has readers or watchers: announce commits at once.</summary>
 internal sealed record ReadersWaiting(ClusterId Cluster, GroupId Group) : IGroupRequest;
 
 /// <summary>

@@ -82,7 +82,7 @@ internal record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<Clien
 
     public QueryOptions Options { get; init; } = QueryOptions.AtLeader;
 
-    /// <summary>Earlier queries whose callers have left. Such a batch has no requests, and no reply.</summary>
+    /// <summary>Earlier queries whose callers or watchers have left. Such a batch has no requests, and no reply.</summary>
     public IReadOnlyList<long> Canceled { get; init; } = [];
 
     public int HighestFormat { get; init; } = Formats.Newest;
@@ -109,6 +109,8 @@ internal sealed record QueryOptions(ReadConsistency Consistency)
     /// <summary>Linearizable, answered by the leader.</summary>
     public static readonly QueryOptions AtLeader = new(ReadConsistency.Linearizable);
 
+    public static readonly QueryOptions Watched = AtLeader with { IsWatched = true };
+
     /// <summary>Those of an <see cref="InspectionBatch"/>.</summary>
     public static readonly QueryOptions Inspection = AtLeader with { Inspects = true };
 
@@ -122,6 +124,9 @@ internal sealed record QueryOptions(ReadConsistency Consistency)
     /// Not on the wire: the client is in the node's process, and asks the leader if this node cannot answer soon.
     /// </summary>
     public bool IsDirect { get; init; }
+
+    /// <summary>The client wants a <see cref="WatchNotice"/> when the answer may have changed.</summary>
+    public bool IsWatched { get; init; }
 
     public bool AcceptsAnyState =>
         Consistency == ReadConsistency.Local && MinIndex == LogIndex.Zero && MaxStaleness is null;
@@ -202,6 +207,9 @@ internal sealed record ClientReply(long RequestId, ClientOutcome Outcome, LogInd
 {
     /// <summary>Not on the wire: the immutable answer of a direct query, in place of its serialized value.</summary>
     public object? Shared { get; init; }
+
+    /// <summary>The node's <see cref="WatchNotice.Stamp"/>, if it keeps the query's read set; otherwise 0.</summary>
+    public long WatchStamp { get; init; }
 
     /// <summary>Set if a session was opened; <see cref="Index"/> is then the session's id.</summary>
     public SessionGrant? Session { get; init; }

@@ -29,7 +29,7 @@ internal sealed record RaftHold(RaftHoldKind Kind, string Subject, string Reason
     ];
 
     internal static IEnumerable<RaftHold> Of(NodeId node, RaftActionStatus actions,
-        IEnumerable<RaftIndexStatus> indexes, RaftMachineStatus machine)
+        IEnumerable<RaftIndexStatus> indexes, RaftMachineStatus machine, IEnumerable<RaftProjectionStatus> projections)
     {
         if (actions.HeldTimers > 0)
             yield return new(RaftHoldKind.Timers, $"{actions.HeldTimers} timers",
@@ -45,6 +45,9 @@ internal sealed record RaftHold(RaftHoldKind Kind, string Subject, string Reason
             yield return new(RaftHoldKind.Expiry, $"the rows of \"{index.Table}\"",
                 "After a restore or recovery, expiry could remove the rows that were to be recovered.",
                 "Copy what you need, and run akkaraft holds release expiry. That cannot be undone.");
+        foreach (var hold in projections.Select(projection => projection.ToHold()).OfType<RaftHold>())
+            yield return hold;
+
         if (machine.HeldHandlers is { } handlers)
             yield return new(RaftHoldKind.Handlers, $"all commands of the same type as in {handlers}",
                 "Leaders have died or hung in several of them.",

@@ -17,4 +17,7 @@ internal enum RaftHoldKind
 
     /// <summary>A build that does not fit the data, or whose migration has failed.</summary>
     Build,
+
+    /// <summary>Projections, after a restore, with a new journal, or at an event that keeps failing.</summary>
+    Projections,
 }

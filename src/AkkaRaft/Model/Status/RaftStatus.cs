@@ -82,6 +82,9 @@ public sealed record RaftStatus(
     /// <summary>The indexes and expiries that its build declares.</summary>
     public IReadOnlyList<RaftIndexStatus> Indexes { get; init; } = [];
 
+    /// <summary>The projections that its build declares, or that have a position.</summary>
+    internal IReadOnlyList<RaftProjectionStatus> Projections { get; init; } = [];
+
     /// <summary>Its initial members, and other clusters of the same name.</summary>
     internal RaftBootstrapStatus Bootstrap { get; init; } = RaftBootstrapStatus.None;
 
@@ -95,7 +98,7 @@ public sealed record RaftStatus(
     internal IReadOnlyList<RaftDroppedMessages> Dropped { get; init; } = [];
 
     /// <summary>Everything that waits for a person, as far as this node knows.</summary>
-    internal IReadOnlyList<RaftHold> Holds => [.. RaftHold.Of(Node, Actions, Indexes, Machine)];
+    internal IReadOnlyList<RaftHold> Holds => [.. RaftHold.Of(Node, Actions, Indexes, Machine, Projections)];
 
     /// <summary>One line for logs.</summary>
     public override string ToString() => LogText.Of(this);

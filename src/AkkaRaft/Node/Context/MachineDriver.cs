@@ -44,6 +44,9 @@ internal sealed class MachineDriver(NodeContext context)
     /// <summary>The machine's average time for an entry, in the last batch that it has applied.</summary>
     public TimeSpan TimePerEntry { get; set; }
 
+    /// <inheritdoc cref="ApplyEntries.ReportsKeys" />
+    public bool ReportsKeys { get; set; }
+
     public RaftActionStatus ActionStatus => Actions.StatusUnder(context.Settings);
 
     IActorRef Machine => context.Children.Machine;
@@ -117,8 +120,8 @@ internal sealed class MachineDriver(NodeContext context)
 
     public void Apply(CommittedEntry[] entries)
     {
-        if (entries.Length <= MaxEntriesAtOnce) Send(new ApplyEntries(entries));
-        else foreach (var some in entries.Chunk(MaxEntriesAtOnce)) Send(new ApplyEntries(some));
+        if (entries.Length <= MaxEntriesAtOnce) Send(new ApplyEntries(entries) { ReportsKeys = ReportsKeys });
+        else foreach (var some in entries.Chunk(MaxEntriesAtOnce)) Apply(some);
     }
 
     public void Evaluate(EvaluateBatch batch) => Send(batch);

@@ -23,6 +23,7 @@ internal sealed class NodeContext
         Children = new NodeChildren(actor, options);
         Repairs = new NodeRepairs(options, Children, log);
         Machine = new MachineDriver(this);
+        Projections = new ProjectionBoard(options.Projections, options.Time);
         Metrics = new NodeMetrics(Settings)
         {
             Activity = options.Activity,
@@ -30,7 +31,8 @@ internal sealed class NodeContext
             CorruptionsFound = () => Repairs.Faults,
             Actions = () => Machine.ActionStatus,
             IsMachineUnhealthy = () => Machine.Status.Trouble is not null,
-            Held = () => RaftHold.Of(Id, Machine.ActionStatus, Machine.Indexes, Machine.Status),
+            Held = () => RaftHold.Of(Id, Machine.ActionStatus, Machine.Indexes, Machine.Status, Projections.Status()),
+            Projections = Projections.Status,
             HasDiverged = () => Machine.Check.Divergence is not null,
             Surroundings = new(Settings, () => Leaderless, () => ClockStatus, () => Resources),
         };
@@ -67,6 +69,8 @@ internal sealed class NodeContext
     public NodeChildren Children { get; }
 
     public MachineDriver Machine { get; }
+
+    public ProjectionBoard Projections { get; }
 
     public NodeRepairs Repairs { get; }
 

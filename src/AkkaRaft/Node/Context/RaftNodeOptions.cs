@@ -61,6 +61,8 @@ internal sealed record RaftNodeOptions
 
     public IOutboxSender Outbox { get; init; } = new OutboxHandlers();
 
+    public IReadOnlyList<ProjectionSource> Projections { get; init; } = [];
+
     /// <inheritdoc cref="StartMachine.Services" />
     public IServiceProvider? Services { get; init; }
 

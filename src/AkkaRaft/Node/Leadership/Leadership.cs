@@ -11,7 +11,8 @@ namespace AkkaRaft.Node;
 /// <see cref="End"/> may run in the middle of a duty's own call. From then on, its proposals are refused.
 /// </remarks>
 internal sealed class Leadership(LeaderWrites writes, LeaderMigration migration, GroupUpgrades upgrades,
-    LeaderActions actions, ActionRequests actionRequests, StateChecks checks, IndexUpkeep indexes)
+    LeaderActions actions, ActionRequests actionRequests, StateChecks checks, IndexUpkeep indexes,
+    LeaderProjection[] projections)
 {
     public LeaderWrites Writes => writes;
 
@@ -33,6 +34,7 @@ internal sealed class Leadership(LeaderWrites writes, LeaderMigration migration,
         checks.Advance();
         actions.Advance();
         indexes.Advance();
+        foreach (var projection in projections) projection.Advance();
     }
 
     /// <summary>Moves the waiting proposals, of clients and of the duties, toward the log.</summary>
@@ -53,7 +55,7 @@ internal sealed class Leadership(LeaderWrites writes, LeaderMigration migration,
     {
         // A deterministic path would put commands into a log that holds only transactions.
         Invariant.Holds(!applied.IsTransactional || writes.AreEvaluated);
-        if (applied.Output is { Orders.IsEmpty: false } output) actionRequests.OnApplied(output.Orders);
+        actionRequests.OnApplied(applied);
         actions.OnApplied();
     }
 
@@ -64,6 +66,7 @@ internal sealed class Leadership(LeaderWrites writes, LeaderMigration migration,
         checks.OnTick();
         actions.OnTick();
         indexes.OnTick();
+        foreach (var projection in projections) projection.OnTick();
     }
 
     /// <summary>Cancels what runs, and answers what waits. Appended entries may still be committed.</summary>
@@ -74,6 +77,7 @@ internal sealed class Leadership(LeaderWrites writes, LeaderMigration migration,
         actions.End();
         actionRequests.End();
         indexes.End();
+        foreach (var projection in projections) projection.End();
         writes.End();
     }
 

@@ -33,7 +33,7 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         return pending;
     }
 
-    public void Succeed(PendingRequest request, LogIndex index, Payload? value)
+    public void Succeed(PendingRequest request, LogIndex index, Payload? value, long watchStamp = 0)
     {
         // An operator must get past a row or entry of any size.
         if (request.Options?.Inspects != true
@@ -49,7 +49,8 @@ internal sealed class ClientReplies(NodeContext context, ClientConnections conne
         else
         {
             if (request.Trace is { } trace) context.Traced.Answered(trace, ClientOutcome.Ok);
-            Batches.Add(request.Client, new ClientReply(request.RequestId, ClientOutcome.Ok, index, value, null));
+            Batches.Add(request.Client,
+                new ClientReply(request.RequestId, ClientOutcome.Ok, index, value, null) { WatchStamp = watchStamp });
         }
     }
 

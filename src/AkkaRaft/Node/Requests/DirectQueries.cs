@@ -21,7 +21,7 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
         if (node.State.Role != RaftRole.Leader && reads.Count > 0) ReturnLate(now);
         if (node.State.Leader is { } leader && agreement.AnnouncedBy(leader) is null)
             peers.RequestHandshake(leader, now, context.Self);
-        replica.Serving = now >= _pausedUntil && CanAnswer(now) ? context.Self : null;
+        replica.Serving = now >= _pausedUntil && CanAnswer(context, node, agreement, now) ? context.Self : null;
     }
 
     public void Close() => context.Options.Replica?.Serving = null;
@@ -48,7 +48,8 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
         && query.BeganAt is not null
         && !(context.Machine.Activity is { Work: MachineWork.Query } running && running.Number == query.Id);
 
-    bool CanAnswer(TimeSpan now)
+    /// <summary>Whether the replica keeps up with a leader of its own build.</summary>
+    public static bool CanAnswer(NodeContext context, ActiveNode node, Agreement agreement, TimeSpan now)
     {
         if (!node.Condition.IsServing || node.State is not { IsInstalling: false, Leader: { } leader }) return false;
         // Another build than the leader's could misread its rows, for example if only one of them normalizes keys.

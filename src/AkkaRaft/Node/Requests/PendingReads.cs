@@ -12,7 +12,7 @@ namespace AkkaRaft.Node;
 /// </summary>
 internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientReplies replies,
     ClientConnections connections, BuildHandover handover, HandlerStops stops, QueryScheduler scheduler,
-    LongQueryScheduler longQueries)
+    LongQueryScheduler longQueries, WatchedQueries watches)
 {
     readonly ReadBatch _batch = new();
     readonly SequenceMap<PendingRequest> _pending = replies.NewBacklog();
@@ -69,6 +69,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     /// <summary>Drops the client's canceled queries that wait. Those that run are stopped at the next tick.</summary>
     public void Cancel(IActorRef client, IReadOnlyList<long> requestIds)
     {
+        watches.Cancel(client, requestIds);
         HashSet<long> ids = [.. requestIds];
         foreach (var query in _pending.Values.Where(query => ids.Contains(query.RequestId)).ToList())
         {
@@ -129,7 +130,8 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             replies.Redirect(query, node.State.Role == RaftRole.Leader && !query.Options!.AnyNode
                 ? Redirection.AllInStandby : Redirection.Standby, answered.Error!);
         else if (answered.Gap is { } gap) OnGap(query, gap, answered.Error!);
-        else if (answered.IsInterrupted && query.Options!.IsDirect) replies.Refuse(query, RequestRefusal.NotLeader);
+        else if (answered.IsInterrupted && query.Options is { IsDirect: true } or { IsWatched: true })
+            replies.Refuse(query, RequestRefusal.NotLeader);
         else if (answered.Shared is { } shared)
             replies.Batches.Add(query.Client,
                 new ClientReply(query.RequestId, ClientOutcome.Ok, answered.Index, null, null) { Shared = shared });
@@ -139,7 +141,9 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
             replies.Fail(query, new ClientReply(query.RequestId, ClientOutcome.QueryFailed, answered.Index, null,
                 answered.Error) { IsRefusal = true, RefusalData = answered.RefusalData });
         else if (answered.Error is { } error) replies.Fail(query, ClientOutcome.QueryFailed, error);
-        else replies.Succeed(query, answered.Index, answered.Value);
+        else
+            replies.Succeed(query, answered.Index, answered.Value,
+                answered.Reads is { } reads ? watches.Keep(query, reads, answered.Index) : 0);
     }
 
     /// <summary>Runs the delayed queries that have memory now. Call it after sending replies, which use some.</summary>
@@ -212,7 +216,13 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         if (_pending.Find(id) is not { } query || FailsWhilePaused(query)) return;
         var run = new RunQuery(id, query.Options!.Inspects
             ? Inspection.Of((Serialization.Proto.Inspection)query.Decoded.Value, node.State)
-            : query.Decoded.Value, query) { MayShare = query.Options.IsDirect };
+            : query.Decoded.Value, query)
+        {
+            // A watch compares the bytes of its answers, and gives each reader a copy.
+            MayShare = query.Options is { IsDirect: true, IsWatched: false },
+            IsWatched = query.Options.IsWatched,
+        };
+        if (run.IsWatched) watches.OnQuery();
         var now = node.State.Now.Monotonic;
         if (!query.HasReservation)
         {

@@ -99,6 +99,7 @@ internal sealed class ReplyBatches(NodeId me, RaftSettings settings, ClientConne
     }
 
     static int SizeOf(ClientReply reply) =>
-        32 + (reply.Value?.Size ?? 0) + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0)
+        (reply.WatchStamp == 0 ? 32 : 44) + (reply.Value?.Size ?? 0)
+        + (reply.Error is { } error ? Encoding.UTF8.GetByteCount(error) : 0)
         + (reply.Failure is { } failure ? failure.Size + 16 : 0) + (reply.RefusalData?.Size ?? 0);
 }

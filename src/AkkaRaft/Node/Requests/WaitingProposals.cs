@@ -88,8 +88,8 @@ internal sealed class WaitingProposals(ProposalBudget budget)
     }
 
     /// <summary>
-    /// Takes out a candidate, so that the others can pass it. The node proposes firings and outcomes in lists, and
-    /// tracks only the last of each. So for one of these, all of them are taken out.
+    /// Takes out a candidate, so that the others can pass it. The node proposes firings, outcomes and events in lists,
+    /// and tracks only the last of each. So for one of these, all of its kind are taken out.
     /// </summary>
     /// <returns>An action that refuses them; null if the candidate is not the next of its lane.</returns>
     public Action? Withdraw(Candidate candidate, RequestRefusal reason)
@@ -98,7 +98,9 @@ internal sealed class WaitingProposals(ProposalBudget budget)
         if (lane.NextReady != candidate) return null;
         List<WaitingProposal> withdrawn = [Take(lane)];
         if (lane == _own)
-            withdrawn.AddRange(_own.TakeAll(own => own.Proposal.Note is TimerFired or DeliveryEnded or AttemptMarked));
+            withdrawn.AddRange(_own.TakeAll(candidate.Proposal.Note is ProjectionStep { Key: var projection }
+                ? own => own.Proposal.Note is ProjectionStep step && step.Key == projection
+                : own => own.Proposal.Note is TimerFired or DeliveryEnded or AttemptMarked));
         return () => Refuse(withdrawn, reason);
     }
 

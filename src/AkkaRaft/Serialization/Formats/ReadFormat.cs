@@ -22,6 +22,7 @@ internal static class ReadFormat
         batch.Consistency = WireEnum<ReadConsistency, Proto.ReadConsistency>.Write(terms.Consistency,
             "read consistency");
         batch.AnyNode = terms.AnyNode;
+        batch.IsWatched = terms.IsWatched;
         batch.MinIndex = WireChecks.Index(terms.MinIndex.Value, "index").Value;
         batch.MaxStalenessUs = terms.MaxStaleness is { } staleness ? Math.Max(1, Micros(staleness)) : 0;
         batch.MaxWaitUs = Micros(terms.MaxWait);
@@ -31,6 +32,7 @@ internal static class ReadFormat
         new(WireEnum<ReadConsistency, Proto.ReadConsistency>.Read(batch.Consistency, "read consistency"))
     {
         AnyNode = batch.AnyNode,
+        IsWatched = batch.IsWatched,
         MinIndex = WireChecks.Index(batch.MinIndex, "index"),
         MaxStaleness = batch.MaxStalenessUs == 0 ? null : Time(batch.MaxStalenessUs),
         MaxWait = Time(batch.MaxWaitUs),

@@ -16,6 +16,7 @@ internal readonly struct ReplyForm : ICallForm<ClientReply>
     const uint ReplyKeyUnsupported =
         (Proto.ClientReply.KeyUnsupportedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyAwaitsIndex = (Proto.ClientReply.AwaitsIndexFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
+    const uint ReplyWatchStamp = (Proto.ClientReply.WatchStampFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyDenied = (Proto.ClientReply.DeniedFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyOutcome = (Proto.ClientReply.OutcomeFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
     const uint ReplyIndex = (Proto.ClientReply.IndexFieldNumber << 3) | (uint)WireFormat.WireType.Varint;
@@ -28,7 +29,7 @@ internal readonly struct ReplyForm : ICallForm<ClientReply>
     public bool TryPack(ClientReply reply, out CallRecord record)
     {
         record = new CallRecord(reply.RequestId, WireChecks.Index(reply.Index.Value, "index").Value, 0, reply.Value);
-        return reply is { Outcome: ClientOutcome.Ok, Error: null, Failure: null, Session: null }
+        return reply is { Outcome: ClientOutcome.Ok, Error: null, Failure: null, Session: null, WatchStamp: 0 }
             && CallRecord.Suits(reply.Value);
     }
 
@@ -42,6 +43,7 @@ internal readonly struct ReplyForm : ICallForm<ClientReply>
 
     public void WriteMessage(ref BackwardWriter writer, ClientReply reply)
     {
+        writer.Int64(ReplyWatchStamp, reply.WatchStamp);
         if (reply.AwaitsIndex) writer.Int64(ReplyAwaitsIndex, 1);
         if (reply.RefusalData is { } refusal)
         {
@@ -131,6 +133,7 @@ internal readonly struct ReplyForm : ICallForm<ClientReply>
         IsIdempotencyUnsupported = reply.KeyUnsupported,
         IsDenied = reply.Denied,
         AwaitsIndex = reply.AwaitsIndex,
+        WatchStamp = reply.WatchStamp,
         Refused = new RequestCopies(reply.RefusedCopies),
         RetryAfter = reply.RetryAfterMs > 0 ? TimeSpan.FromMilliseconds(reply.RetryAfterMs) : null,
     };

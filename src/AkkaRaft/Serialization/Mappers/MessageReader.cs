@@ -30,6 +30,7 @@ internal static partial class MessageReader
     public static partial ActionsReply Read(Proto.ActionsReply m);
     public static partial ChangesRequest Read(Proto.ChangesRequest m);
     public static partial ChangesReply Read(Proto.ChangesReply m);
+    public static partial WatchNotice Read(Proto.WatchNotice m);
     public static partial AttemptSurvived Read(Proto.AttemptSurvived m);
     public static partial ArchiveProgress Read(Proto.ArchiveProgress m);
     public static partial RaftActionStatus Read(Proto.ActionStatus status);

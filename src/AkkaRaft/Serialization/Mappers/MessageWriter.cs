@@ -33,6 +33,7 @@ internal static partial class MessageWriter
     public static partial Proto.ActionsReply Write(ActionsReply m);
     public static partial Proto.ChangesRequest Write(ChangesRequest m);
     public static partial Proto.ChangesReply Write(ChangesReply m);
+    public static partial Proto.WatchNotice Write(WatchNotice m);
     public static partial Proto.AttemptSurvived Write(AttemptSurvived m);
     public static partial Proto.ArchiveProgress Write(ArchiveProgress m);
     public static partial Proto.ClockRequest Write(ClockRequest m);

@@ -29,6 +29,7 @@ partial class BackupReply : IVersioned;
 partial class BackupRequest : IVersioned;
 partial class ChangesReply : IVersioned;
 partial class ChangesRequest : IVersioned;
+partial class WatchNotice : IVersioned;
 partial class ClockReply : IVersioned;
 partial class ClockRequest : IVersioned;
 partial class CoalescedHeartbeat : IVersioned;

@@ -23,6 +23,9 @@ internal sealed class ApplyScope
     /// <summary>The entry being applied; null outside of command handlers and upgrade steps.</summary>
     public EntryContext? Entry { get => View is null ? field : null; private set; }
 
+    /// <summary>Records what the caller reads, if that is a watched query; otherwise null.</summary>
+    public ReadRecorder? Reads { get => View is { } view ? view.Reads : field; set; }
+
     public bool IsUpgrade { get; private set; }
 
     /// <summary>During an upgrade, the version whose step is running.</summary>

@@ -34,9 +34,10 @@ internal sealed class EntryApplier(
     public required MachineActivity Activity { get; init; }
 
     /// <summary>Applies a batch in order. If the output has a fault, the state is unusable.</summary>
-    public ApplyOutput Apply(IReadOnlyList<CommittedEntry> entries)
+    public ApplyOutput Apply(IReadOnlyList<CommittedEntry> entries, bool reportsKeys = false)
     {
-        var output = new ApplyOutput(commands.NewReport());
+        var output = new ApplyOutput(commands.NewReport()) { Written = reportsKeys ? new(entries.Count) : null };
+        machine.Tables?.Undo.Committed = output.Written;
         // Typically clients wait either for most entries of a batch, as at a leader, or for none.
         if (entries is [.., { WantsResult: true }]) output.Results.Capacity = entries.Count;
         try
@@ -57,6 +58,8 @@ internal sealed class EntryApplier(
         {
             output.Fault = fault;
         }
+
+        machine.Tables?.Undo.Committed = null;
 
         return output;
     }
@@ -181,6 +184,8 @@ internal sealed class EntryApplier(
         state.Agree(entry.Gained);
         RequireSameKind(entry);
         if (state.Version == from) return null;
+        // The steps may drop and rename tables, and the new version may have other handlers.
+        output.Written = null;
         output.LastRun = entry.Index;
         if (state.IsTransactional) output.UpgradedAt = entry.Index;
         var upgrade = $"the upgrade from version {from} to {state.Version}";

@@ -50,11 +50,31 @@ internal sealed class QueryRunner(MachineDefinition machine, ApplyScope scope, R
     {
         try
         {
-            return Run(request);
+            return request.IsWatched ? RunAndRecord(request) : Run(request);
         }
         finally
         {
             machine.Services.EndRun();
+        }
+    }
+
+    // The run includes the answer's serialization, in which a lazy sequence reads its rows.
+    QueryAnswered RunAndRecord(RunQuery request)
+    {
+        // Nothing tells which fields a handler reads.
+        if (machine.StateAt(State.Version) is not TableStore) return Run(request) with { Reads = ReadSet.Everything };
+
+        var (recorder, view) = (new ReadRecorder(), scope.View);
+        if (view is null) scope.Reads = recorder;
+        else view.Reads = recorder;
+
+        try
+        {
+            return Run(request) with { Reads = recorder.ToReadSet() };
+        }
+        finally
+        {
+            if (view is null) scope.Reads = null;
         }
     }
 

@@ -61,7 +61,7 @@ internal sealed class DueRows(TableStore store, IndexSet indexes, ApplyScope sco
     /// <summary>Leaves the due rows out of a scan of an index of a usable table.</summary>
     public IEnumerable<Row> PresentEntries(StoredTable table, IEnumerable<Row> entries) =>
         CutoffOf(table) is { } now && Candidates(table, now).Any()
-            ? entries.Where(entry => !IsDue(table, RowOf(table, entry), now))
+            ? entries.Where(entry => !IsDue(table, store.Find(table, IndexDefinition.RowKeyOf(entry)), now))
             : entries;
 
     /// <summary>The number of rows of a usable table that are not due.</summary>

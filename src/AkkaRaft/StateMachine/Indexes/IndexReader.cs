@@ -52,7 +52,7 @@ internal sealed class IndexReader(TableStore store, IndexSet indexes, ApplyScope
     public TValue ValueOf<TValue>(IndexDefinition index, Row entry, bool tracks)
     {
         var table = store.Usable(index.Owner.Table);
-        return table.Rows.Find(IndexDefinition.RowKeyOf(entry)) is { Exists: true } row
+        return store.Find(table, IndexDefinition.RowKeyOf(entry)) is { Exists: true } row
             ? store.Decode<TValue>(table, row, tracks)
             : throw Misuse.Error($"A scan of {index} has met a removed row. Finish a scan in the handler that began "
                 + "it, or use Page.");
@@ -84,10 +84,14 @@ internal sealed class IndexReader(TableStore store, IndexSet indexes, ApplyScope
     IEnumerable<Row> Stored(IndexDefinition index, KeyRange range, bool isBrief)
     {
         var table = store.Usable(index.Owner.Table);
-        if (table.Rows.Count == 0) return [];
+        if (table.Rows.Count == 0)
+        {
+            // Its first row may come from a build that does not write this index.
+            store.Reads?.AddTable(table);
+            return [];
+        }
         RequireReady(index);
-        var entries = store.Usable(index.Entries).Rows;
-        return indexes.Due.PresentEntries(table, isBrief ? entries.Seek(range) : entries.Scan(range));
+        return indexes.Due.PresentEntries(table, store.Scan(store.Usable(index.Entries), range, isBrief));
     }
 
     /// <summary>The entry that a row has now in place of this one; the default if it has none.</summary>

@@ -32,6 +32,9 @@ internal sealed class FrozenView
     /// <summary>The run that reads it. A failed read fails that run.</summary>
     public HandlerRun Run { get; }
 
+    /// <inheritdoc cref="ApplyScope.Reads" />
+    public ReadRecorder? Reads { get; set; }
+
     /// <summary>The frozen copy of a declared table.</summary>
     public StoredTable Of(StoredTable live) => (_tables ?? throw Closed())[live];
 

@@ -8,6 +8,9 @@ internal interface IOutboxSender
 {
     bool Handles(Type outbox);
 
+    /// <summary>Whether the handler only asks an actor.</summary>
+    bool GoesToActor(Type outbox) => false;
+
     /// <summary>Starts a delivery attempt. Returns at once, and never throws.</summary>
     void Send(OutboxAttempt attempt);
 }

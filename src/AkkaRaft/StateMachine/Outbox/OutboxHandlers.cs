@@ -19,6 +19,9 @@ public sealed class OutboxHandlers : IOutboxSender
 
     internal delegate Task<object?> Deliver(object message, OutboxContext context, CancellationToken cancellation);
 
+    /// <summary>The outboxes whose handlers only ask an actor.</summary>
+    internal IReadOnlyCollection<Type> OfActors { get; init; } = [];
+
     Func<Type, Deliver?> Find { get; }
 
     /// <summary>Adds the handler of the outbox of <typeparamref name="T"/>, before the node starts.</summary>
@@ -32,6 +35,8 @@ public sealed class OutboxHandlers : IOutboxSender
     }
 
     bool IOutboxSender.Handles(Type outbox) => Find(outbox) is not null;
+
+    bool IOutboxSender.GoesToActor(Type outbox) => OfActors.Contains(outbox);
 
     // Calls are limited, because one that ignores its cancellation cannot be aborted and holds memory or a thread. Each
     // timeout would leak another.

@@ -20,7 +20,7 @@ public sealed class Cell<T>
     /// </summary>
     public T Value
     {
-        get => _store.Usable(_stored) is var cell && cell.Rows.Find([]) is { Exists: true } row
+        get => _store.Usable(_stored) is var cell && _store.Find(cell, []) is { Exists: true } row
             ? _store.Decode<T>(cell, row, _tracks)
             : Initial;
         set => _store.Put(_store.Usable(_stored), [], value, _tracks);

@@ -27,7 +27,14 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
         : base(store, stored, keyType) => (_stored, Tracks) = (stored, tracks);
 
     /// <summary>The number of rows.</summary>
-    public int Count => checked((int)(Expires ? Store.Indexes.Due.Count(Stored) : Stored.Rows.Count));
+    public int Count
+    {
+        get
+        {
+            Store.Reads?.AddTable(Stored);
+            return checked((int)(Expires ? Store.Indexes.Due.Count(Stored) : Stored.Rows.Count));
+        }
+    }
 
     /// <summary>Reads the value of a key, or adds or replaces it.</summary>
     /// <param name="key">The row's key.</param>
@@ -47,11 +54,11 @@ public class Table<TKey, TValue> : TableRange<TKey, TValue>, IReadOnlyDictionary
     public new Table<TKey, TValue> AsNoTracking() => _untracked ??= new(Store, _stored, KeyType, tracks: false);
 
     /// <inheritdoc />
-    public bool ContainsKey(TKey key) => Present(Stored.Rows.Find(Lookup(key))).Exists;
+    public bool ContainsKey(TKey key) => Present(Store.Find(Stored, Lookup(key))).Exists;
 
     /// <inheritdoc />
     public bool TryGetValue(TKey key, [MaybeNullWhen(false)] out TValue value) =>
-        TryRead(Present(Stored.Rows.Find(Lookup(key))), out value);
+        TryRead(Present(Store.Find(Stored, Lookup(key))), out value);
 
     /// <summary>Adds a row.</summary>
     /// <param name="key">The row's key.</param>

@@ -206,7 +206,7 @@ public class TableRange<TKey, TValue> : IEnumerable<KeyValuePair<TKey, TValue>> 
     IEnumerable<Row> Rows(KeyRange? page = null)
     {
         var run = HandlerRun.Current;
-        var rows = Definition is not { } index ? Stored.Rows.Scan(page ?? Scanned)
+        var rows = Definition is not { } index ? Store.Scan(Stored, page ?? Scanned)
             : page is { } part ? Store.Indexes.Reader.Page(index, Scanned, part, Tracks)
             : Store.Indexes.Reader.Scan(index, Scanned, Tracks);
         if (Expires && Definition is null) rows = Store.Indexes.Due.Present(Stored, rows);

@@ -47,6 +47,9 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     /// <summary>Set while this build does not fit the state. Only steps can use the tables then.</summary>
     public string? WhyInStandby { get; set; }
 
+    /// <inheritdoc cref="ApplyScope.Reads" />
+    public ReadRecorder? Reads => scope.Reads;
+
     public StoredValues Values => _values ??= new StoredValues(Codec, scope, state);
 
     public RowEncoder Encoder => field ??= new RowEncoder(this, Codec, scope, state);
@@ -95,6 +98,21 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
         return (frozen is null ? WhyUnusable(table) : frozen.WhyUnusable) is { } why
             ? throw scope.Poison(new IncompatibleStateException(why))
             : frozen ?? table;
+    }
+
+    /// <summary>Looks up a key of a usable table for a handler.</summary>
+    /// <returns>Its row, or the default.</returns>
+    public Row Find(StoredTable table, ReadOnlySpan<byte> key)
+    {
+        Reads?.AddKey(table, key);
+        return table.Rows.Find(key);
+    }
+
+    /// <summary>Scans a usable table for a handler. For a brief scan, see <see cref="TableRows.Seek"/>.</summary>
+    public IEnumerable<Row> Scan(StoredTable table, KeyRange range, bool isBrief = false)
+    {
+        var rows = isBrief ? table.Rows.Seek(range) : table.Rows.Scan(range);
+        return Reads?.AddScan(table, range, rows) ?? rows;
     }
 
     public string? WhyUnusable(StoredTable table) =>

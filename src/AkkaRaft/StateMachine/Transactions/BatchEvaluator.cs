@@ -43,7 +43,7 @@ internal sealed class BatchEvaluator
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
         _candidates = new CandidateEvaluator(commands, new IdempotentEvaluator(_tables, state, start.Codec, commands),
             new SliceEvaluator(_tables, scope, state, start, commands.Warnings), trial, _overlay,
-            new RoomCheck(_tables, state.Timers));
+            new RoomCheck(_tables, state.Timers), new ProjectionTable(_tables, state));
         _tables.FindMutableValues();
     }
 
@@ -118,7 +118,7 @@ internal sealed class BatchEvaluator
         {
             if (candidate.Claim?.TryBegin(now) == false) continue;
             var proposal = candidate.Proposal;
-            if (proposal is { Command: not null } or { Note: TimerFired or DeliveryEnded or IndexSlice })
+            if (proposal is { Command: not null } or { Note: TimerFired or DeliveryEnded or IndexSlice or ProjectionNote })
             {
                 bytes += Append(candidate, batch.Rules, output);
             }
@@ -146,6 +146,9 @@ internal sealed class BatchEvaluator
         if ((order == ActionOrder.ResumeHeldTimers || order.ReleasedKind == RaftHoldKind.Expiry)
             && _tables.Indexes.Catalog.IsExpiryHeld)
             Append(new Candidate(new Proposal { Note = IndexSlice.Resume }), rules, output);
+        if (order.ReleasedKind == RaftHoldKind.Projections)
+            Append(new Candidate(new Proposal { Note = new ProjectionRelease() }), rules, output);
+
         if (order.Releasing is not null) output.Entries.Add(new Proposal { Note = order });
         output.Entries.Add(proposal with { Note = order.Releasing ?? order });
     }

@@ -18,9 +18,9 @@ internal readonly record struct Evaluation(
 /// <param name="Failed">For the log, if the transaction records a failure.</param>
 internal readonly record struct Decision(Transaction Transaction, string Type, FailedEvaluation? Failed = null);
 
-/// <summary>Turns one candidate into a transaction: a client's command, a timer, a delivery or index work.</summary>
+/// <summary>Turns one candidate into a transaction: a command, a timer, a delivery, an event or index work.</summary>
 internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEvaluator idempotent,
-    SliceEvaluator slices, BuildTrial trial, BatchOverlay overlay, RoomCheck room)
+    SliceEvaluator slices, BuildTrial trial, BatchOverlay overlay, RoomCheck room, ProjectionTable projections)
 {
     /// <returns>Null if the candidate is deferred: it is left to a successor, or must wait.</returns>
     public Decision? Decide(in Evaluation work)
@@ -32,6 +32,8 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
             SchemaRecording => DecideRecording(work),
             TimerFired fired => DecideTimer(work, fired),
             DeliveryEnded ended => DecideDelivery(work, ended),
+            ProjectionStep step => DecideEvent(work, step),
+            ProjectionNote note => DecideProjection(note),
             _ => DecideCommand(work),
         };
     }
@@ -91,6 +93,39 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
             : Conclude(work, outcome, transaction);
     }
 
+    Decision? DecideEvent(in Evaluation work, ProjectionStep step)
+    {
+        (step.HasMoved, step.Error) = (false, null);
+        if (!step.From.Equals(projections.Find(step.Key))) return Skip(ProjectionTable.Name);
+
+        var decision = new Decision(new Transaction(commands.Writes), ProjectionTable.Name);
+        if (step.Command is { } command)
+        {
+            // Nobody gets the result.
+            var (outcome, transaction) = Run(work, command, cause: null);
+            if (Conclude(work, outcome, transaction with { Result = null }) is not { } concluded) return null;
+
+            decision = concluded;
+        }
+
+        // Even a refusal stops the projection: the event has happened, and the tables would lack it.
+        if (decision.Failed is { } failed)
+        {
+            step.Error = failed.Cause;
+            return decision with { Failed = failed with { Retried = $"It stops {step.Key}, which will retry." } };
+        }
+
+        projections.Put(step.Key, step.To, commands.Writes);
+        step.HasMoved = true;
+        return decision;
+    }
+
+    Decision DecideProjection(ProjectionNote note)
+    {
+        projections.Write(note, commands.Writes);
+        return new Decision(new Transaction(commands.Writes), ProjectionTable.Name);
+    }
+
     (HandlerOutcome, Transaction) Run(in Evaluation work, Payload command, MachineNote? cause)
     {
         var (batch, sent) = (work.Batch, IdempotentPayload.In(command));
@@ -99,7 +134,7 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
         var mark = room.Mark;
         var outcome = sent is null ? commands.Run(entry, work.Candidate, work.Rules)
             : idempotent.Run(entry, sent.Value, work.Candidate, work.Rules);
-        // Last, so that the idempotency key counts too. Only a client can retry, so timers and results are not refused.
+        // Last, so that the idempotency key counts too. Timers and results cannot wait, so they are not refused.
         if (cause is null && outcome is { Error: null, Gap: null }
             && room.Missing(work.Rules, mark, commands.Writes) is { } full) outcome = outcome with { Gap = full };
         else if (sent is not null) batch.Idempotency = batch.Idempotency.Then(idempotent.Usage);

@@ -6,7 +6,7 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// Identifies what a handler runs for, equally on every leader: one idempotency key, one request with all its
-/// retries, one firing of a timer, or the outcome of one outbox message. It has 55 bits, to fit the
+/// retries, one firing of a timer, the outcome of one outbox message, or one event. It has 55 bits, to fit the
 /// <see cref="HandlerMarker"/>.
 /// </summary>
 internal static class HandlerRunId
@@ -23,6 +23,8 @@ internal static class HandlerRunId
         { Note: TimerFired fired } => Hash(
             [2, fired.SetAt.Value, fired.Due, (long)XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(fired.Name))]),
         { Note: DeliveryEnded ended } => Hash([3, ended.Message.Index, ended.Message.Ordinal]),
+        { Note: ProjectionStep { Key: var key, To: var to } } =>
+            Hash([7, to.Offset, to.Handled, Hash(key.Name), Hash(key.Journal)]),
         _ => Hash([5, proposal.Command!.Checksum, proposal.Command.Size]) & ~1L,
     };
 
@@ -39,6 +41,8 @@ internal static class HandlerRunId
     /// hands it back to its client. Its id stands for all equal commands, which no kill from outside may blame.
     /// </summary>
     public static bool OutlivesCrash(long id) => (id & 1) == 1;
+
+    static long Hash(string text) => (long)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(text.AsSpan()));
 
     static long Hash(ReadOnlySpan<long> parts) => (long)(XxHash3.HashToUInt64(MemoryMarshal.AsBytes(parts)) >> 9) | 1;
 }

@@ -1,3 +1,5 @@
+using WriteKind = AkkaRaft.Serialization.Proto.WriteKind;
+
 namespace AkkaRaft.StateMachine;
 
 /// <summary>What one command, timer or delivery did on the leader. Every replica applies it as it is.</summary>
@@ -22,5 +24,14 @@ internal readonly record struct Transaction(List<StateWrite> Writes)
         if (Cause is TimerFired fired) state.Timers.Fire(fired, clock);
         else if (Cause is DeliveryEnded ended) state.Outbox.End(ended);
         foreach (var write in Writes) write.ApplyTo(state);
+    }
+
+    public void AddKeysTo(List<WrittenKey> keys)
+    {
+        foreach (var write in Writes)
+        {
+            if (write.Table is { } table)
+                keys.Add(new WrittenKey(table.Name, write.Kind == WriteKind.Clear ? default : write.Row));
+        }
     }
 }

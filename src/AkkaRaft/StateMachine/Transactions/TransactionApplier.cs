@@ -44,6 +44,7 @@ internal sealed class TransactionApplier(MachineDefinition machine, ReplicatedSt
             var kept = machine.Tables?.Kept.Commit(entry);
             transaction = _reader.Read(kept?.Bytes ?? entry.Bytes, withTables: kept is null);
             transaction.ApplyTo(state, holder.Moment.Clock);
+            if (output.Written is { } keys) transaction.AddKeysTo(keys);
         }
         catch (Exception cause) when (cause is not RaftInvariantException)
         {

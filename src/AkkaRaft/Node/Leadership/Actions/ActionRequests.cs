@@ -7,13 +7,17 @@ using Proto = AkkaRaft.Serialization.Proto;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Serves operators on a leader: it lists timers and outbox messages, and appends an entry to resume or drop some.
+/// Serves operators on a leader: it lists timers and outbox messages, and appends an entry to resume or drop some, or
+/// to move a projection.
 /// </summary>
 internal sealed class ActionRequests(NodeContext context, ActiveNode node, LeaderWrites writes, LeaderHints hints)
 {
     const int MaxShownBytes = 2048;
 
     readonly Dictionary<EntryId, (IActorRef Client, long RequestId)> _orders = [];
+
+    // Those of the orders that move a projection. They are transactions, for which the machine reports no count.
+    readonly Queue<EntryId> _moves = [];
 
     public void OnRequest(ActionsRequest request, IActorRef client)
     {
@@ -24,11 +28,13 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Leade
         else if (request.Order is { } order)
         {
             // A deterministic group has no holds that the plain order would end too.
-            writes.Propose([writes.AreEvaluated ? order : order.Releasing ?? order], appended =>
-            {
-                if (appended is { } entry) _orders.Add(entry, (client, request.RequestId));
-                else client.Tell(request.Refuse(context.Id, hints.Nobody, ""), context.Self);
-            });
+            Propose(writes.AreEvaluated ? order : order.Releasing ?? order, request, client);
+        }
+        else if (request.Offset is { } offset)
+        {
+            if (context.Projections.Knows(new(offset.Name, offset.Journal)) && writes.AreEvaluated)
+                Propose(new ProjectionMove(offset), request, client);
+            else client.Tell(new ActionsReply(context.Id, hints.Current, request.RequestId));
         }
         else
         {
@@ -41,13 +47,13 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Leade
         }
     }
 
-    public void OnApplied(IEnumerable<(EntryId Entry, long Selected)> orders)
+    public void OnApplied(EntriesApplied applied)
     {
-        foreach (var (entry, selected) in orders)
-        {
-            if (_orders.Remove(entry, out var asked))
-                asked.Client.Tell(new ActionsReply(context.Id, hints.Current, asked.RequestId) { Changed = selected });
-        }
+        if (_orders.Count == 0) return;
+
+        foreach (var (entry, selected) in applied.Output?.Orders ?? []) Answer(entry, selected);
+
+        while (_moves.TryPeek(out var move) && move.Index <= applied.UpTo) Answer(_moves.Dequeue(), changed: 1);
     }
 
     public void End()
@@ -55,6 +61,24 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Leade
         foreach (var (client, requestId) in _orders.Values)
             client.Tell(new ActionsReply(context.Id, hints.Nobody, requestId) { IsRefused = true }, context.Self);
         _orders.Clear();
+    }
+
+    void Propose(MachineNote note, ActionsRequest request, IActorRef client) => writes.Propose([note], appended =>
+    {
+        if (appended is not { } entry)
+        {
+            client.Tell(request.Refuse(context.Id, hints.Nobody, ""), context.Self);
+            return;
+        }
+
+        _orders.Add(entry, (client, request.RequestId));
+        if (note is ProjectionMove) _moves.Enqueue(entry);
+    });
+
+    void Answer(EntryId order, long changed)
+    {
+        if (_orders.Remove(order, out var asked))
+            asked.Client.Tell(new ActionsReply(context.Id, hints.Current, asked.RequestId) { Changed = changed });
     }
 
     List<byte[]> Page(ActionsRequest request)

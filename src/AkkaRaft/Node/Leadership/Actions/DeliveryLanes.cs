@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace AkkaRaft.Node;
 
 /// <summary>Decides which ready outbox messages may start. Each outbox has its own concurrency limit.</summary>
-/// <param name="slots">The limit per outbox.</param>
-internal sealed class DeliveryLanes<T>(int slots) where T : class
+/// <param name="slotsOf">Gives the limit of an outbox.</param>
+internal sealed class DeliveryLanes<T>(Func<Type, int> slotsOf) where T : class
 {
     // Ordered, so that a simulation is deterministic.
     readonly OrderedDictionary<Type, Lane> _lanes = [];
@@ -14,7 +14,7 @@ internal sealed class DeliveryLanes<T>(int slots) where T : class
     /// <summary>Queues a message. Suspects may have crashed leaders, so an outbox runs one at a time.</summary>
     public void Add(Type outbox, T message, bool isSuspect)
     {
-        if (!_lanes.TryGetValue(outbox, out var lane)) _lanes.Add(outbox, lane = new Lane());
+        if (!_lanes.TryGetValue(outbox, out var lane)) _lanes.Add(outbox, lane = new Lane(slotsOf(outbox)));
         (isSuspect ? lane.Suspects : lane.Ready).Enqueue(message);
     }
 
@@ -34,7 +34,7 @@ internal sealed class DeliveryLanes<T>(int slots) where T : class
 
         foreach (var lane in _lanes.Values)
         {
-            if (lane.Started.Count >= slots) continue;
+            if (lane.Started.Count >= lane.Slots) continue;
             if (lane.Suspect is null && lane.Suspects.TryDequeue(out message)) lane.Suspect = message;
             else if (!lane.Ready.TryDequeue(out message)) continue;
             lane.Started.Add(message);
@@ -53,8 +53,10 @@ internal sealed class DeliveryLanes<T>(int slots) where T : class
         }
     }
 
-    sealed class Lane
+    sealed class Lane(int slots)
     {
+        public int Slots => slots;
+
         public Queue<T> Ready { get; } = [];
 
         public Queue<T> Suspects { get; } = [];

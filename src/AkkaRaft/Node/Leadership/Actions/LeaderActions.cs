@@ -28,7 +28,7 @@ internal sealed class LeaderActions(NodeContext context, ActiveNode node, Leader
     bool _isBusy;
     bool _isCanceled;
     LogIndex _applied = node.State.Applied;
-    ImmutableSortedDictionary<string, FeedView> _announcedFeeds = ActionView.Empty.Feeds;
+    LogIndex _announced;
 
     // While a stop is delayed: it resumes when all reports are appended, and the log is committed up to this index.
     Action? _resumeStop;
@@ -77,7 +77,7 @@ internal sealed class LeaderActions(NodeContext context, ActiveNode node, Leader
         _mustRun = false;
 
         // Each of these may step the core, which may end the leadership.
-        AnnounceChanges();
+        AnnounceCommits();
         var nextTimer = MayFireTimers ? timers.FireDue(View.Timers) : TimeSpan.MaxValue;
         var nextDelivery = writes.MayPropose ? outbox.Advance(View.Outbox) : TimeSpan.MaxValue;
         feeds.TrimIfDue(View.Feeds);
@@ -110,13 +110,13 @@ internal sealed class LeaderActions(NodeContext context, ActiveNode node, Leader
     // A timer's command may send messages, so it has the same backpressure as a client's.
     bool MayFireTimers => writes.MayPropose && !View.Outbox.IsFullUnder(context.Settings);
 
-    // Otherwise the readers at followers would wait for the next heartbeat.
-    void AnnounceChanges()
+    // Otherwise the readers and watchers at followers would wait for the next heartbeat.
+    void AnnounceCommits()
     {
-        if (ReferenceEquals(_announcedFeeds, View.Feeds) || !readers.AreWaitingAtFollowers) return;
+        if (_announced == node.State.Applied || !readers.AreWaitingAtFollowers) return;
         // The next append brings them the commit index anyway.
         if (_isBusy || node.State.Applied < node.State.Log.Last.Index) return;
-        _announcedFeeds = View.Feeds;
+        _announced = node.State.Applied;
         node.Step(AnnounceCommit.Instance);
     }
 

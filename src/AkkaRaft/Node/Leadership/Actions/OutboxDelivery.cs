@@ -26,7 +26,8 @@ namespace AkkaRaft.Node;
 /// </para>
 /// </remarks>
 internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, LeaderWrites writes,
-    GroupUpgrades upgrades, Agreement agreement, BuildHandover builds, MachineTypes types, FatalHandlers fatal)
+    GroupUpgrades upgrades, Agreement agreement, BuildHandover builds, MachineTypes types, FatalHandlers fatal,
+    OwnCommands commands)
 {
     /// <summary>
     /// After this many lost attempts, an outbox runs one such message at a time. So a crash takes at most one of its
@@ -39,11 +40,13 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Leade
     /// <summary>Lost attempts that fail a message. Not max-attempts: at 1, any crash would fail some.</summary>
     const int MaxLostAttempts = 4;
 
+    const int CallsOfActor = 1024;
+
     readonly Throttle _warnings = new(TimeSpan.FromSeconds(10));
     readonly Throttle _reoffers = new(TimeSpan.FromSeconds(1));
 
     // Each message is in one of these, or waits in the queue of its key.
-    readonly DeliveryLanes<Delivery> _ready = new(context.Settings.OutboxMaxConcurrent);
+    readonly DeliveryLanes<Delivery> _ready = new(outbox => MaxConcurrent(context, outbox));
     readonly List<Delivery> _unmarked = [];
     readonly Queue<(LogIndex Index, Delivery Delivery)> _marked = [];
     readonly List<Running> _running = [];
@@ -116,6 +119,12 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Leade
 
     public static InvalidOperationException NoCommand(object result) => new("The handler has returned a "
         + $"{result.GetType()}, which is not a command of the state machine. Return a command, or null.");
+
+    // A call that hangs keeps its place until its timeout, and asking an actor takes no thread and no connection.
+    static int MaxConcurrent(NodeContext context, Type outbox) =>
+        context.Settings.Get(SettingKeys.OutboxMaxConcurrent) is null && context.Options.Outbox.GoesToActor(outbox)
+            ? CallsOfActor
+            : context.Settings.OutboxMaxConcurrent;
 
     TimeSpan StayPaused(OutboxView view)
     {
@@ -224,7 +233,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Leade
     // Cached, or a new leader would deserialize its whole backlog at once. Start reports a message without an outbox.
     Type LaneOf(Proto.Payload stored)
     {
-        if (types.Machine.Actions.Outboxes.Count <= 1) return typeof(void);
+        if (types.Machine.Actions.Outboxes is { Count: <= 1 } few) return few.FirstOrDefault(typeof(void));
         if (_outboxes.TryGetValue((stored.Serializer, stored.Manifest), out var outbox)) return outbox;
         try
         {
@@ -275,7 +284,7 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Leade
             var cancellation = new CancellationTokenSource();
             var attempt = new OutboxAttempt(context.Self, outbox, message.Value,
                 new OutboxContext(delivery.Id, delivery.LostAttempts + delivery.Attempts), cancellation.Token)
-                { MaxConcurrent = Settings.OutboxMaxConcurrent, Encode = Encode };
+                { MaxConcurrent = MaxConcurrent(context, outbox), Encode = Encode };
             _running.Add(new Running(delivery, attempt, cancellation, now + Settings.OutboxTimeout));
             context.Options.Outbox.Send(attempt);
         }
@@ -335,14 +344,10 @@ internal sealed class OutboxDelivery(NodeContext context, ActiveNode node, Leade
     // This runs on the handler's thread.
     DeliveryResult Encode(object result)
     {
-        if (!types.IsCommand(result.GetType()) || types.IsRetired(result.GetType()))
-            throw NoCommand(result);
-        var codec = context.Options.Codec;
-        using var limit = PayloadLimit.ForMessage(Settings.MaxCommandSize);
-        using var rules = ValueRules.OfThisProcess.Use();
-        var written = codec.Encode(result, Formats.Newest);
-        if (written.Bytes.Length > Settings.MaxCommandSize) throw TooLarge(written, Settings.MaxCommandSize);
-        return new DeliveryResult(written, codec.Inspect(written));
+        if (!commands.IsCommand(result)) throw NoCommand(result);
+
+        var written = commands.Encode(result, Settings.MaxCommandSize);
+        return new DeliveryResult(written, context.Options.Codec.Inspect(written));
     }
 
     AcceptedCommand Offer(Delivery delivery, DeliveryResult result)

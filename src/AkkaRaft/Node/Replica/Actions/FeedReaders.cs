@@ -59,8 +59,8 @@ internal sealed class FeedReaders(NodeContext context, ActiveNode node, PeerLink
     public void Close() =>
         _waiting.RemoveAll(waiting => Reply(waiting.Request, waiting.Reader, ChangesOutcome.Unavailable));
 
-    // Announcing the commit index costs a round of messages per lone write, so the leader does it only on request.
-    void NotifyLeader()
+    /// <summary>Has the leader announce its commits, which costs a round of messages for each lone write.</summary>
+    public void NotifyLeader()
     {
         var (state, now) = (node.State, context.Now.Monotonic);
         if (state.Leader is not { } leader || leader == context.Id

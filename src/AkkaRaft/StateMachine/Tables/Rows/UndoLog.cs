@@ -33,6 +33,9 @@ internal sealed class UndoLog
     /// <summary>Whether <see cref="StoredTable.Rows"/> must leave out the writes of this log.</summary>
     public bool HidesWrites { get; private set; }
 
+    /// <summary>If set, it gets the keys of the writes that become final.</summary>
+    public List<WrittenKey>? Committed { get; set; }
+
     public void Add(in UndoRecord record)
     {
         record.Table.Undo = this;
@@ -56,7 +59,13 @@ internal sealed class UndoLog
     /// <summary>Makes the oldest writes final.</summary>
     public void Commit(int count)
     {
-        CollectionsMarshal.AsSpan(_records).Slice(_first, count).Clear();
+        var final = CollectionsMarshal.AsSpan(_records).Slice(_first, count);
+        if (Committed is { } keys)
+        {
+            foreach (ref readonly var record in final) keys.Add(new WrittenKey(record.Table.Name, record.Written));
+        }
+
+        final.Clear();
         _first += count;
         OnShortened();
     }
