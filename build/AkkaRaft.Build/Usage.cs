@@ -32,7 +32,7 @@ internal static class Usage
                                  measure recovery, snapshot, sizes, tls, tables, actions, coordination,
                                  leases, persistence, large-journal, archive, idle, groups, allocations, kommander,
                                  delay, large-values, template, transactions, failover, overload, builds, roles,
-                                 tracking, indexes, embedded, workloads, speed
+                                 tracking, indexes, embedded, workloads, speed, watches
           bench micro [OPTIONS]  micro-benchmarks; options go to BenchmarkDotNet, such as --job short
           soak [--hours H | --seeds N]
                                  simulate new seeds on all cores (default: one hour); failures stay in artifacts/soak

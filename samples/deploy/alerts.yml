@@ -144,7 +144,7 @@ groups:
           max by (akkaraft_cluster, akkaraft_group, akkaraft_kind) (akkaraft_holds{akkaraft_kind!~"timers|outbox"}) > 0
         for: 1m
         annotations:
-          summary: A build, command types or the expiry of rows are held. Run akkaraft holds.
+          summary: A build, command types, a projection or the expiry of rows are held. Run akkaraft holds.
 
       # min(): only the leader at the scheduled time knows about the backup.
       - alert: RaftBackupIsOverdue

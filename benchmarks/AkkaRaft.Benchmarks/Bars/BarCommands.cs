@@ -9,7 +9,7 @@ internal static class BarCommands
         new("bar", "Measures one feature, and prints its goal, its result, and whether the goal is met.") { Recovery(),
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
-            Archive(), Overload(), Embedded(), Actor(), Workloads(),
+            Archive(), Overload(), Embedded(), Actor(), Workloads(), Watches(),
             Transactions(), Tracking(), Indexes(), FailOver(), Speed(), Process() };
 
     static Command Recovery()
@@ -61,6 +61,9 @@ internal static class BarCommands
 
     static Command Actor() => New(OwnBar.Actor, "One sender of the group's actor, beside concurrent calls of Propose.",
         [], (run, _) => ActorBar.Measure(run));
+
+    static Command Watches() => New(OwnBar.Watches, "The latency and the cost of watches; the rate of a projection.",
+        [], (run, _) => WatchesBar.Measure(run));
 
     static Command Tables() => New(OwnBar.Tables, "A machine with tables beside one with fields; a million rows.", [],
         (run, _) => TablesBar.Measure(run));

@@ -28,6 +28,8 @@ internal sealed record OwnBar(
 
     public static OwnBar Actor { get; } = new("actor", "A group as an actor", 7, 2, ActorBar.Measure);
 
+    public static OwnBar Watches { get; } = new("watches", "Watches and projections", 7, 1, WatchesBar.Measure);
+
     public static OwnBar Tables { get; } = new("tables", "Tables", 7, 3, TablesBar.Measure);
 
     public static OwnBar Transactions { get; } =
@@ -90,7 +92,7 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Actor, Workloads, Speed];
+        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Actor, Workloads, Speed, Watches];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

@@ -31,6 +31,10 @@ internal sealed class IndexWatcher(SimulatedWorld world, SimulatedNode node)
         // The node itself must be the first to read a corrupt row.
         if (!world.Options.ChecksIndexes || node.Machine is not { Definition.Tables: { Indexes.Tables: [_, ..] } store }
             || (store.Disk is not null && node.Corruption.HasHappened)) return [];
+
+        // These reads must not widen the read set of a watched query that is about to run.
+        var (scope, recorder) = (node.Machine.Scope, node.Machine.Scope.Reads);
+        scope.Reads = null;
         try
         {
             return [.. read(store)];
@@ -39,6 +43,10 @@ internal sealed class IndexWatcher(SimulatedWorld world, SimulatedNode node)
         {
             // The node is about to restart.
             return [];
+        }
+        finally
+        {
+            scope.Reads = recorder;
         }
     }
 

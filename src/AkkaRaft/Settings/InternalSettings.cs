@@ -27,4 +27,7 @@ internal sealed record InternalSettings
 
     /// <summary>For tests: replaces the derived <see cref="RaftSettings.TickInterval"/>.</summary>
     public TimeSpan? TickInterval { get; init; }
+
+    /// <summary>The most read sets of watched queries that a node keeps.</summary>
+    public int MaxReadSets { get; init; } = 100_000;
 }

@@ -353,6 +353,9 @@ public sealed class RaftSettings
     /// <inheritdoc cref="InternalSettings.GreetingInterval" />
     internal TimeSpan GreetingInterval => _internal.GreetingInterval;
 
+    /// <inheritdoc cref="InternalSettings.MaxReadSets" />
+    internal int MaxReadSets => _internal.MaxReadSets;
+
     /// <summary>A running peer is heard within this time, even after an election and a lost handshake.</summary>
     internal TimeSpan LongestSilence => ElectionTimeoutMax + (2 * GreetingInterval);
 

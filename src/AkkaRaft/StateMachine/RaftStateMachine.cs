@@ -62,13 +62,16 @@ public abstract partial class RaftStateMachine : UntypedActor
     /// <summary>The library's part of the replicated state. A snapshot holds it with the user's.</summary>
     internal ReplicatedState Replicated { get; } = new();
 
-    /// <summary>The position that the calling handler sees. That of a long query is frozen.</summary>
-    ReplicatedState Visible
+    /// <summary>The state that the calling handler sees. That of a long query is frozen.</summary>
+    ReplicatedState Visible => Scope.View?.State ?? Replicated;
+
+    /// <summary>The same, for a handler that reads its index, which each entry changes.</summary>
+    ReplicatedState Position
     {
         get
         {
             Scope.Reads?.AddEverything();
-            return Scope.View?.State ?? Replicated;
+            return Visible;
         }
     }
 

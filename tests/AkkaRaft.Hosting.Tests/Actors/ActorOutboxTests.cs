@@ -65,6 +65,20 @@ public sealed class ActorOutboxTests : HostedTest
     }
 
     [Fact]
+    public async Task Hundreds_of_messages_without_a_reply_do_not_hold_up_the_others()
+    {
+        var raft = await Remind(akka => akka
+            .WithRaft<Reminders>(options => options.OutboxTimeout = TimeSpan.FromHours(1))
+            .WithRaftOutbox<CartIsIdle, Carts>().WithActors(Register));
+
+        await Task.WhenAll(Enumerable.Range(2, 499).Select(cart => raft.Propose(new CartIsIdle($"c{cart}"))));
+
+        HashSet<object> reached = [];
+        while (reached.Count < 500) reached.Add((await Next()).Message);
+        reached.ShouldContain(new CartIsIdle("c500"));
+    }
+
+    [Fact]
     public async Task A_message_waits_for_an_actor_that_is_registered_after_the_node_leads()
     {
         await App.Start(akka => akka.WithRaft<Reminders>(options => options.OutboxMaxAttempts = 1)

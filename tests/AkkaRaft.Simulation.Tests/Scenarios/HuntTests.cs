@@ -120,6 +120,18 @@ public sealed class HuntTests(ITestOutputHelper output)
         RunnerOf(machine, faults).Run(HuntSeeds.First(output), 2).ActorMessages.ShouldBePositive();
     }
 
+    [Theory, Trait("Category", "Properties"), Slow]
+    [InlineData("market", nameof(Faults.Network)), InlineData("market-on-disk", nameof(Faults.Upgrades))]
+    public void No_seed_hides_a_write_from_a_watcher_or_repeats_an_event(string machine, string faults)
+    {
+        if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
+
+        var total = RunnerOf(machine, faults).Run(HuntSeeds.First(output), 4);
+
+        total.WatchedAnswers.ShouldBePositive();
+        total.EventsProjected.ShouldBePositive();
+    }
+
     /// <summary>One disk is wiped in six runs of changing members: too few for a short hunt.</summary>
     [Fact, Trait("Category", "Properties"), Slow]
     public void Rare_faults_happen_too()

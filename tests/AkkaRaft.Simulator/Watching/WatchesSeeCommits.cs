@@ -27,12 +27,15 @@ internal sealed class WatchesSeeCommits
     readonly HashSet<(object History, LogIndex Index)> _recorded = [];
     readonly List<Watcher> _watchers = [];
     readonly HashSet<RaftClient> _clients = [];
+    readonly bool _outlastsAll;
+    SimulationEvent? _leaving;
 
     public WatchesSeeCommits(SimulatedCluster cluster)
     {
         (_world, _random) = (cluster.World, cluster.World.Random.For("watchers"));
         var looks = Enum.GetValues<Reading>().Select(way => new Look(way, _random.Between(1, Market.Keys - 1)));
         _queries = [new Survey(), .. looks];
+        _outlastsAll = _random.Chance(0.05);
         _world.EntryApplied += Record;
     }
 
@@ -40,6 +43,10 @@ internal sealed class WatchesSeeCommits
     public void KeepWatching()
     {
         if (!Array.Exists(_world.Nodes, node => node.Machine is not null)) return;
+
+        // Hours of retries and checks take long to simulate, so in most runs the watchers leave and return.
+        _leaving?.Cancel();
+        if (!_outlastsAll && !_world.AreFaultsOver) _leaving = _world.Kernel.After(40.Seconds(), 0, null, Leave);
 
         StartIn(_world.Clients[0].Host, _world.Clients[0].Client, _queries);
         foreach (var node in _world.Nodes.Where(node => node.Machine is not null))
@@ -51,6 +58,17 @@ internal sealed class WatchesSeeCommits
         _world.RunUntil("each watcher has the final answer", () => _world.Leader is { } leader
             && _world.NodeAt(leader) is { View.State: { } state } node && state.Applied == state.Log.Last.Index
             && _watchers.TrueForAll(one => !one.IsAlive || IsCurrent(one, state.Applied)), patience);
+    }
+
+    void Leave()
+    {
+        foreach (var watcher in _watchers.Where(one => one.IsAlive))
+        {
+            watcher.IsClosed = true;
+            _world.Kernel.Ready(watcher.Host, watcher.Host.NextTaskKey(), watcher.Left.Cancel);
+        }
+
+        _clients.Clear();
     }
 
     bool IsCurrent(Watcher watcher, LogIndex index) =>
@@ -74,12 +92,13 @@ internal sealed class WatchesSeeCommits
         var codec = PayloadCodec.Get(watcher.Host.System!);
         codec.Admit([watcher.Query.GetType(), typeof(IEnumerable<long>)]);
         var body = new Client.RequestBody(codec.Encode(watcher.Query, Formats.Newest));
+        var left = watcher.Left.Token;
         while (true)
         {
             (watcher.Last, watcher.Index, watcher.History) = (null, _world.Committed, _world.History);
             try
             {
-                await foreach (var answer in client.Watches.Answers(watcher.Query, body, 2.Seconds(), default))
+                await foreach (var answer in client.Watches.Answers(watcher.Query, body, 2.Seconds(), left))
                 {
                     Check(watcher, answer.Index, string.Join(' ', (IEnumerable<long>)codec.Decode(answer.Value!)));
                     if (_random.Chance(0.05)) await Task.Delay(300.Milliseconds(), watcher.Host.Time);
@@ -92,7 +111,8 @@ internal sealed class WatchesSeeCommits
             catch (Exception ended)
             {
                 watcher.IsClosed = true;
-                if (ended is not ClientClosedException) _world.Fail(Name, $"{watcher} has ended: {ended}");
+                if (ended is not (ClientClosedException or OperationCanceledException))
+                    _world.Fail(Name, $"{watcher} has ended: {ended}");
                 return;
             }
         }
@@ -140,8 +160,11 @@ internal sealed class WatchesSeeCommits
         !(node.Machine!.Replica.Disk is not null && node.Corruption.HasHappened)
         && node.Machine.Definition.Tables!.WhyInStandby is null;
 
+    [SuppressMessage("Design", "CA1001", Justification = "The token has no timer.")]
     sealed class Watcher(SimulatedHost host, object query)
     {
+        public CancellationTokenSource Left { get; } = new();
+
         public SimulatedHost Host => host;
 
         public object Query => query;

@@ -90,9 +90,17 @@ internal static class AccountGen
                 Duplicates = counts[2], UnindexedRows = counts[3],
             });
 
+    static readonly Gen<RaftProjectionStatus> Projection = Gen.Select(Gen.String[Gen.Char.AlphaNumeric, 0, 9].Array[3],
+        Gen.Long[0, long.MaxValue].Array[2], Gen.Bool.Array[3], (texts, numbers, flags) =>
+            new RaftProjectionStatus(texts[0], texts[1])
+            {
+                Error = texts[2], Offset = numbers[0], EventAgeMs = numbers[1],
+                IsDeclared = flags[0], IsRestored = flags[1], IsNewJournal = flags[2],
+            });
+
     static readonly Gen<RaftStatus> Status = Gen.OneOf(Basic, More, Gen.Select(Basic, Repair, Bootstrap,
-        TableIndex.Array[0, 3], (status, repair, bootstrap, indexes) =>
-            status with { Repair = repair, Bootstrap = bootstrap, Indexes = indexes }),
+        TableIndex.Array[0, 3], Projection.Array[0, 2], (status, repair, bootstrap, indexes, projections) =>
+            status with { Repair = repair, Bootstrap = bootstrap, Indexes = indexes, Projections = projections }),
         Gen.Select(Basic, Duration, Maybe(Node), Gen.Long[0, long.MaxValue].Array[4], Gen.Bool,
             (status, time, leader, bytes, isAhead) => status with
             {

@@ -60,6 +60,7 @@ public sealed class FormatTests : IDisposable
                 "IR install-snapshot-reply-installed",
             "IS install-snapshot", "JP join-probe",
             "KC backup-piece", "KP backup-piece-request", "KQ backup-request", "KR backup-reply-format-2",
+            "LC watch-check", "LN watch-notice",
             "LQ leader-request", "LR leader-reply", "MB message-bundle", "MQ membership-request",
             "MR membership-reply", "ND request-denied", "NX identity-refused",
             "OQ actions-request", "OR actions-reply", "PB propose-batch", "PU pulse",

@@ -40,6 +40,10 @@ internal static class MessageAssertions
                 (a with { Rows = b.Rows }).ShouldBe(b);
                 a.Rows.ShouldBe(b.Rows);
                 break;
+            case (WatchNotice a, WatchNotice b):
+                (a with { RequestIds = b.RequestIds }).ShouldBe(b);
+                a.RequestIds.ShouldBe(b.RequestIds);
+                break;
             case (VerifyReply a, VerifyReply b):
                 (a with { Check = b.Check }).ShouldBe(b);
                 (a.Check! with { Compared = b.Check!.Compared, Skipped = b.Check.Skipped }).ShouldBe(b.Check);
@@ -125,12 +129,14 @@ internal static class MessageAssertions
         read.Peers.ShouldBe(written.Peers);
         read.Dropped.ShouldBe(written.Dropped);
         read.Indexes.ShouldBe(written.Indexes);
+        read.Projections.ShouldBe(written.Projections);
         read.PlainPeers.ShouldBe(written.PlainPeers);
         (read with
         {
             Peers = written.Peers,
             Dropped = written.Dropped,
             Indexes = written.Indexes,
+            Projections = written.Projections,
             PlainPeers = written.PlainPeers,
         }).ShouldBe(written);
     }

@@ -358,6 +358,14 @@ internal static class Messages
             { Order = new ActionOrder(true, true, RaftSelection.Failed) },
         ["actions-reply"] = new ActionsReply(Header.From, Hint, 8)
             { Rows = [[1, 0, 7, 0, 0, 9]], Clock = TimeSpan.FromSeconds(3), UtcTicks = 5, Changed = 2 },
+        ["actions-request-offset"] = new ActionsRequest(Header.Cluster, Header.Group, 8, OfOutbox: false)
+            { Offset = new ProjectionOffset("sales", "persistence", 42, Id: 7) },
+        ["query-batch-watched"] = new QueryBatch(Header.Cluster, Header.Group, [new ClientRequest(3, Command)])
+            { Options = QueryOptions.Watched },
+        ["client-reply-watched"] = new ClientReplyBatch(Header.From, Hint,
+            [new ClientReply(3, ClientOutcome.Ok, new LogIndex(9), Command, null) { WatchStamp = 77 }]),
+        ["watch-check"] = new WatchCheck(Header.Cluster, Header.Group),
+        ["watch-notice"] = new WatchNotice(Header.From, Stamp: 78, [3, 5]),
         ["changes-request"] = new ChangesRequest(Header.Cluster, Header.Group, 8, "sales", 77, new ActionOrdinal(9, 1)),
         ["changes-reply"] = new ChangesReply(Header.From, 8, new ActionOrdinal(9, 1), ChangesOutcome.Read)
             { History = 77, Rows = [[1, 0, 7, 0, 0, 9]], HasMore = true },

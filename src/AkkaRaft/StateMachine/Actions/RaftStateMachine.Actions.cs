@@ -11,14 +11,14 @@ public abstract partial class RaftStateMachine
     /// </summary>
     /// <exception cref="InvalidOperationException">A command handler is running.</exception>
     protected ChangePosition FeedPosition => Scope.Entry is null
-        ? new ChangePosition(Visible.History, new ActionOrdinal(Visible.Applied.Value, int.MaxValue))
+        ? new ChangePosition(Visible.History, new ActionOrdinal(Position.Applied.Value, int.MaxValue))
         : throw Misuse.Error("FeedPosition was read in a command handler. Read it in a query.");
 
     /// <summary>
     /// Revisions (like log indexes, but not reused after a restore), and the last restore or recovery.
     /// </summary>
     protected GroupHistory GroupHistory =>
-        new(Visible.History, Visible.HistoryStart, Scope.Entry?.Index ?? Visible.Applied);
+        new(Visible.History, Visible.HistoryStart, Scope.Entry?.Index ?? Position.Applied);
 
     /// <summary>Declares a change feed, in the constructor (docs/change-feeds.md).</summary>
     /// <typeparam name="T">The type of the changes, or their abstract base type.</typeparam>

@@ -39,7 +39,6 @@ internal sealed class ProjectionRun(ProjectionPosition from, Func<object, Payloa
 
     // The envelopes with the position's offset that this run has met.
     int _met;
-    bool _hasAdvanced;
     int _isAwake;
 
     /// <summary>The offset after which the source must start; 0 for its beginning.</summary>
@@ -108,11 +107,11 @@ internal sealed class ProjectionRun(ProjectionPosition from, Func<object, Payloa
     // Handled envelopes are recognized by their offsets, not counted off: the journal may have deleted some.
     bool TryAdvance(long offset, long utcTicks)
     {
-        if (offset < _position.Offset)
-            return _hasAdvanced
-                ? throw new InvalidOperationException($"It follows offset {_position.Offset}. The offsets of a "
-                    + "projection's source must not decrease, so do not merge several queries into one source.")
-                : false;
+        if (offset < _position.Offset && _met > 0)
+            throw new InvalidOperationException($"It follows offset {_position.Offset}. The offsets of a projection's "
+                + "source must not decrease, so do not merge several queries into one source.");
+
+        if (offset < _position.Offset) return false;
 
         var isSameEvent = offset == _position.Offset;
         _met = isSameEvent ? _met + 1 : 1;
@@ -126,7 +125,7 @@ internal sealed class ProjectionRun(ProjectionPosition from, Func<object, Payloa
             EventTicks = utcTicks,
             SetBy = _position.SetBy,
         };
-        return _hasAdvanced = true;
+        return true;
     }
 
     void End(ProjectionFailure failure)

@@ -13,8 +13,7 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class WatchedQueries(NodeContext context, ActiveNode node, Agreement agreement, FeedReaders readers)
 {
-    public const int MaxSets = 100_000;
-    public const long MaxBytes = 64 * 1024 * 1024;
+    const long MaxBytes = 64 * 1024 * 1024;
 
     /// <summary>The memory of a set, and that of a range besides its keys.</summary>
     const int Overhead = 256;
@@ -138,7 +137,7 @@ internal sealed class WatchedQueries(NodeContext context, ActiveNode node, Agree
 
     bool HasRoomFor(long bytes)
     {
-        if (_sets < MaxSets && _bytes + bytes <= MaxBytes) return true;
+        if (_sets < context.Settings.MaxReadSets && _bytes + bytes <= MaxBytes) return true;
 
         if (_warnings.TryPass(context.Monotonic))
             context.Log.Warning("node {0}: keeps the read sets of {1} watched queries, in {2} MiB, and has no room for "
