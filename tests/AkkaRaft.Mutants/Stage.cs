@@ -97,11 +97,12 @@ internal sealed class SimulationStage(int seeds) : Stage
     const string RandomRuns = "Category=Hunt";
 
     static readonly string Scripted = string.Join('|',
-        ((string[])["Deployments", "Migrations", "Indexes", "Handlers", "Machines", "Cluster.OverloadTests"])
+        ((string[])["Watching", "Deployments", "Migrations", "Indexes", "Handlers", "Machines",
+            "Cluster.OverloadTests"])
         .Select(part => $"FullyQualifiedName~Simulation.Tests.{part}."));
 
     static readonly string[] Actions = ["Actions", "Timers", "Outbox", "Feeds"];
-    static readonly string[] ScriptedFolders = ["StateMachine", "Upgrades", "Builds", "Requests", "Writes"];
+    static readonly string[] ScriptedFolders = ["StateMachine", "Upgrades", "Builds", "Requests", "Writes", "Watches"];
 
     public override string Name => "sim";
 
@@ -144,6 +145,7 @@ internal sealed class SimulationStage(int seeds) : Stage
             ["AKKARAFT_HUNT_FAULTS"] = IsIn(Actions, tree, mutant) ? "Recoveries,All" : FaultsFor(mutant),
             ["AKKARAFT_HUNT_MACHINES"] = IsIn(Actions, tree, mutant) ? "actions"
                 : ConcernsOrder(mutant) ? "bank-actors,indexes-actors,tables-actors"
+                : IsIn(["Watches", "Projections"], tree, mutant) ? "market"
                 : IsIn(["Indexes", "LongQueries"], tree, mutant) ? "indexes,indexes-on-disk"
                 : IsIn(["Transactions", "Idempotency", "EvaluatedWrites.cs"], tree, mutant) ? "bank,reminders"
                 : IsIn(["Archive"], tree, mutant) ? "tables-archived,bank-archived"
