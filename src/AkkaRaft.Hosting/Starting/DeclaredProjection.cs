@@ -37,8 +37,15 @@ internal sealed record DeclaredProjection(Type Machine, string Name, Func<ActorS
         });
     }
 
-    IEnumerable<ProjectionSource> In(ActorSystem system) => Journals(system).Distinct()
-        .Select(journal => new ProjectionSource(new(Name, journal), run => Start(system, journal, run)));
+    List<ProjectionSource> In(ActorSystem system)
+    {
+        var journals = Journals(system).Distinct().ToList();
+        if (journals.Count == 0)
+            throw new InvalidOperationException($"The projection \"{Name}\" would never run, because its list of "
+                + "journals is empty. Name at least one.");
+
+        return journals.ConvertAll(one => new ProjectionSource(new(Name, one), run => Start(system, one, run)));
+    }
 
     [SuppressMessage("ApiDesign", "RS0030", Justification = "Creating a query may block. No simulation runs this.")]
     [SuppressMessage("Design", "CA1031", Justification = "Whatever a source throws stops its projection.")]

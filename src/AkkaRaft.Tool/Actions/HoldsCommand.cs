@@ -51,6 +51,8 @@ internal static class HoldsCommand
                 RaftHoldKind.Timers => $"released: {count} timer{(count == 1 ? "" : "s")}",
                 RaftHoldKind.Outbox => $"released: {count} message{(count == 1 ? "" : "s")}",
                 RaftHoldKind.Build => "Each held build now repeats its trial. akkaraft holds shows the outcome.",
+                RaftHoldKind.Projections => "released: the projections that a restore or recovery has held. After a "
+                    + "failed event or a new journal, use akkaraft projection set.",
                 _ => $"released: {RaftHold.NameOf(kind)}",
             });
             return ExitCodes.Done;

@@ -90,6 +90,7 @@ internal sealed class NodeTurn(NodeContext context, NodeParts parts)
         parts.Watches.OnRestored(restored.Last.Index);
         parts.Divergence.Adopt(restored.Check);
         parts.Deterministic.OnRestored(restored);
+        context.Projections.Stored = restored.Projections;
         AdoptActions(restored.Actions);
         // Last, because it steps the core, which may then apply further entries.
         parts.Snapshots.OnRestored(restored);

@@ -500,6 +500,7 @@ public abstract partial class RaftStateMachine : UntypedActor
         }
 
         _activity.End();
+        var projections = ProjectionTable.Read(Definition.Tables, Replicated);
         Replica.EndReads();
         if (Replica.RestoredGap is { } gap)
             log.Warning("the snapshot at {0} has data that this build of {1} cannot use. That is expected of an old "
@@ -512,6 +513,7 @@ public abstract partial class RaftStateMachine : UntypedActor
             IsTransactional = Replicated.IsTransactional,
             Check = Replicated.Checks.Status,
             Actions = Replicated.View,
+            Projections = projections,
         }, self);
     }
 }

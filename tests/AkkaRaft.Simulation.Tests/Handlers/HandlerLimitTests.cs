@@ -62,6 +62,19 @@ public sealed class HandlerLimitTests
     }
 
     [Fact]
+    public void A_watch_waits_for_the_end_of_a_pause()
+    {
+        using var group = new BoardCluster();
+        for (var stops = 0; stops < 2; stops++) RunUntilStopped(group, 1, "query", timeout: 5);
+
+        var client = group.Cluster.World.Clients[0];
+        var watcher = new Watching.Watcher<string>(client.Host, client.Client, new Look(), readingTime: default);
+        group.Cluster.RunFor(65.Seconds());
+
+        watcher.Answers.ShouldBe(["old"]);
+    }
+
+    [Fact]
     public void Impatient_callers_pause_nothing()
     {
         using var group = new BoardCluster();

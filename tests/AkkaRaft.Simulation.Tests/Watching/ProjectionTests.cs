@@ -133,6 +133,17 @@ public sealed class ProjectionTests : IDisposable
     }
 
     [Fact]
+    public void A_source_that_fails_slowly_is_listed_too()
+    {
+        (_east.Fails, _east.FailsAfter) = (() => true, 40.Seconds());
+        _east.Add(1, new Book("east", 1));
+
+        Cluster.RunFor(175.Seconds());
+
+        Holds.ShouldHaveSingleItem().ShouldContain("The journal is unreachable.");
+    }
+
+    [Fact]
     public void Events_without_a_command_share_few_entries()
     {
         var before = Cluster.World.Committed;

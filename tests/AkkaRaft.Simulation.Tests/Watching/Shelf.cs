@@ -17,6 +17,9 @@ public sealed record Glance(string How, int At = 0) : IRaftQuery<string>;
 
 public sealed record LongGlance(int At) : IRaftQuery<string>;
 
+/// <summary>Only the next build has a handler for it.</summary>
+public sealed record NewGlance : IRaftQuery<string>;
+
 public sealed record Jar(int Key, int Value, DateTimeOffset? Until);
 
 /// <summary>One table with an index and expiry, which queries read in each way that there is.</summary>
@@ -30,7 +33,11 @@ public sealed class Shelf : TransactionalStateMachine
         var byValue = jars.Index("value", jar => jar.Value);
         var sign = Cell<int>(migrates ? "sign" : "sing");
         jars.ExpireAt(jar => jar.Until);
-        if (migrates) Migration(2, () => DropTable("sing"));
+        if (migrates)
+        {
+            Migration(2, () => DropTable("sing"));
+            Query((NewGlance _) => $"{jars.Count}");
+        }
 
         Command((Stock c) => { jars[c.Key] = new Jar(c.Key, c.Value, Entry.Time + c.Lasts); });
         Command((Restock c) => After(1.Seconds(), "restock", new Stock(c.Key, c.Value)));
@@ -54,6 +61,7 @@ public sealed class Shelf : TransactionalStateMachine
                 "indexed" => $"{byValue.ContainsKey(q.At)}",
                 "many" => $"{Enumerable.Range(0, 1000).Count(jars.ContainsKey)}",
                 "revision" => $"{GroupHistory.Revision}",
+                "failing" => runs?.Value <= q.At ? throw new TimeoutException("It took too long.") : "done",
                 "clock" => $"{Clock.GetUtcNow():T}",
                 _ => jars.ContainsKey(q.At) ? throw new RequestRefusedException("It is private now.") : "open",
             };

@@ -105,6 +105,36 @@ public sealed class WatchTests : IDisposable
     }
 
     [Fact]
+    public void An_error_ends_the_stream_only_if_it_repeats()
+    {
+        var once = Group.Watch(new Glance("failing", At: 1));
+        var always = Group.Watch(new Glance("failing", At: 100));
+
+        (once.Answers.Single(), once.Error).ShouldBe(("done", null));
+        always.Error.ShouldBeOfType<QueryFailedException>().Message.ShouldContain("It took too long.");
+        _runs.Value.ShouldBe(4);
+    }
+
+    [Fact]
+    public void A_watch_of_a_new_query_waits_for_its_deployment()
+    {
+        using var group = new WatchedGroup(new ClusterOptions
+            { StateMachine = () => new Shelf(), NextStateMachine = () => new Shelf(migrates: true) });
+        group.Watch(new NewGlance()).Error.ShouldBeOfType<QueryFailedException>();
+        group.Cluster.Upgrade(3);
+        group.Settle();
+
+        var upgraded = group.Cluster.AllNodes[2];
+        var watcher = new Watcher<string>(upgraded.Host!, upgraded.Group!.Client, new NewGlance(), default);
+        group.Cluster.RunFor(20.Seconds());
+        group.Cluster.Upgrade(2);
+        group.Cluster.RunFor(20.Seconds());
+
+        watcher.Error.ShouldBeNull();
+        watcher.Answers.ShouldBe(["0"]);
+    }
+
+    [Fact]
     public void Closing_the_client_ends_the_stream()
     {
         var watcher = Group.Watch(Sign);

@@ -84,7 +84,8 @@ internal sealed class EventsApplyOnce
         var stored = ProjectionTable.Read(market.Definition.Tables, market.Replicated).Positions;
         foreach (var key in _journals.Select(journal => journal.Key))
         {
-            var (position, booked) = (stored.GetValueOrDefault(key) ?? new(), market.BookedOf(key.Journal));
+            var position = stored.GetValueOrDefault(key, ProjectionPosition.Beginning);
+            var booked = market.BookedOf(key.Journal);
             if (booked != _expected.GetValueOrDefault((key, position.Offset, position.Handled)))
                 _world.Fail(Name, $"{node.View} has {booked} of {key} at the position {position}");
             if (_world.AreFaultsOver && booked == _final[key]) _reached.Add((node.History, key));

@@ -21,6 +21,9 @@ internal sealed class SimulatedEvents(string projection, string journal)
     /// <summary>Is asked before each envelope whether the query fails there.</summary>
     public Func<bool> Fails { get; set; } = () => false;
 
+    /// <summary>How long it takes to fail, like a database that does not answer.</summary>
+    public TimeSpan FailsAfter { get; set; }
+
     public void Add(long offset, object? command)
     {
         _envelopes.Add(new Envelope(offset, command));
@@ -49,6 +52,7 @@ internal sealed class SimulatedEvents(string projection, string journal)
 
                 if (Fails())
                 {
+                    await Task.Delay(FailsAfter, time);
                     run.End(new IOException("The journal is unreachable."));
                     return;
                 }

@@ -1,4 +1,5 @@
 using AkkaRaft.Client;
+using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.Client;
 
@@ -55,6 +56,24 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
         cancellation.Cancel();
 
         ExpectQueries(2).Canceled.ShouldBe([sent.Requests[1].RequestId]);
+    }
+
+    [Fact]
+    public void Watched_queries_do_not_cut_the_batch_of_the_others()
+    {
+        var client = NewClient();
+        var watched = new RequestBody(PayloadCodec.Get(Sys).Encode(new Get(), Formats.Newest));
+        for (var pair = 0; pair < 10; pair++)
+        {
+            _ = client.Query<long>(new Get());
+            _ = client.Watches.Ask(watched, new WatchCall(), TimeSpan.FromMinutes(1), CancellationToken.None);
+        }
+
+        ExpectLeaderRequest(1);
+        Hint(1, leader: 2, term: 7);
+
+        QueryBatch[] batches = [ExpectQueries(2), ExpectQueries(2)];
+        batches.Select(batch => (batch.Options.IsWatched, batch.Requests.Count)).ShouldBe([(false, 10), (true, 10)]);
     }
 
     [Fact]

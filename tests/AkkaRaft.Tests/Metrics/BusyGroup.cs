@@ -16,6 +16,7 @@ public sealed class BusyGroup : IAsyncLifetime
     const string Name = "busy";
 
     readonly int _port = FreePort.Next();
+    readonly LocalCluster _projecting = new(1, "projecting");
     readonly TlsSystems _tls = new();
     MeterProvider? _prometheus;
     AkkaRaft.Metrics.BackupMetrics? _backups;
@@ -43,11 +44,13 @@ public sealed class BusyGroup : IAsyncLifetime
         await Should.ThrowAsync<CommandRejectedException>(group.Propose<long>(new HowMany(), Patience));
         await Eventually.Holds("the first measurements", async () => await group.GetStatus(Patience) is
             { Clock.Skew: not null, Resources: { HeapLimit: > 0, DiskBytes: > 0 } });
+        await ProjectOneEvent();
     }
 
     public async Task DisposeAsync()
     {
         await Nodes.DisposeAsync();
+        await _projecting.DisposeAsync();
         await _tls.DisposeAsync();
         Collector.Dispose();
         _backups?.Dispose();
@@ -58,5 +61,17 @@ public sealed class BusyGroup : IAsyncLifetime
     {
         using var client = new HttpClient();
         return await client.GetStringAsync(new Uri($"http://localhost:{_port}/metrics"));
+    }
+
+    // Only a transactional group has projections.
+    async Task ProjectOneEvent()
+    {
+        var system = _projecting.NewSystem(1);
+        var source = new AkkaRaft.StateMachine.ProjectionSource(new("sales", ""),
+            run => _ = run.Add(offset: 1, DateTime.UtcNow.Ticks, command: () => null).AsTask());
+        var group = _projecting.Groups[1] = Raft.Get(system).StartWith(Akka.Actor.Props.Create<Groups.Acting.Sales>(),
+            RaftSettings.Create(system), new OutboxHandlers(), projections: [source]);
+        await Eventually.Holds("the event is handled",
+            async () => await group.GetStatus(Patience) is { Projections: [{ Offset: 1 }] });
     }
 }

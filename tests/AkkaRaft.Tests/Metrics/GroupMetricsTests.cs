@@ -38,6 +38,8 @@ public sealed partial class GroupMetricsTests(BusyGroup group) : IClassFixture<B
         "akkaraft_outbox_failures_total counter",
         "akkaraft_outbox_messages gauge",
         "akkaraft_peer_lag gauge",
+        "akkaraft_projection_event_age_seconds gauge",
+        "akkaraft_projection_offset gauge",
         "akkaraft_proposals_refused_total counter",
         "akkaraft_rows_expired_total counter",
         "akkaraft_snapshot_size_bytes gauge",

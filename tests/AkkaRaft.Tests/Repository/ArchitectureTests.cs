@@ -31,7 +31,7 @@ public sealed partial class ArchitectureTests
         "Replica/Actions", "Replica/Machine",
         "Requests",
         "Leadership/Writes", "Leadership/Upgrades", "Leadership/Actions", "Leadership/Checks", "Leadership/Indexes",
-        "Leadership",
+        "Leadership/Projections", "Leadership",
         "Placement", "Lifecycle", "",
     ];
 

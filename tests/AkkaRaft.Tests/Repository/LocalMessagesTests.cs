@@ -65,5 +65,7 @@ public sealed class LocalMessagesTests
         "ServiceParameter", "BegunIndex", "IndexHalt", "IndexSlice", "GroupIndex", "RunningHandler",
         "Fitness", "TableMove", "RecordedSection", "Suspicion", "SchemaSection", "StoredType", "MemberMatch",
         "RefusalData", "FailedCommand", "CommandFailure", "StateDigest", "DeclaredRows",
+        "ProjectionSource", "ProjectionFailure", "ProjectionPosition", "ProjectionView", "ProjectionOffset",
+        "RaftProjectionStatus", "ReadSet",
     ];
 }

@@ -20,7 +20,12 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
         foreach (var operation in candidates)
         {
             if (operations is [var (first, _), ..]
-                && (operation.Options != first.Options || operation.IsEdit != first.IsEdit)) break;
+                && (operation.Options != first.Options || operation.IsEdit != first.IsEdit))
+            {
+                // Queries have no order, and those of watches must not cut the batches of the others.
+                if (commands) break;
+                continue;
+            }
             if (IsFull(requests.Count, bytes + operation.Size, settings) || session?.TryEnter(operation) == false)
                 break;
 

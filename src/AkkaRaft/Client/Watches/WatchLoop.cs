@@ -70,14 +70,14 @@ internal sealed class WatchLoop(WatchClient client, Type query, RequestBody body
     [SuppressMessage("Design", "CA1031", Justification = "The readers get the error.")]
     public async Task Run()
     {
-        var failingSince = default(TimeSpan?);
+        var (failingSince, hasFailed) = (default(TimeSpan?), false);
         while (TryBeginCall())
         {
             var (call, began) = (new WatchCall(), _channel.Now);
             try
             {
                 Publish(await client.Ask(body, call, timeout, _stopped.Token).NoContext());
-                failingSince = null;
+                (failingSince, hasFailed) = (null, false);
                 await WaitForChange(call, _channel.Now - began).NoContext();
             }
             catch (RaftException passing) when (IsTransient(passing))
@@ -85,6 +85,11 @@ internal sealed class WatchLoop(WatchClient client, Type query, RequestBody body
                 client.OnRetry(query, _channel.Now - (failingSince ??= began), passing);
                 var wait = (passing as OverloadedException)?.RetryAfter ?? TimeSpan.Zero;
                 await Wait(client.About(RetryInterval + wait)).NoContext();
+            }
+            catch (QueryFailedException) when (!hasFailed)
+            {
+                // The node may have stopped the run only because a failover had used up most of its timeout.
+                hasFailed = true;
             }
             catch (Exception error)
             {

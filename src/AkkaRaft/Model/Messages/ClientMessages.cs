@@ -82,7 +82,7 @@ internal record QueryBatch(ClusterId Cluster, GroupId Group, IReadOnlyList<Clien
 
     public QueryOptions Options { get; init; } = QueryOptions.AtLeader;
 
-    /// <summary>Earlier queries whose callers or watchers have left. Such a batch has no requests, and no reply.</summary>
+    /// <summary>Earlier queries whose callers or watchers have left. Such a batch has no requests or reply.</summary>
     public IReadOnlyList<long> Canceled { get; init; } = [];
 
     public int HighestFormat { get; init; } = Formats.Newest;

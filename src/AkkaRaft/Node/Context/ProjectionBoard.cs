@@ -13,6 +13,9 @@ internal sealed class ProjectionBoard(IReadOnlyList<ProjectionSource> declared, 
     /// <summary>While this node leads: the projections that have failed repeatedly, and why.</summary>
     public ImmutableDictionary<ProjectionKey, string> Errors { get; set; } = [];
 
+    /// <summary>Each projection's first appended step that has not moved it, until its proposer takes it.</summary>
+    public Dictionary<ProjectionKey, StuckStep> Stuck { get; } = [];
+
     public bool Knows(ProjectionKey key) => IsDeclared(key) || Stored.Positions.ContainsKey(key);
 
     public IReadOnlyList<RaftProjectionStatus> Status()

@@ -14,7 +14,10 @@ internal static class StartupDriver
     {
         if (answer is MachineStarted machine) context.Machine.Validate(machine);
         if (answer is SnapshotRestored restored)
+        {
             (context.Machine.Check, context.Machine.Actions) = (restored.Check, restored.Actions);
+            context.Projections.Stored = restored.Projections;
+        }
         var (step, children) = (startup.On(answer), context.Children);
         switch (step)
         {

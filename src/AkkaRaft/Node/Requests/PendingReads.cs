@@ -246,7 +246,8 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     {
         if (!stops.IsPaused(query.Decoded.Value.GetType()) || !query.TryWithdraw()) return false;
         Remove(query);
-        replies.Fail(query, ClientOutcome.QueryFailed,
+        // The stopped runs may be those of other callers, so a watch waits for the end of the pause.
+        replies.Fail(query, query.Options!.IsWatched ? ClientOutcome.Overloaded : ClientOutcome.QueryFailed,
             $"The query {query.Decoded.Value.GetType()} failed. {WithheldRuns.WhyPaused} Nothing was changed.");
         return true;
     }

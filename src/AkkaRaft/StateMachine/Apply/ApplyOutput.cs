@@ -6,7 +6,7 @@ internal sealed class ApplyOutput(CommandReport commands)
     /// <summary>The results of the entries that clients wait for, in log order.</summary>
     public List<EntryResult> Results { get; } = [];
 
-    /// <summary>What the entries have written to tables. Null if that is unknown, so any row may have changed.</summary>
+    /// <summary>What the entries have written to tables. If it is null, any row may have changed.</summary>
     public List<WrittenKey>? Written { get; set; }
 
     /// <summary>The last entry at which the user's code ran, here or on the leader; zero if none.</summary>

@@ -1,7 +1,3 @@
-using AkkaRaft.Serialization.Proto;
-using Payload = AkkaRaft.Consensus.Payload;
-using ProjectionOffset = AkkaRaft.Model.ProjectionOffset;
-
 namespace AkkaRaft.StateMachine;
 
 /// <summary>A leader's proposal for a projection. It is evaluated like a command; the log gets its writes.</summary>
@@ -28,11 +24,9 @@ internal sealed record ProjectionRelease : ProjectionNote;
 /// <param name="To">The position after it.</param>
 /// <param name="Command">Null if it only moves the position.</param>
 internal sealed record ProjectionStep(
-    ProjectionKey Key, ProjectionPosition From, ProjectionPosition To, Payload? Command) : ProjectionNote
-{
-    /// <summary>Whether its last evaluation has stored the position.</summary>
-    public bool HasMoved { get; set; }
+    ProjectionKey Key, ProjectionPosition From, ProjectionPosition To, Payload? Command) : ProjectionNote;
 
-    /// <summary>Why the command has failed in that evaluation; null if it has not.</summary>
-    public Exception? Error { get; set; }
-}
+/// <summary>A step that has not stored its position.</summary>
+/// <param name="Step">The step.</param>
+/// <param name="Error">Why its command has failed; null if the stored position was not the one before it.</param>
+internal readonly record struct StuckStep(ProjectionStep Step, Exception? Error);

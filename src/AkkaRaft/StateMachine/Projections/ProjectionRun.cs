@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
-using ProjectionPosition = AkkaRaft.Serialization.Proto.ProjectionPosition;
 
 namespace AkkaRaft.StateMachine;
 
@@ -117,14 +116,8 @@ internal sealed class ProjectionRun(ProjectionPosition from, Func<object, Payloa
         _met = isSameEvent ? _met + 1 : 1;
         if (isSameEvent && _met <= _position.Handled) return false;
 
-        _position = new ProjectionPosition
-        {
-            Previous = isSameEvent ? _position.Previous : _position.Offset,
-            Offset = offset,
-            Handled = _met,
-            EventTicks = utcTicks,
-            SetBy = _position.SetBy,
-        };
+        var previous = isSameEvent ? _position.Previous : _position.Offset;
+        _position = new ProjectionPosition(previous, offset, _met, utcTicks, _position.SetBy);
         return true;
     }
 

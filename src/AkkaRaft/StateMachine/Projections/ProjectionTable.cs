@@ -1,7 +1,7 @@
 using AkkaRaft.Serialization;
 using AkkaRaft.Storage;
 using Google.Protobuf;
-using ProjectionPosition = AkkaRaft.Serialization.Proto.ProjectionPosition;
+using StoredPosition = AkkaRaft.Serialization.Proto.StoredPosition;
 using WriteKind = AkkaRaft.Serialization.Proto.WriteKind;
 
 namespace AkkaRaft.StateMachine;
@@ -12,7 +12,13 @@ internal readonly record struct ProjectionKey(string Name, string Journal)
     public override string ToString() => RaftProjectionStatus.TitleOf(Name, Journal);
 }
 
-/// <summary>The committed positions. Nobody changes them, so any thread may read them.</summary>
+/// <summary>How far a projection has read. <see cref="StoredPosition"/> explains the members.</summary>
+internal sealed record ProjectionPosition(long Previous, long Offset, int Handled, long EventTicks, ulong SetBy)
+{
+    public static readonly ProjectionPosition Beginning = new(0, 0, 0, 0, 0);
+}
+
+/// <summary>The committed positions. Any thread may read them.</summary>
 /// <param name="Positions">Also those of projections that this build lacks.</param>
 /// <param name="IsHeld">Whether they wait for an operator, because the group was restored or recovered.</param>
 internal sealed record ProjectionView(ImmutableDictionary<ProjectionKey, ProjectionPosition> Positions, bool IsHeld)
@@ -36,6 +42,8 @@ internal sealed class ProjectionTable(TableStore store, ReplicatedState state)
     /// <summary>The row that has the history in which the projections were released.</summary>
     static readonly ProjectionKey Released = new("", "");
 
+    (ProjectionKey Key, byte[] Bytes) _lastKey;
+
     // No build declares the table, so a restore replaces the object.
     StoredTable Table => store.Named(Name, Keys.Shape);
 
@@ -45,22 +53,31 @@ internal sealed class ProjectionTable(TableStore store, ReplicatedState state)
         if (store?.Schema.Find(Name) is not { } table)
             return isRestored ? ProjectionView.Empty with { IsHeld = true } : ProjectionView.Empty;
 
-        var all = table.Rows.Seek(KeyRange.All).ToImmutableDictionary(KeyOf, PositionIn);
-        var isHeld = isRestored && all.GetValueOrDefault(Released)?.ReleasedIn != state.History;
-        return new ProjectionView(all.Remove(Released), isHeld);
+        var (positions, isHeld) = (ProjectionView.Empty.Positions.ToBuilder(), isRestored);
+        foreach (var row in table.Rows.Seek(KeyRange.All))
+        {
+            if (KeyOf(row) is var key && key != Released) positions.Add(key, PositionIn(row));
+            else if (Parser<StoredPosition>.Read(row.Value.Span).ReleasedIn == state.History) isHeld = false;
+        }
+
+        return new ProjectionView(positions.ToImmutable(), isHeld);
     }
 
     public ProjectionPosition? Find(ProjectionKey key) =>
-        Table.Rows.Find(Keys.Encode((key.Name, key.Journal))) is { Exists: true } row ? PositionIn(row) : null;
+        Table.Rows.Find(Encode(key)) is { Exists: true } row ? PositionIn(row) : null;
 
     /// <summary>Stores a position, and adds that write to those of a transaction.</summary>
     public void Put(ProjectionKey key, ProjectionPosition position, List<StateWrite> writes)
     {
-        var table = Table;
-        var row = table.RowOf(Keys.Encode((key.Name, key.Journal)), ValueForm.Bytes, position.ToByteArray());
-        var write = new StateWrite(WriteKind.Put, row) { Table = table };
-        write.ApplyToTable(store.Undo);
-        writes.Add(write);
+        var stored = new StoredPosition
+        {
+            Previous = position.Previous,
+            Offset = position.Offset,
+            Handled = position.Handled,
+            EventTicks = position.EventTicks,
+            SetBy = position.SetBy,
+        };
+        Put(key, stored, writes);
     }
 
     /// <summary>Evaluates a note that has no command.</summary>
@@ -69,17 +86,17 @@ internal sealed class ProjectionTable(TableStore store, ReplicatedState state)
         switch (note)
         {
             case ProjectionStart start when Table.Rows.Seek(KeyRange.All).All(row => KeyOf(row).Name != start.Name):
-                foreach (var journal in start.Journals) Put(new(start.Name, journal), new(), writes);
+                foreach (var journal in start.Journals)
+                    Put(new(start.Name, journal), ProjectionPosition.Beginning, writes);
                 break;
             case ProjectionMove { Order: var order } when Find(new(order.Name, order.Journal))?.SetBy != order.Id:
-                var position = new ProjectionPosition { Previous = order.Offset, Offset = order.Offset };
-
                 // Some journals include the offset at which a query starts.
-                (position.Handled, position.SetBy) = (order.Offset == 0 ? 0 : int.MaxValue, order.Id);
+                var handled = order.Offset == 0 ? 0 : int.MaxValue;
+                var position = new ProjectionPosition(order.Offset, order.Offset, handled, EventTicks: 0, order.Id);
                 Put(new(order.Name, order.Journal), position, writes);
                 break;
             case ProjectionRelease:
-                Put(Released, new() { ReleasedIn = state.History }, writes);
+                Put(Released, new StoredPosition { ReleasedIn = state.History }, writes);
                 break;
         }
     }
@@ -90,5 +107,24 @@ internal sealed class ProjectionTable(TableStore store, ReplicatedState state)
         return new ProjectionKey(name, journal);
     }
 
-    static ProjectionPosition PositionIn(Row row) => Parser<ProjectionPosition>.Read(row.Value.Span);
+    static ProjectionPosition PositionIn(Row row)
+    {
+        var stored = Parser<StoredPosition>.Read(row.Value.Span);
+        return new ProjectionPosition(stored.Previous, stored.Offset, stored.Handled, stored.EventTicks, stored.SetBy);
+    }
+
+    byte[] Encode(ProjectionKey key)
+    {
+        if (_lastKey.Key != key) _lastKey = (key, [.. Keys.Encode((key.Name, key.Journal))]);
+        return _lastKey.Bytes;
+    }
+
+    void Put(ProjectionKey key, StoredPosition position, List<StateWrite> writes)
+    {
+        var table = Table;
+        var row = table.RowOf(Encode(key), ValueForm.Bytes, position.ToByteArray());
+        var write = new StateWrite(WriteKind.Put, row) { Table = table };
+        write.ApplyToTable(store.Undo);
+        writes.Add(write);
+    }
 }

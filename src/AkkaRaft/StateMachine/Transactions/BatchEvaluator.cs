@@ -118,7 +118,8 @@ internal sealed class BatchEvaluator
         {
             if (candidate.Claim?.TryBegin(now) == false) continue;
             var proposal = candidate.Proposal;
-            if (proposal is { Command: not null } or { Note: TimerFired or DeliveryEnded or IndexSlice or ProjectionNote })
+            if (proposal.Command is not null
+                || proposal.Note is TimerFired or DeliveryEnded or IndexSlice or ProjectionNote)
             {
                 bytes += Append(candidate, batch.Rules, output);
             }

@@ -95,8 +95,11 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
 
     Decision? DecideEvent(in Evaluation work, ProjectionStep step)
     {
-        (step.HasMoved, step.Error) = (false, null);
-        if (!step.From.Equals(projections.Find(step.Key))) return Skip(ProjectionTable.Name);
+        if (step.From != projections.Find(step.Key))
+        {
+            work.Batch.StuckSteps = work.Batch.StuckSteps.Add(new StuckStep(step, Error: null));
+            return Skip(ProjectionTable.Name);
+        }
 
         var decision = new Decision(new Transaction(commands.Writes), ProjectionTable.Name);
         if (step.Command is { } command)
@@ -111,12 +114,12 @@ internal sealed class CandidateEvaluator(CommandEvaluator commands, IdempotentEv
         // Even a refusal stops the projection: the event has happened, and the tables would lack it.
         if (decision.Failed is { } failed)
         {
-            step.Error = failed.Cause;
+            work.Batch.StuckSteps = work.Batch.StuckSteps.Add(new StuckStep(step, failed.Cause));
             return decision with { Failed = failed with { Retried = $"It stops {step.Key}, which will retry." } };
         }
 
         projections.Put(step.Key, step.To, commands.Writes);
-        step.HasMoved = true;
+
         return decision;
     }
 

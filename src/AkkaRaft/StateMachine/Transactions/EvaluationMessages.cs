@@ -74,6 +74,8 @@ internal sealed record BatchEvaluated(BatchBasis Basis) : INoSerializationVerifi
 
     public ImmutableList<FailedEvaluation> Failures { get; set; } = [];
 
+    public ImmutableList<StuckStep> StuckSteps { get; set; } = [];
+
     /// <summary>For the log (see <see cref="RowWarnings"/>).</summary>
     public ImmutableList<string> Warnings { get; set; } = [];
 

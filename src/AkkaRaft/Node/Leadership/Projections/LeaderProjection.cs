@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaRaft.StateMachine;
-using ProjectionPosition = AkkaRaft.Serialization.Proto.ProjectionPosition;
 
 namespace AkkaRaft.Node;
 
@@ -24,8 +23,11 @@ internal sealed class LeaderProjection(NodeContext context, ActiveNode node, Lea
 
     static readonly TimeSpan ShortestBackoff = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Also the time after which a run without events counts as sound.</summary>
+    /// <summary>Also the time after which a run without events is no longer listed among the holds.</summary>
     static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(30);
+
+    /// <summary>A run that fails sooner adds to the failures in a row. A database may take minutes to fail.</summary>
+    static readonly TimeSpan SoundAfter = TimeSpan.FromMinutes(5);
 
     /// <summary>The wait for room in the outbox or the heap, for an index, or for another leader.</summary>
     static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
@@ -37,9 +39,9 @@ internal sealed class LeaderProjection(NodeContext context, ActiveNode node, Lea
     ProjectionRun? _run;
 
     // Where the run began, where the last proposed step ends, and where the last taken event does.
-    ProjectionPosition _first = new();
-    ProjectionPosition _proposed = new();
-    ProjectionPosition _taken = new();
+    ProjectionPosition _first = ProjectionPosition.Beginning;
+    ProjectionPosition _proposed = ProjectionPosition.Beginning;
+    ProjectionPosition _taken = ProjectionPosition.Beginning;
     TimeSpan _startAt;
     int _inFlight;
     int _failures;
@@ -66,8 +68,11 @@ internal sealed class LeaderProjection(NodeContext context, ActiveNode node, Lea
 
     public void OnTick()
     {
-        if (_failures > 0 && _run is not null && _inFlight == 0 && context.Monotonic - _startAt >= LongestBackoff)
-            ForgetFailures();
+        if (_failures == 0 || _run is null || _inFlight > 0) return;
+
+        var running = context.Monotonic - _startAt;
+        if (running >= SoundAfter) ForgetFailures();
+        else if (running >= LongestBackoff) _board.Errors = _board.Errors.Remove(Key);
     }
 
     public void End()
@@ -123,7 +128,7 @@ internal sealed class LeaderProjection(NodeContext context, ActiveNode node, Lea
         if (steps is null && _inFlight == 0 && !ReferenceEquals(_taken, _proposed)
             && (failure is not null || _bareMoves.TryPass(context.Monotonic))) steps = [NextStep(command: null)];
 
-        if (steps is not null) Propose(steps, isAppended => OnDecided(run, steps, isAppended));
+        if (steps is not null) Propose(steps, isAppended => OnDecided(run, isAppended));
         else if (failure is not null && _inFlight == 0) Fail(failure);
     }
 
@@ -146,22 +151,24 @@ internal sealed class LeaderProjection(NodeContext context, ActiveNode node, Lea
         });
     }
 
-    void OnDecided(ProjectionRun run, List<ProjectionStep> steps, bool isAppended)
+    void OnDecided(ProjectionRun run, bool isAppended)
     {
+        var isStuck = _board.Stuck.Remove(Key, out var stuck);
         if (run != _run) return;
 
         if (!isAppended)
         {
             Stop(Pause);
         }
-        else if (steps.Find(step => !step.HasMoved) is not { } stuck)
+        else if (!isStuck)
         {
             _window = ProjectionRun.Window;
             ForgetFailures();
         }
         else if (stuck.Error is { } error)
         {
-            Fail(ProjectionFailure.Of($"The command of the event at offset {stuck.To.Offset} has failed", error));
+            var offset = stuck.Step.To.Offset;
+            Fail(ProjectionFailure.Of($"The command of the event at offset {offset} has failed", error));
         }
         else
         {

@@ -175,6 +175,7 @@ internal sealed class EvaluatedWrites(NodeContext context, ActiveNode node, Prop
         var (basis, entries) = (evaluated.Basis, evaluated.Entries);
         _end = basis.IdAt(entries.Count - 1);
         if (evaluated.IsBarrier) _barrier = _end.Index;
+        foreach (var stuck in evaluated.StuckSteps) context.Projections.Stuck.TryAdd(stuck.Step.Key, stuck);
         for (var i = 0; i < entries.Count; i++)
         {
             if (entries[i].ProposalId != 0) waiting.OnAppended(entries[i].ProposalId, basis.IdAt(i));

@@ -19,7 +19,7 @@ internal sealed class ReadSetIndex<T> where T : notnull
     LogIndex _unknownAt;
 
     /// <summary>Whether a set that was read at an index may have been touched before it reached this node.</summary>
-    /// <remarks>A long query answers from an earlier state, and a deterministic group may hold an answer back.</remarks>
+    /// <remarks>A long query reads an earlier state, and a deterministic group may hold an answer back.</remarks>
     public bool IsOutdated(ReadSet set, LogIndex readAt) =>
         _unknownAt > readAt || RangesOf(set).Any(range => TableOf(range.Table).WrittenAt > readAt);
 
