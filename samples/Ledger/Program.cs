@@ -2,13 +2,16 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
+using AkkaRaft.AspNetCore;
+using AkkaRaft.Cluster;
 using AkkaRaft.Hosting;
 using AkkaRaft.Persistence;
 using AkkaRaft.Samples.Ledger;
 using AkkaRaft.Samples.Ledger.Demo;
+using AkkaRaft.Samples.Ledger.Web;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 // The demo starts this program once for each member of the cluster.
@@ -26,13 +29,16 @@ const string FastDowning = """
     }
     """;
 
-var builder = Host.CreateApplicationBuilder(options);
+var builder = WebApplication.CreateBuilder(options);
 var settings = builder.Configuration;
-builder.Logging.AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
+settings["Urls"] ??= "http://127.0.0.1:0";   // any free port, so that several processes can share a machine
+builder.Logging.AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace)
+    .AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 
 builder.Services.AddRaft();
 builder.Services.AddAkka("bank", akka => akka
-    .WithClustering()   // without seed nodes: JoinWhenReady joins the cluster
+    .WithClustering()
+    .JoinClusterWhenReady()
     .WithRaftPersistence(settings.GetSection("Raft"),
         journal => journal.AddWriteEventAdapter<DepositTagger>("tagger", [typeof(Deposited)]))
     .WithShardRegion<Account>("accounts", name => Props.Create(() => new Account(name)),
@@ -45,8 +51,19 @@ builder.Services.AddAkka("bank", akka => akka
     .WithShardRegion<Customer>("customers", (_, _, resolver) => id => resolver.Props<Customer>(id),
         HashCodeMessageExtractor.Create(10, message => (message as ICustomerMessage)?.Customer),
         new ShardOptions { StateStoreMode = StateStoreMode.Persistence, HandOffStopMessage = new StopEntity() })
-    // A reminder on its way to a dead member is lost. By default, the outbox would wait about 30 s for its reply.
+
+    // Loans: the office reserves the money and asks the borrower, whose answer comes back as a command.
+    .WithRaftOutbox<OfferLoan, Borrower>(
+        reply: (offer, answer) => new SettleLoan(offer.Id, ((LoanDecided)answer).IsGranted))
+    .WithShardRegion<Borrower>("borrowers", name => Props.Create(() => new Borrower(name)),
+        HashCodeMessageExtractor.Create(10, message => (message as IBorrowerMessage)?.Borrower),
+        new ShardOptions { StateStoreMode = StateStoreMode.Persistence, HandOffStopMessage = new StopEntity() })
+    // A message on its way to a dead member is lost. By default, the outbox would wait about 30 s for its reply.
     .AddHocon("akka.raft.outbox.timeout = 5s", HoconAddMode.Prepend)
+
+    // The read model: each deposit in the journal becomes a command of the office.
+    .WithRaftProjection<BackOffice>("sums", DepositTagger.Tag,
+        envelope => envelope.Event is Deposited e ? new BookDeposit(e.Account, e.Amount, e.Balance) : null)
 
     // Akka.Delivery. It wraps each letter in a ShardingEnvelope, which needs no extraction.
     .WithShardRegion<Letterbox>("letterboxes", (system, _, _) => owner => Letterbox.PropsFor(owner, system),
@@ -58,9 +75,13 @@ builder.Services.AddAkka("bank", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .AddHocon(FastDowning, HoconAddMode.Prepend)
     .AddHocon(settings["Hocon"] ?? "akka {}", HoconAddMode.Prepend));
-builder.Services.AddHostedService<JoinWhenReady>().AddHealthChecks();
-builder.Services.AddHostedService<Teller>().AddHostedService<BalanceProjection>();
-builder.Services.AddHostedService<Visitors>().AddHostedService<StoredEvents>().AddHostedService<UpMembers>();
 
-await builder.Build().RunAsync();
+// The demo's simulated customers, and what prints the facts that it checks.
+if (settings.GetValue("Simulate", true)) builder.Services.AddHostedService<Teller>().AddHostedService<Visitors>();
+builder.Services.AddHostedService<ProjectedSums>().AddHostedService<StoredEvents>().AddHostedService<UpMembers>();
+
+var app = builder.Build();
+app.MapRaft();
+app.MapBank();
+await app.RunAsync();
 return Environment.ExitCode;

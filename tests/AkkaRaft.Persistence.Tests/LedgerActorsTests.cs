@@ -32,6 +32,49 @@ public sealed class LedgerActorsTests
         reminded.ShouldBe(["1"]);
     }
 
+    [Fact]
+    public void A_pending_loan_counts_against_the_fund_once_and_a_declined_one_is_given_back()
+    {
+        using var office = new MachineTester<BackOffice>();
+        var first = new RequestLoan("1", "ann", BackOffice.Fund - 1);
+        var second = new RequestLoan("2", "bob", 2);
+
+        office.Apply(first);
+        office.Apply(first).State.ShouldBe(LoanState.Pending);
+        Should.Throw<RequestRefusedException>(() => office.Apply(first with { Amount = 1 }));
+        Should.Throw<RequestRefusedException>(() => office.Apply(second)).Message.ShouldContain("only 1 left");
+
+        office.Deliver((OfferLoan offer) => new SettleLoan(offer.Id, IsGranted: false)).ShouldBe(1);
+        office.Apply(second);
+        office.Deliver((OfferLoan offer) => new SettleLoan(offer.Id, IsGranted: true)).ShouldBe(1);
+
+        var books = office.Query(new ReadBooks());
+        books.Lent.ShouldBe(2);
+        books.LatestLoans.Select(loan => loan.State).ShouldBe([LoanState.Granted, LoanState.Declined]);
+    }
+
+    [Fact, Slow]
+    public async Task A_borrower_answers_a_repeated_offer_as_it_did_the_first_time()
+    {
+        await using var group = new Group();
+        var system = group.Node();
+        LoanDecided[] decisions = [new("1", Borrower.Limit, IsGranted: true), new("2", 1, IsGranted: false)];
+
+        for (var incarnation = 0; incarnation < 2; incarnation++)
+        {
+            var borrower = system.ActorOf(Props.Create(() => new Borrower("ann")));
+            foreach (var decision in decisions.Concat(decisions))
+            {
+                var offer = new OfferLoan(decision.Id, "ann", decision.Amount);
+                (await borrower.Ask<LoanDecided>(offer, Entity.Patience)).ShouldBe(decision);
+            }
+
+            (await borrower.Ask<long>(new GetDebt("ann"), Entity.Patience)).ShouldBe(Borrower.Limit);
+        }
+
+        (await EventsOf(system, "borrower-ann")).ShouldBe(decisions);
+    }
+
     [Fact, Slow]
     public async Task A_customer_stores_a_repeated_reminder_once()
     {

@@ -11,18 +11,19 @@ internal sealed class BankCluster(string folder, string hocon) : IAsyncDisposabl
 
     static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    readonly int _firstPort = FreePorts.InARow(Nodes.Length);
+    readonly int _firstPort = FreePorts.InARow(2 * Nodes.Length);   // for Akka.Remote, and then for HTTP
     readonly Dictionary<int, ChildProcess> _running = [];
     readonly ConcurrentDictionary<int, string> _upMembers = [];
     readonly Audit _audit = new();
     readonly Promises _promises = new();
 
-    /// <summary>It joins a running member, or starts the cluster.</summary>
+    public Uri PageOf(int node) => new($"http://127.0.0.1:{_firstPort + Nodes.Length + node - 1}");
+
     public void Start(int node) => _running[node] = ChildProcess.Start(new ProcessStartInfo("dotnet",
     [
         typeof(Account).Assembly.Location, "node", "--Raft:ClusterId=bank", $"--Raft:NodeId={node}",
         $"--Raft:DataDir={folder}/{node}", .. Nodes.Select(one => $"--Raft:Members:{one}={one}={AddressOf(one)}"),
-        $"--Seeds:0=akka.tcp://bank@{AddressOf(_running.Keys.FirstOrDefault(node))}", $"--Hocon=akka {{}}\n{hocon}",
+        $"--Urls={PageOf(node)}", $"--Hocon=akka {{}}\n{hocon}",
     ]) { WorkingDirectory = folder }, onOutput: line =>
     {
         _audit.Read(node, line);

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Microsoft.Extensions.Hosting;
 
-namespace AkkaRaft.Samples.Ledger;
+namespace AkkaRaft.Samples.Ledger.Demo;
 
 /// <summary>Simulates the bank's requests: deposits into each account, and prints the confirmed balances.</summary>
 internal sealed class Teller(IRequiredActor<Account> accounts) : BackgroundService
