@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaRaft.Process.Tests.Banking;
 
 namespace AkkaRaft.Process.Tests.Secrets;
 
@@ -19,8 +20,6 @@ public sealed class SecretUpgradeTests(ITestOutputHelper output) : ClusterTest(o
         var tokenOfA = (await Tool(folder, a, "secret", "issue", "ann", "--role", "operator")).Output;
         var tokenOfB = (await Tool(folder, b, "secret", "issue", "ann", "--role", "operator")).Output;
         var file = Path.Combine(folder, "raft.secret");
-        var current =
-            RepositoryRoot.PathOf("samples", "Ledger", "bin", ReadmeUser.Configuration, "net11.0", "ledger.dll");
         await using var bank = new Bank(folder);
         foreach (var node in Bank.Nodes) bank.Start(node, await ReleasedPrograms.Of("Ledger"));
         await bank.Progress();
@@ -31,7 +30,7 @@ public sealed class SecretUpgradeTests(ITestOutputHelper output) : ClusterTest(o
             await bank.Members();
             await bank.Stop(node);
             await bank.Members();
-            bank.Start(node, current, $"--Raft:Secret={file}");
+            bank.Start(node, Bank.CurrentProgram, $"--Raft:Secret={file}");
             await bank.Progress();
         }
 

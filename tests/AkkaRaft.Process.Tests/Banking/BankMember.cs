@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace AkkaRaft.Process.Tests.Secrets;
+namespace AkkaRaft.Process.Tests.Banking;
 
 /// <summary>One process of samples/Ledger, and what it has printed.</summary>
 internal sealed class BankMember

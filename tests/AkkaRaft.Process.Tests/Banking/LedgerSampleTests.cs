@@ -1,6 +1,6 @@
-namespace AkkaRaft.Process.Tests.Persisting;
+namespace AkkaRaft.Process.Tests.Banking;
 
-/// <summary>Sharded actors, projections, unique names, reminders and Akka.Delivery, in processes of samples/Ledger.</summary>
+/// <summary>The demo of samples/Ledger: sharded actors, a read model, loans, names, reminders and letters.</summary>
 [Slow]
 public sealed class LedgerSampleTests(ITestOutputHelper output) : ClusterTest(output)
 {
@@ -15,16 +15,16 @@ public sealed class LedgerSampleTests(ITestOutputHelper output) : ClusterTest(ou
     {
         new ManualPage("docs/persistence.md")["the sample"].ShouldBe("dotnet run --project samples/Ledger\n");
         new ManualPage("docs/from-akka-net.md")["the sample"].ShouldBe("dotnet run --project samples/Ledger\n");
-        var program =
-            RepositoryRoot.PathOf("samples", "Ledger", "bin", ReadmeUser.Configuration, "net11.0", "ledger.dll");
-        await using var demo = ChildProcess.Start(new ProcessStartInfo("dotnet", [program, $"--Hocon={Times}"])
+        string[] arguments = [Bank.CurrentProgram, $"--Hocon={Times}"];
+        await using var demo = ChildProcess.Start(new ProcessStartInfo("dotnet", arguments)
             { Environment = { ["TMPDIR"] = folder, ["TMP"] = folder } });
 
         (await demo.Exited.WaitAsync(10 * Patience)).ShouldBe(0, string.Join('\n', demo.Errors.Lines));
 
         demo.Output.Lines.Count(line => line.EndsWith("work on the other two.", StringComparison.Ordinal)).ShouldBe(3);
+        demo.Output.Lines[^3].ShouldBe("The bank has lent 2400, which is exactly what its borrowers owe.");
         demo.Output.Lines[^2].ShouldStartWith("Each name has one customer, and each reminder and letter");
-        demo.Output.Lines[^1].ShouldEndWith("No deposit was lost, and every projection agrees.");
+        demo.Output.Lines[^1].ShouldEndWith("The read model has counted each deposit once.");
         Directory.GetDirectories(folder, "akkaraft-*").ShouldBeEmpty();
     });
 }
