@@ -24,7 +24,7 @@ internal sealed partial class Tutorial(ReadmeUser user, ITestOutputHelper report
         user.Save("Orders/Service/Program.cs", File.ReadAllText(Path.Combine(Project, "Service", "Program.cs"))
             .Replace("app.Run();", $"{Page["endpoint"]}app.Run();"));
         user.Save("Orders/Tests/ReleaseTests.cs", Page["test"]);
-        (await Type(Page["run tests"])).ShouldMatch(@"Passed: +6,");
+        (await Type(Page["run tests"])).ShouldMatch(@"Passed: +7,");
 
         await OneNode();
         await ThreeNodes();

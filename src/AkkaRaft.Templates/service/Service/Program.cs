@@ -24,4 +24,8 @@ app.MapPut("/seats/{seat}", (string seat, string buyer, HttpRequest request, IRa
     seats.Propose(new Reserve(seat, buyer).WithIdempotencyKey(request.IdempotencyKey())));
 app.MapGet("/seats/{seat}", async (string seat, IRaft<SeatMachine> seats) =>
     await seats.Query(new BuyerOf(seat)) is { } buyer ? Results.Text(buyer) : Results.NotFound());
+
+// Server-sent events: the buyer now, and again whenever it changes. The stream continues through a failover.
+app.MapGet("/seats/{seat}/live", (string seat, IRaft<SeatMachine> seats, CancellationToken stop) =>
+    TypedResults.ServerSentEvents(seats.Watch(new BuyerOf(seat), stop).Select(buyer => buyer ?? "")));
 app.Run();
