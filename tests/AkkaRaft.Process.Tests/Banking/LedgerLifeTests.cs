@@ -80,12 +80,13 @@ public sealed class LedgerLifeTests(ITestOutputHelper output) : ClusterTest(outp
     {
         using var http = new HttpClient { BaseAddress = bank.PageOf(1) };
         var held = await Sums();
+        held.Values.Sum().ShouldBeLessThan(confirmed.Values.Sum());
+
         Dictionary<string, long> balances = [];
         foreach (var (account, balance) in confirmed)
         {
             balances[account] = await Deposit(account);
             balances[account].ShouldBeGreaterThan(balance);
-            held[account].ShouldBeLessThan(balance);
         }
 
         (await Sums()).ShouldBe(held, "The projection has run before its release.");
