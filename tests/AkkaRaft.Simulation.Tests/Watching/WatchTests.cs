@@ -115,12 +115,21 @@ public sealed class WatchTests : IDisposable
         _runs.Value.ShouldBe(4);
     }
 
+    [Theory]
+    [InlineData(Remote, true), InlineData(LeaderNode, true), InlineData(Follower, true), InlineData(Follower, false)]
+    public void A_query_that_no_build_knows_ends_the_stream(int at, bool isTransactional)
+    {
+        using var group = new WatchedGroup(() => isTransactional ? new Shelf() : new ReadSetTests.SignInField());
+
+        group.Watch(new NewGlance(), at).Error.ShouldBeOfType<QueryFailedException>();
+    }
+
     [Fact]
     public void A_watch_of_a_new_query_waits_for_its_deployment()
     {
         using var group = new WatchedGroup(new ClusterOptions
             { StateMachine = () => new Shelf(), NextStateMachine = () => new Shelf(migrates: true) });
-        group.Watch(new NewGlance()).Error.ShouldBeOfType<QueryFailedException>();
+
         group.Cluster.Upgrade(3);
         group.Settle();
 

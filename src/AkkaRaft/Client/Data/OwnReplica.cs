@@ -16,6 +16,13 @@ internal sealed class OwnReplica(RaftMember member)
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>False while the node starts, knows no leader, or runs another build than the leader.</summary>
+    public bool HasLeadersBuild
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>
     /// The node's actor while it expects to answer promptly; otherwise null. This is only a hint for routing: the node
     /// confirms each read with a majority, whatever it has said here.

@@ -16,7 +16,6 @@ internal sealed class RequestChannel
     static readonly TimeSpan ShortestTimeout = TimeSpan.FromMilliseconds(1);
 
     readonly Func<NodeAddress, ICanTell>? _resolve;
-    readonly OwnReplica? _replica;
     readonly Lazy<(IActorRef, CancellationToken)> _proxy;
     long _lastId;
     long _warnedAt;
@@ -34,7 +33,7 @@ internal sealed class RequestChannel
         OwnReplica? replica, Func<Props, string, IActorRef> actorOf, string name)
     {
         (System, Settings, Time) = (system, settings, RaftSetup.Of(system).TimeProvider);
-        (_resolve, _replica) = (resolve, replica);
+        (_resolve, Replica) = (resolve, replica);
         Open = new OpenOperations(settings, Time);
         var discovery = ContactDiscovery.Of(system, settings.Discovery, "akka.raft.client.discovery");
         var nodes = resolve ?? Resolver(system, settings);
@@ -70,6 +69,9 @@ internal sealed class RequestChannel
 
     public RaftClientSettings Settings { get; }
 
+    /// <summary>The node in this process; null if the client is not that of a node.</summary>
+    public OwnReplica? Replica { get; }
+
     public TimeProvider Time { get; }
 
     public OpenOperations Open { get; }
@@ -90,7 +92,7 @@ internal sealed class RequestChannel
         // The contact points may have been replaced by members that only this client has heard of.
         var known = Settings.ContactPoints.UnionBy(Open.Members, member => member.Id);
         return new(System, Settings.WithContactPoints(known) with { Sessions = true, IsOrdered = true }, _resolve,
-            _replica, parent.ActorOf, "ordered");
+            Replica, parent.ActorOf, "ordered");
     }
 
     /// <summary>An id for a request that keeps its id when it is retried.</summary>

@@ -90,6 +90,7 @@ internal sealed class WatchLoop(WatchClient client, Type query, RequestBody body
             {
                 // The node may have stopped the run only because a failover had used up most of its timeout.
                 hasFailed = true;
+                await Wait(client.About(RetryInterval)).NoContext();
             }
             catch (Exception error)
             {
@@ -103,9 +104,13 @@ internal sealed class WatchLoop(WatchClient client, Type query, RequestBody body
         }
     }
 
-    static bool IsTransient(RaftException error) => error is NotLeaderException { IsOtherCluster: false }
-        or OverloadedException or OutcomeUnknownException or TooStaleException or NodeUnreachableException
-        or QueryFailedException { AwaitsUpgrade: true };
+    bool IsTransient(RaftException error) => error switch
+    {
+        // During a deployment, the leader's build may lack a query that this process has.
+        QueryFailedException failed => failed.AwaitsUpgrade || _channel.Replica is { HasLeadersBuild: false },
+        NotLeaderException other => !other.IsOtherCluster,
+        _ => error is OverloadedException or OutcomeUnknownException or TooStaleException or NodeUnreachableException,
+    };
 
     bool TryBeginCall()
     {

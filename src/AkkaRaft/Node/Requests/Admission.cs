@@ -111,11 +111,7 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
             if ((error is not null || decoded.Unknown is not null)
                 && batch.Options is { AnyNode: false, Inspects: false }
                 && Defers(client, request, error, decoded, isQuery: true)) continue;
-            // A deployment that brings the query must not end its watches.
-            if (error is not null && batch.Options.IsWatched
-                && builds.MayCloseLater(BuildGap.OfRequest(request.Body, error, unknown: null, isQuery: true)))
-                replies.Refuse(client, request.RequestId, error, ClientOutcome.NotAgreed, isQuery: true);
-            else if (error is not null)
+            if (error is not null)
                 replies.Refuse(client, request.RequestId, error, isQuery: true);
             else if (decoded.Unknown is [var unknown, ..])
                 replies.Refuse(client, request.RequestId,

@@ -16,7 +16,9 @@ internal sealed class DirectQueries(NodeContext context, ActiveNode node, Agreem
 
     public void OnTick()
     {
-        if (context.Options.Replica is not { } replica || !agreement.IsTransactional) return;
+        if (context.Options.Replica is not { } replica) return;
+        replica.HasLeadersBuild = node.State.Leader is { } known && agreement.RunsThisBuild(known);
+        if (!agreement.IsTransactional) return;
         var now = node.State.Now.Monotonic;
         if (node.State.Role != RaftRole.Leader && reads.Count > 0) ReturnLate(now);
         if (node.State.Leader is { } leader && agreement.AnnouncedBy(leader) is null)

@@ -72,11 +72,6 @@ internal sealed class BuildHandover(NodeContext context, ActiveNode node, Agreem
         return true;
     }
 
-    /// <summary>Whether a member's build may close a gap, even if that member cannot lead now.</summary>
-    public bool MayCloseLater(BuildGap gap) => node.State.Configuration.Members.Any(member =>
-        agreement.AnnouncedBy(member.Id) is { } build && !ReferenceEquals(build, agreement.Mine)
-        && gap.MayBeClosedBy(build, agreement.Mine));
-
     /// <summary>The transfer to the <see cref="Wanted"/> member is about to begin.</summary>
     public void OnHandover()
     {
