@@ -286,6 +286,7 @@ internal sealed record RestoreSnapshot(StoredSnapshot Snapshot, IActorRef Store,
 internal sealed record SnapshotRestored(EntryId Last) : INoSerializationVerificationNeeded
 {
     public ProjectionView Projections { get; init; } = ProjectionView.Empty;
+
     public ActionView Actions { get; init; } = ActionView.Empty;
 
     public Capabilities? Agreed { get; init; }

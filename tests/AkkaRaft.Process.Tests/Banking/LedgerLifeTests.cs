@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using AkkaRaft.Samples.Ledger;
 using AkkaRaft.Samples.Ledger.Demo;
 
@@ -35,6 +36,7 @@ public sealed class LedgerLifeTests(ITestOutputHelper output) : ClusterTest(outp
             (await loans.Check(bank.PageOf(2))).ShouldBe(lent);
             bank.Lines.ShouldNotContain(line => line.StartsWith("wrong "));
             bank.Confirmed.ShouldBeUnique();
+            await SkipAhead(bank);
         });
 
     static string BackupOf(string group, string folder) => Path.Combine(folder, $"{group}.backup");
@@ -74,6 +76,17 @@ public sealed class LedgerLifeTests(ITestOutputHelper output) : ClusterTest(outp
         // Without tellers the balances stand still, so each sum has one right value.
         foreach (var node in Bank.Nodes) bank.Start(node, Bank.CurrentProgram, "--Simulate=false");
         await bank.Members();
+    }
+
+    static async Task SkipAhead(Bank bank)
+    {
+        (await bank.Tool("office", "projection", "set", "sums", "1000000"))
+            .ShouldMatch("^the projection \"sums\".*: offset 1000000, before that [1-9]");
+
+        (await bank.Tool("office", "status")).ShouldMatch("the projection \"sums\".*: offset 1000000");
+        await Eventually.Holds("each node has the offset", async () =>
+            JsonNode.Parse(await bank.Tool("office", "status", "--json"))!["nodes"]!.AsArray()
+                .All(node => (long)node!["projections"]![0]!["offset"]! == 1_000_000));
     }
 
     static async Task CatchUp(Bank bank, Dictionary<string, long> confirmed)

@@ -23,6 +23,7 @@ internal sealed class EventsApplyOnce
 
     // The journals whose last event a history has applied, since the writing has ended.
     readonly HashSet<(object History, ProjectionKey Key)> _reached = [];
+    bool _hasReadSinceFaults;
 
     /// <param name="cluster">The cluster, before its start.</param>
     /// <param name="willUpgrade">Whether each node gets the next build after the faults.</param>
@@ -57,6 +58,10 @@ internal sealed class EventsApplyOnce
         Task? released = null;
         _world.Clients[0].Run(client => released = client.Release(RaftHoldKind.Projections, 60.Seconds()));
         _world.RunUntil("the projections are released", () => released!.IsCompletedSuccessfully);
+
+        // The release is an entry. If no node could be read at it, their tables are on corrupted disks.
+        if (!_hasReadSinceFaults) return;
+
         _world.RunUntil("each event is applied", HasAll, 120.Seconds());
         _world.Counters.EventsProjected += _final.Values.Sum(booked => booked.Count);
     }
@@ -81,6 +86,7 @@ internal sealed class EventsApplyOnce
     {
         if (node.Machine is not Market market || !WatchesSeeCommits.MayRead(node)) return;
 
+        _hasReadSinceFaults = _world.AreFaultsOver;
         var stored = ProjectionTable.Read(market.Definition.Tables, market.Replicated).Positions;
         foreach (var key in _journals.Select(journal => journal.Key))
         {

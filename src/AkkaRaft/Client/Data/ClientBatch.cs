@@ -26,6 +26,7 @@ internal sealed record ClientBatch(object Message, IReadOnlyList<(CommandOrQuery
                 if (commands) break;
                 continue;
             }
+
             if (IsFull(requests.Count, bytes + operation.Size, settings) || session?.TryEnter(operation) == false)
                 break;
 

@@ -18,6 +18,7 @@ internal static class StartupDriver
             (context.Machine.Check, context.Machine.Actions) = (restored.Check, restored.Actions);
             context.Projections.Stored = restored.Projections;
         }
+
         var (step, children) = (startup.On(answer), context.Children);
         switch (step)
         {
