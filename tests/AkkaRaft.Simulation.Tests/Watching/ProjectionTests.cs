@@ -66,8 +66,7 @@ public sealed class ProjectionTests : IDisposable
         Applied.ShouldBe("1");
         Holds.ShouldHaveSingleItem().ShouldBe("projections: the projection \"sums\" of the journal \"east\". It is "
             + "stopped, and retries. The command of the event at offset 5 has failed: RequestRefusedException: No 2. "
-            + "Fix the cause. To skip an event instead, give its offset: akkaraft projection set sums --journal east "
-            + "OFFSET.");
+            + "Fix the cause, or skip that event with akkaraft projection set sums --journal east 5.");
 
         Set("east", 5).ShouldBeTrue();
 

@@ -91,10 +91,10 @@ internal static class AccountGen
             });
 
     static readonly Gen<RaftProjectionStatus> Projection = Gen.Select(Gen.String[Gen.Char.AlphaNumeric, 0, 9].Array[3],
-        Gen.Long[0, long.MaxValue].Array[2], Gen.Bool.Array[3], (texts, numbers, flags) =>
+        Gen.Long[0, long.MaxValue].Array[3], Gen.Bool.Array[3], (texts, numbers, flags) =>
             new RaftProjectionStatus(texts[0], texts[1])
             {
-                Error = texts[2], Offset = numbers[0], EventAgeMs = numbers[1],
+                Error = texts[2], Offset = numbers[0], EventAgeMs = numbers[1], FailedAt = numbers[2],
                 IsDeclared = flags[0], IsRestored = flags[1], IsNewJournal = flags[2],
             });
 

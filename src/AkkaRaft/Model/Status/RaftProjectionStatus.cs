@@ -23,6 +23,9 @@ internal sealed record RaftProjectionStatus(string Name, string Journal)
     /// <summary>Why it has failed repeatedly at one event; empty if it has not. Only the leader knows.</summary>
     public string Error { get; init; } = "";
 
+    /// <summary>The offset of that event; 0 if the source itself has failed.</summary>
+    public long FailedAt { get; init; }
+
     /// <summary>Merges the nodes' lists, which differ during a deployment. The leader's come first.</summary>
     public static List<RaftProjectionStatus> Among(IReadOnlyList<RaftStatus> nodes)
     {
@@ -42,7 +45,7 @@ internal sealed record RaftProjectionStatus(string Name, string Journal)
         if (!IsDeclared) return null;
 
         var title = TitleOf(Name, Journal);
-        var set = $"akkaraft projection set {Name}{(Journal.Length == 0 ? "" : $" --journal {Journal}")} OFFSET";
+        var set = $"akkaraft projection set {Name}{(Journal.Length == 0 ? "" : $" --journal {Journal}")}";
         if (IsRestored)
             return new(RaftHoldKind.Projections, title, "After a restore or recovery, it would run handlers again, "
                 + "and repeat their outbox messages.", "If this cluster replaces the original, run akkaraft holds "
@@ -50,10 +53,11 @@ internal sealed record RaftProjectionStatus(string Name, string Journal)
 
         if (IsNewJournal)
             return new(RaftHoldKind.Projections, title, "The projection has begun with other journals, so this one "
-                + "may have events that it has handled.", $"Give it the offset of the last such event, or 0: {set}.");
+                + "may have events that it has handled.",
+                $"Give it the offset of the last such event, or 0: {set} OFFSET.");
 
         return Error.Length == 0 ? null : new(RaftHoldKind.Projections, title, $"It is stopped, and retries. {Error}",
-            $"Fix the cause. To skip an event instead, give its offset: {set}.");
+            FailedAt == 0 ? "Fix the cause." : $"Fix the cause, or skip that event with {set} {FailedAt}.");
     }
 
     /// <summary>One line for the tool.</summary>

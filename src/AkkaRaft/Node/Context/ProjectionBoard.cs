@@ -11,7 +11,7 @@ internal sealed class ProjectionBoard(IReadOnlyList<ProjectionSource> declared, 
     public ProjectionView Stored { get; set; } = ProjectionView.Empty;
 
     /// <summary>While this node leads: the projections that have failed repeatedly, and why.</summary>
-    public ImmutableDictionary<ProjectionKey, string> Errors { get; set; } = [];
+    public ImmutableDictionary<ProjectionKey, ProjectionFailure> Errors { get; set; } = [];
 
     /// <summary>Each projection's first appended step that has not moved it, until its proposer takes it.</summary>
     public Dictionary<ProjectionKey, StuckStep> Stuck { get; } = [];
@@ -33,7 +33,7 @@ internal sealed class ProjectionBoard(IReadOnlyList<ProjectionSource> declared, 
 
     RaftProjectionStatus StatusOf(ProjectionKey key, ProjectionView stored)
     {
-        var position = stored.Positions.GetValueOrDefault(key);
+        var (position, failure) = (stored.Positions.GetValueOrDefault(key), Errors.GetValueOrDefault(key));
         var age = (time.GetUtcNow().UtcTicks - position?.EventTicks) / TimeSpan.TicksPerMillisecond;
         return new RaftProjectionStatus(key.Name, key.Journal)
         {
@@ -42,7 +42,8 @@ internal sealed class ProjectionBoard(IReadOnlyList<ProjectionSource> declared, 
             IsDeclared = IsDeclared(key),
             IsRestored = stored.IsHeld,
             IsNewJournal = position is null && stored.HasStarted(key.Name),
-            Error = Errors.GetValueOrDefault(key, ""),
+            Error = failure?.Why ?? "",
+            FailedAt = failure?.Offset ?? 0,
         };
     }
 }

@@ -14,8 +14,12 @@ internal readonly record struct ProjectedEvent(ProjectionPosition Position, Payl
 /// <summary>Why a run has ended, in a sentence for operators, and the exception behind that.</summary>
 internal sealed record ProjectionFailure(string Why, Exception? Cause)
 {
-    public static ProjectionFailure Of(string what, Exception cause) => new(
-        QuotedError.Short($"{what}: {UserErrors.TypeOf(cause).Name}: {UserErrors.MessageOf(cause)}"), cause);
+    /// <inheritdoc cref="RaftProjectionStatus.FailedAt" />
+    public long Offset { get; init; }
+
+    public static ProjectionFailure Of(string what, Exception cause, long offset = 0) => new(
+        QuotedError.Short($"{what}: {UserErrors.TypeOf(cause).Name}: {UserErrors.MessageOf(cause)}"), cause)
+        { Offset = offset };
 }
 
 /// <summary>
@@ -68,7 +72,8 @@ internal sealed class ProjectionRun(ProjectionPosition from, Func<object, Payloa
         }
         catch (Exception cause)
         {
-            End(ProjectionFailure.Of($"The event at offset {offset} has no valid command", UserErrors.Capture(cause)));
+            End(ProjectionFailure.Of($"The event at offset {offset} has no valid command", UserErrors.Capture(cause),
+                offset));
             return false;
         }
 

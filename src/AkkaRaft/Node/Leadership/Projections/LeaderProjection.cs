@@ -168,7 +168,7 @@ internal sealed class LeaderProjection(NodeContext context, ActiveNode node, Lea
         else if (stuck.Error is { } error)
         {
             var offset = stuck.Step.To.Offset;
-            Fail(ProjectionFailure.Of($"The command of the event at offset {offset} has failed", error));
+            Fail(ProjectionFailure.Of($"The command of the event at offset {offset} has failed", error, offset));
         }
         else
         {
@@ -180,7 +180,7 @@ internal sealed class LeaderProjection(NodeContext context, ActiveNode node, Lea
     {
         var backoff = ShortestBackoff * (1 << Math.Min(_failures++, 10));
         Stop(backoff < LongestBackoff ? backoff : LongestBackoff);
-        if (_failures >= FailuresOfHold) _board.Errors = _board.Errors.SetItem(Key, failure.Why);
+        if (_failures >= FailuresOfHold) _board.Errors = _board.Errors.SetItem(Key, failure);
 
         if (_warnings.TryPass(context.Monotonic))
             context.Log.Warning(failure.Cause, "node {0}: {1} is stopped, and will retry. {2}", context.Id, Key,
