@@ -1,5 +1,4 @@
 using AkkaRaft.Client;
-using AkkaRaft.Serialization;
 
 namespace AkkaRaft.Tests.Client;
 
@@ -62,10 +61,10 @@ public sealed class BatchTests(ITestOutputHelper output) : ClientTestKit(output)
     public void Watched_queries_do_not_cut_the_batch_of_the_others()
     {
         var client = NewClient();
+        var watched = new RequestBody(Codec.Encode(new Get()));
         for (var pair = 0; pair < 10; pair++)
         {
             _ = client.Query<long>(new Get());
-            var watched = new RequestBody(PayloadCodec.Get(Sys).Encode(new Get(), Formats.Newest));
             _ = client.Watches.Ask(watched, new WatchCall(), TimeSpan.FromMinutes(1), CancellationToken.None);
         }
 
