@@ -13,7 +13,7 @@ public sealed class TimeoutTests(ITestOutputHelper output) : ClusterTest(output)
         "members move 2=127.0.0.1:1", "members replace 2 4=127.0.0.1:1",
         "verify", "resync 2 --from 1 --save FILE", "log", "state", "holds", "holds release timers",
         "timers", "timers resume --held", "timers drop a", "outbox", "outbox retry --failed", "outbox drop --held",
-        "row put --table t --key 1 --value 1", "row remove --table t --key 1",
+        "row put --table t --key 1 --value 1", "row remove --table t --key 1", "projection set sums 1",
     ];
 
     /// <summary>The dashboard runs until a signal.</summary>

@@ -30,7 +30,7 @@ public sealed class OutboxContainmentTests : IDisposable
         _cluster.RunFor(1.Seconds());
 
         _attempts.Count(attempt => attempt.Message is Packet).ShouldBe(1);
-        _attempts.Count(attempt => attempt.Message is Card).ShouldBe(16);
+        _attempts.Count(attempt => attempt.Message is Card).ShouldBe(64);
     }
 
     [Theory, InlineData(3, 1), InlineData(4, 35)]
