@@ -92,8 +92,12 @@ public sealed class ReleasedMuseumTests
         {
             var refused = await Should.ThrowAsync<RaftException>(Acquire(client, 99, 1m));
             refused.Message.ShouldContain("has served with Version(2), but the group is still in version 1");
-            var finding = (await client.GetStatus(new NodeId("1"))).Machine.Standby!;
-            museum.AcceptedSchema = Regex.Match(finding, "accept-schema = (s[0-9a-f]+)").Groups[1].Value;
+
+            // The status may not show the verdict behind that refusal at this very moment.
+            var setting = await Eventually.Holds("the status names the override", async () => Regex.Match(
+                    $"{(await client.GetStatus(new NodeId("1"))).Machine.Standby}", "accept-schema = (s[0-9a-f]+)"),
+                found => found.Success, ReleasedVenue.Patience);
+            museum.AcceptedSchema = setting.Groups[1].Value;
         });
 
     static Props Machine(string? curator) => Props.Create(() => new Museum(curator));
