@@ -231,7 +231,7 @@ tests:
         exp_alerts: &HoldsWork
           - exp_labels: { akkaraft_cluster: c, akkaraft_group: g, akkaraft_kind: build }
             exp_annotations:
-              summary: A build, command types or the expiry of rows are held. Run akkaraft holds.
+              summary: A build, command types, a projection or the expiry of rows are held. Run akkaraft holds.
       - { alertname: RaftHoldsWork, eval_time: 130m, exp_alerts: *HoldsWork }
       - { alertname: RaftHoldsWork, eval_time: 133m, exp_alerts: [] }
 

@@ -10,8 +10,8 @@ namespace AkkaRaft.Tests.Transport.Roles;
 [Trait("Category", "Integration")]
 public sealed class RoleMatrixTests
 {
-    const string Reads = "LQ SQ XQ HQ QB EQ FQ FR";
-    const string Answers = "LR SR XR HR CR ER FQ FR";
+    const string Reads = "LQ SQ XQ HQ QB LC EQ FQ FR";
+    const string Answers = "LR SR XR HR CR LN ER FQ FR";
     const string Everything = "*";
 
     static readonly ClusterId Marker = new("marker");
