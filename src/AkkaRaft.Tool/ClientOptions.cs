@@ -22,6 +22,9 @@ public sealed record ClientOptions(IReadOnlyList<RaftMember> Peers, ClusterId Cl
 
     /// <summary>The size limit of a request that is sent in fragments; 0 disables fragments.</summary>
     internal int MaxPayloadSize { get; init; }
+
+    /// <summary>Whether the command line names no group, so that a command that can covers all of them.</summary>
+    internal bool CoversAllGroups { get; init; }
 }
 
 /// <summary>Defines the options of all client commands, and reads them as <see cref="ClientOptions"/>.</summary>
@@ -81,6 +84,13 @@ public sealed class ClientOptionSet
     /// <summary>The group without <c>--group</c>, if the settings name none but the default one.</summary>
     internal GroupId? UsualGroup { get; init; }
 
+    /// <summary>Options whose help says that the command covers all groups by default.</summary>
+    internal static ClientOptionSet ForAllGroups(OperatorProgram app, TimeSpan timeout) =>
+        new(app, timeout)
+        {
+            Group = { Description = "Only this Raft group. [default: all groups that the nodes run]" },
+        };
+
     /// <summary>Whether the command line has <c>--peers</c>.</summary>
     internal bool NamesPeers(CommandResult result) => result.GetResult(_peers) is not null;
 
@@ -135,6 +145,7 @@ public sealed class ClientOptionSet
                 ?? (given.GroupId == RaftClientSettings.Default.GroupId ? UsualGroup : null) ?? given.GroupId,
             SystemName = result.GetValue(_system) ?? (given.SystemName.Length > 0 ? given.SystemName : cluster.Value),
             MaxPayloadSize = given.MaxPayloadSize,
+            CoversAllGroups = result.GetValue(_group) is null,
         };
     }
 

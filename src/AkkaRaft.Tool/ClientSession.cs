@@ -11,6 +11,12 @@ public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyn
 
     static readonly TimeSpan LongestRequest = TimeSpan.FromSeconds(10);
 
+    // Most commands have ended by then.
+    static readonly TimeSpan BeforeNameCheck = TimeSpan.FromMilliseconds(300);
+
+    readonly CancellationTokenSource _closed = new();
+    Task _nameCheck = Task.CompletedTask;
+
     /// <summary>Creates a client. Dispose it: a node logs an error for a client that just vanishes.</summary>
     /// <exception cref="RaftSettingsException">The settings are invalid.</exception>
     /// <exception cref="FormatException">The configuration file is unusable.</exception>
@@ -18,6 +24,14 @@ public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyn
     {
         ArgumentNullException.ThrowIfNull(app);
         ArgumentNullException.ThrowIfNull(options);
+        return Open(app, options, checksNames: app.ServesAnyGroup);
+    }
+
+    /// <param name="app">The program.</param>
+    /// <param name="options">The group.</param>
+    /// <param name="checksNames">Whether it says on stderr if the nodes have another group, cluster or system.</param>
+    internal static ClientSession Open(OperatorProgram app, ClientOptions options, bool checksNames)
+    {
         var ours = ProgramHocon.Client(options.Log);
         var config = app.ServesAnyGroup
             ? ApplicationFile.ForClient(ours, options.ConfigFile)
@@ -29,29 +43,47 @@ public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyn
             .WithGroupId(group)
             .WithSystemName(options.SystemName ?? app.Name)
             .WithContactPoints(options.Peers);
-        return new ClientSession(system, RaftClient.Create(system, settings with
+        var session = new ClientSession(system, RaftClient.Create(system, settings with
         {
             Nodes = RaftSettings.Create(system, group.Value),
             MaxPayloadSize = options.MaxPayloadSize,
             RequestTimeout = options.Timeout,
         }));
+        if (checksNames && app.ServesAnyGroup) session._nameCheck = session.CheckNames();
+        return session;
     }
 
     /// <summary>Opens a client with a capped request timeout, so that it leaves unreachable nodes early.</summary>
     internal static ClientSession OpenForLongOperation(OperatorProgram app, ClientOptions options) =>
-        Open(app, options.Timeout < LongestRequest ? options : options with { Timeout = LongestRequest });
+        Open(app, ForLongOperation(options));
+
+    /// <summary>Caps the request timeout.</summary>
+    internal static ClientOptions ForLongOperation(ClientOptions options) =>
+        options.Timeout < LongestRequest ? options : options with { Timeout = LongestRequest };
+
+    internal GroupSearch NewSearch() => new(system, client);
+
+    /// <summary>A session on the same system. Dispose only its client, and before this session.</summary>
+    internal ClientSession OfOtherGroup(GroupId group, IEnumerable<RaftMember> peers) => new(system,
+        RaftClient.Create(system, client.Settings.WithGroupId(group).WithContactPoints(peers)
+            with { Nodes = RaftSettings.Create(system, group.Value) }));
 
     /// <summary>
     /// Closes the client's session, which would otherwise count toward the group's limit until it expires.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        if (!_closed.IsCancellationRequested) await _closed.CancelAsync();
+        await _nameCheck.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _closed.Dispose();
         await client.DisposeAsync();
         await Task.WhenAny(system.Terminate(), Task.Delay(Grace));
     }
 
     /// <summary>The underlying client, for long-running operations.</summary>
     public RaftClient Client => client;
+
+    internal GroupId Group => client.Settings.GroupId;
 
     /// <summary>Proposes a command.</summary>
     public Task<Outcome<T>> Propose<T>(object command, TimeSpan timeout)
@@ -92,6 +124,14 @@ public sealed class ClientSession(ActorSystem system, RaftClient client) : IAsyn
     {
         ArgumentNullException.ThrowIfNull(call);
         return call(client);
+    }
+
+    // Nodes ignore a request with a wrong name, so without this they would only look dead.
+    async Task CheckNames()
+    {
+        await Task.Delay(BeforeNameCheck, _closed.Token);
+        var search = NewSearch();
+        if (search.WhyWrong(await search.Run(LongestRequest, _closed.Token)) is { } wrong) StderrLogger.Say(wrong);
     }
 
     async Task<RaftResult<LeaderInfo>> NewLeader(NodeId? to, TimeSpan timeout)

@@ -15,6 +15,8 @@ public static class OperatorCommands
         new LogCommand(app).Create(),
         new StateCommand(app).Create(),
         new RowCommands(app).Create(),
+        .. app.ServesAnyGroup ? RequestCommands.Create(app) : [],
+        .. app.ServesAnyGroup ? [new PurgeCommand(app).Create()] : Array.Empty<Command>(),
         .. app.ServesAnyGroup ? [new SqlCommand(app).Create()] : Array.Empty<Command>(),
         .. app.ServesAnyGroup ? [JournalCommands.Create(app)] : Array.Empty<Command>(),
         .. ReplicaCommands.Create(app),

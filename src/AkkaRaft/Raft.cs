@@ -27,6 +27,7 @@ public sealed class Raft : IExtension
     readonly Lazy<GroupId> _configured;
     readonly Lazy<HeartbeatCoalescer> _heartbeats;
     readonly Lazy<ProcessWatch> _processes;
+    IActorRef? _directory;
 
     internal Raft(ExtendedActorSystem system)
     {
@@ -111,6 +112,9 @@ public sealed class Raft : IExtension
             var stores = NodeStores.Open(_system, settings, _setup.TimeProvider);
             var group = Start(stateMachine, settings, outbox, stores, archiveBytes, services, projections ?? []);
             _groups.Add(settings.GroupId, group);
+            // Only the tool asks for it, and that never runs in a simulation.
+            if (!_setup.IsSimulated)
+                _directory ??= _system.SystemActorOf(GroupDirectory.Props(_groups.Nodes), NodePath.DirectoryName);
             if (FailoverRehearsal.DelayOf(_system, settings) is { } delay)
                 FailoverRehearsal.Schedule(_system, delay, _log);
             if (settings.DataDir.Length > 0 && DurableFolder.Warning(settings.DataDir) is { } unsynced

@@ -32,6 +32,11 @@ internal sealed class RunningGroups
         .Where(group => group.Key != except && group.Value.Settings.AutoJoin).Select(group => group.Key)
         .OrderBy(id => id.Value, StringComparer.Ordinal)];
 
+    /// <summary>The nodes that were started, by group.</summary>
+    public IReadOnlyList<HostedNode> Nodes() => [.. Volatile.Read(ref _groups).Values.Select(group => group.Settings)
+        .Select(settings => new HostedNode(settings.ClusterId, settings.GroupId, settings.NodeId))
+        .OrderBy(node => node.Group.Value, StringComparer.Ordinal)];
+
     public RaftGroup Get(GroupId name) =>
         Volatile.Read(ref _groups).TryGetValue(name, out var group) && Runs(group) ? group : throw NotRunning(name);
 

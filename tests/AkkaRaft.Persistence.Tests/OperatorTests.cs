@@ -50,50 +50,32 @@ public sealed class OperatorTests
     }
 
     [FactWith(Needs.Shell)]
-    public async Task After_the_erasure_procedure_no_file_of_any_node_has_a_deleted_event()
+    public async Task After_a_purge_no_file_of_any_node_has_a_deleted_event()
     {
-        // The procedure must begin again after an election, so a pause of a busy machine must not cause one.
-        await using var group = new Group(3, "akka.raft { auto-join = on, replace-after = 1s }\n"
-            + "akka.raft { election-timeout-min = 3s, election-timeout-max = 5s }\n"
-            + "akka.raft.groups.persistence.snapshot.trailing-entries = 0");
+        await using var group = new Group(3);
         var folder = group.Folder.FullName;
         group.WriteAppSettings();
-        var nodes = Enumerable.Range(1, 3).ToDictionary(id => id, id => group.Node(id));
+        for (var id = 1; id <= 3; id++) group.Node(id);
         var client = group.Client();
         var (person, other) = (new Entity(client, "person-7"), new Entity(client));
         await other.Write("before");
-        await person.Write([.. Enumerable.Repeat(Personal, 200)]);
+        // More events than one command removes, so the purge must wait for the rest.
+        await person.Write([.. Enumerable.Repeat(Personal, 3000)]);
+        await person.Snapshot(Personal);
         await other.Write("after");
         // Each node now has the events in its table file too.
         await Bash.Succeeds(folder, "for node in 1 2 3; do akkaraft backup old.backup --force --node $node; done");
-        await person.DeleteTo(200);
         FilesWith(Personal).Select(file => file[0]).Distinct().Count().ShouldBe(3);
+        await person.Snapshot("forgotten");
+        await person.DeleteTo(3000);
 
-        var leader = await LeaderAt(nodes[1]);
-        await Eventually.Holds("no pending deletion", async () =>
-            (await Bash.Run(folder, Manual.Commands("erase")[0])).ExitCode == 1);
-        await Bash.Succeeds(folder, Manual.Commands("erase")[1].Replace("orders-1", $"{leader}"));
-        (await Bash.Run(folder, Manual.Commands("erase")[2])).ExitCode.ShouldBe(1);
-        foreach (var id in nodes.Keys.OrderBy(id => id == leader).ToList())
-        {
-            var before = (await Group.NodeOf(nodes[id]).GetStatus()).LastEntry.Index;
-            await nodes[id].Terminate();
-            Directory.Delete(Path.Combine(folder, $"{id}"), recursive: true);
-            nodes[id] = group.Node(id);
-            // The snapshot that the node gets first still lists its predecessor as a voter. And until the promotion is
-            // committed, the loss of the next disk could cost the majority.
-            await Eventually.Holds($"node {id} votes again", () => Group.NodeOf(nodes[id]).GetStatus(), status => status
-                is { Configuration: { IsCommitted: true, IsJoint: false } members, AppliedIndex.Value: > 0 }
-                && members.Index > before
-                && members.Voters.Count() == 3 && members.Voters.Any(voter => voter.Id.Value == $"{id}"),
-                TimeSpan.FromMinutes(3));
-        }
+        await Bash.Succeeds(folder,
+            $"{new ManualPage("docs/erasure.md")["purge"].TrimEnd()} --yes; akkaraft backup clean.backup");
 
-        (await other.Again().State()).Events.ShouldBe(["before", "after"]);
-        await Task.WhenAll(nodes.Values.Select(node => node.Terminate()));
         FilesWith(Personal).ShouldBeEmpty();
         FilesWith("before").ShouldNotBeEmpty("the search must be able to find an event");
         File.ReadAllText(Path.Combine(folder, "clean.backup")).ShouldNotContain(Personal);
+        (await other.Again().State()).Events.ShouldBe(["before", "after"]);
 
         List<string> FilesWith(string text) =>
         [
@@ -141,7 +123,4 @@ public sealed class OperatorTests
         grep.WaitForExit();
         return grep.ExitCode == 0;
     }
-
-    static async Task<int> LeaderAt(ActorSystem node) => int.Parse(
-        (await Group.NodeOf(node).Client.FindLeader(Entity.Patience)).Node.Value, CultureInfo.InvariantCulture);
 }

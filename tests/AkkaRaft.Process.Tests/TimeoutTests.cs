@@ -14,6 +14,7 @@ public sealed class TimeoutTests(ITestOutputHelper output) : ClusterTest(output)
         "verify", "resync 2 --from 1 --save FILE", "log", "state", "holds", "holds release timers",
         "timers", "timers resume --held", "timers drop a", "outbox", "outbox retry --failed", "outbox drop --held",
         "row put --table t --key 1 --value 1", "row remove --table t --key 1", "projection set sums 1",
+        "row import --table t --file FILE", "row patch --table t --file FILE",
     ];
 
     /// <summary>The dashboard runs until a signal.</summary>

@@ -22,7 +22,7 @@ public static class Hunts
 
     /// <summary>Those that switch are deterministic at first, and with upgrades begin in an older release.</summary>
     static readonly string[] Transactional =
-        ["bank", "reminders", "switch", "switch-actions", "migration", "indexes", "market"];
+        ["bank", "reminders", "switch", "switch-actions", "migration", "indexes", "market", "vault"];
 
     public static readonly IReadOnlyList<string> Kinds =
     [
@@ -137,6 +137,7 @@ public static class Hunts
         "migration" or "indexes" => cluster =>
             cluster.Faults(faults.Plus(FaultKinds.Upgrades)).WithMigration(hasIndexes: machine == "indexes"),
         "market" => cluster => Watching.MarketApplication.Define(cluster.Faults(faults)),
+        "vault" => cluster => Purging.PurgedDataIsGone.Define(cluster.Faults(faults)),
         "coordination" => cluster => Coordinating.CoordinationHunt.Define(cluster.Faults(faults)),
         _ => throw new ArgumentOutOfRangeException(nameof(machine), machine,
             $"There is no such machine. There are: {string.Join(", ", Machines)}."),

@@ -34,6 +34,11 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
 
     public bool Keeps(long version) => _versions.FindLast(known => known.Version <= version).Rows is not null;
 
+    /// <summary>Whether a row of any version that is kept has these bytes.</summary>
+    public bool Contains(byte[] bytes) =>
+        _versions.SelectMany(known => known.Rows?.Scan() ?? [])
+            .Any(row => !_deletedTables.Contains(TableOf(row)) && row.Bytes.AsSpan().IndexOf(bytes) >= 0);
+
     static byte[] KeyOf(int table, ReadOnlySpan<byte> key)
     {
         byte[] stored = [0, 0, 0, 0, .. key];
@@ -71,7 +76,7 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
         _head = head ?? _head;
     }
 
-    void Tidy(IReadOnlySet<long> versions, IReadOnlySet<int> tables)
+    void Tidy(IReadOnlySet<long> versions, IReadOnlySet<int>? tables)
     {
         var kept = versions.Append(IRowFile.Latest)
             .Select(version => _versions.FindLastIndex(known => known.Version <= version)).ToHashSet();
@@ -80,6 +85,7 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
             if (!kept.Contains(position)) _versions[position] = (_versions[position].Version, null);
         }
 
+        if (tables is null) return;
         _deletedTables.UnionWith(Enumerable.Range(1, tables.Max()).Except(tables));
         foreach (var row in _latest.Freeze().Scan().Where(row => _deletedTables.Contains(TableOf(row))))
             _latest.Remove(row.Key);
@@ -130,6 +136,14 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
         {
             File.Tidy(versions, tables);
             return false;
+        }
+
+        public bool TryRewrite(long version)
+        {
+            // It has no unused parts. A later read of an earlier version fails the run.
+            File.Tidy(File._versions.Where(known => known.Rows is not null && known.Version >= version)
+                .Select(known => known.Version).ToHashSet(), tables: null);
+            return true;
         }
 
         public void Dispose() => _isClosed = true;

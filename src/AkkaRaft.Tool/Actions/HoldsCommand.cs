@@ -12,27 +12,42 @@ internal static class HoldsCommand
 
     public static Command Create(OperatorProgram app)
     {
-        var options = new ClientOptionSet(app, StatusCommands.DefaultTimeout);
+        var options = ClientOptionSet.ForAllGroups(app, StatusCommands.DefaultTimeout);
         var json = new Option<bool>("--json") { Description = "Print one JSON object on each line." };
         var holds = new Command("holds",
             "Lists everything that waits for a person, such as a failed migration. Exit code 1 if there is any.")
             { json, Release(app) };
         options.AddTo(holds);
-        holds.SetAction((result, _) => ReplicaCommands.Run(app, options.Read(result), async (client, timeout) =>
+        holds.SetAction(async (result, _) =>
         {
-            var diagnosis = await client.Diagnose(timeout);
-            if (diagnosis.Explanations.Count == 0)
-                return ExitCodes.Report(ExitCodes.NotApplied, StatusCommands.WhyNobodyAnswers(options.Read(result)));
-            foreach (var hold in diagnosis.Holds)
-                Console.WriteLine(PrintedText.Line(
-                    result.GetValue(json) ? StatusJson.Of(hold).ToJsonString(ReplicaCommands.Readable) : $"{hold}"));
-            foreach (var silent in diagnosis.Silent)
-                StderrLogger.Say($"Node {silent.Node} did not answer, so its build may be held too.");
-            if (diagnosis.Holds.Count > 0) return ExitCodes.DataSaysNo;
-            StderrLogger.Say("There are none.");
-            return ExitCodes.Done;
-        }));
+            var target = options.Read(result);
+            await using var groups = await ProcessGroups.Open(app, ClientSession.ForLongOperation(target));
+            List<int> codes = [];
+            foreach (var group in groups.All)
+                codes.Add(await ReplicaCommands.Run(group, () => List(groups, group, target, result.GetValue(json))));
+            var exitCode = codes.DefaultIfEmpty(ExitCodes.NotApplied).Max();
+            return exitCode == ExitCodes.Done ? ExitCodes.Report(exitCode, "There are none.") : exitCode;
+        });
         return holds;
+    }
+
+    static async Task<int> List(ProcessGroups groups, ClientSession session, ClientOptions target, bool asJson)
+    {
+        var (diagnosis, label) = (await session.Diagnose(target.Timeout), groups.Label(session));
+        if (diagnosis.Explanations.Count == 0)
+            return ExitCodes.Report(ExitCodes.NotApplied, label + StatusCommands.WhyNobodyAnswers(target));
+        foreach (var hold in diagnosis.Holds)
+        {
+            var json = StatusJson.Of(hold);
+            if (groups.AreSeveral) json.Insert(0, "group", session.Group.Value);
+            Console.WriteLine(PrintedText.Line(asJson ? json.ToJsonString(ReplicaCommands.Readable) : label + hold));
+        }
+
+        foreach (var silent in diagnosis.Silent)
+            StderrLogger.Say($"{label}Node {silent.Node} did not answer, so its build may be held too.");
+        if (diagnosis.Holds.Count == 0) return ExitCodes.Done;
+        if (groups.AreSeveral) StderrLogger.Say($"Add --group {session.Group} to the commands for that group.");
+        return ExitCodes.DataSaysNo;
     }
 
     static Command Release(OperatorProgram app)

@@ -12,7 +12,9 @@ public static class BackupCommands
     {
         ArgumentNullException.ThrowIfNull(app);
         var file = new Argument<string>("file")
-            { Description = "The backup file. It appears only when it is complete." };
+        {
+            Description = "The backup file. It appears only when it is complete. Further groups go to FILE+GROUP.",
+        };
         var node = new Option<NodeId?>("--node")
         {
             Description = "The node that provides the snapshot. [default: an up-to-date follower]", HelpName = "ID",
@@ -25,7 +27,7 @@ public static class BackupCommands
             Description = "Verify the file instead of taking a backup: check all checksums and print its metadata. "
                 + "Exit code 1 if it is not intact.",
         };
-        var options = new ClientOptionSet(app, RaftClient.DefaultBackupTimeout);
+        var options = ClientOptionSet.ForAllGroups(app, RaftClient.DefaultBackupTimeout);
         var command = new Command("backup",
             "Writes a consistent backup of the running cluster to a file, including every write acknowledged so far. "
             + "Writes are not blocked. Exit code 1 if the file already exists, 3 if no backup was taken.")
@@ -34,18 +36,21 @@ public static class BackupCommands
         };
         options.AddTo(command, asksNobody: result => result.GetValue(verify));
         command.SetAction((result, _) => result.GetValue(verify)
-            ? Task.FromResult(Verify(result.GetRequiredValue(file)))
+            ? Task.FromResult(Verify(result.GetRequiredValue(file), result.GetResult("--group") is null))
             : Make(app, options.Read(result), result.GetRequiredValue(file),
                 new RaftBackupOptions { From = result.GetValue(node), Overwrite = result.GetValue(force) },
                 hasTimeout: result.GetResult("--timeout") is not null));
         return command;
     }
 
-    static int Verify(string file)
+    static int Verify(string first, bool withOthers)
     {
         try
         {
-            return StandardOutput.WriteLine(BackupText.Of(file, RaftBackup.Verify(file)), ExitCodes.Done);
+            var files = (withOthers ? BackupSet.OthersOf(first) : []).Prepend(first);
+            return StandardOutput.WriteLine(
+                string.Join("\n\n", files.Select(file => BackupText.Of(file, RaftBackup.Verify(file)))),
+                ExitCodes.Done);
         }
         catch (RaftBackupException wrong)
         {
@@ -53,16 +58,37 @@ public static class BackupCommands
         }
     }
 
-    static async Task<int> Make(OperatorProgram app, ClientOptions target, string file, RaftBackupOptions options,
+    static async Task<int> Make(OperatorProgram app, ClientOptions target, string first, RaftBackupOptions options,
         bool hasTimeout)
     {
-        StderrLogger.Say($"writing a backup of cluster {target.Cluster} to {file}"
-            + (options.From is { } node ? $", from node {node}" : "")
-            + (options.Overwrite ? ", replacing any existing file" : ""));
-        await using var session = ClientSession.OpenForLongOperation(app, target);
+        if (Exists(first)) return Refuse(first);
+        await using var groups = await ProcessGroups.Open(app, ClientSession.ForLongOperation(target));
+        var files = groups.All.Select((group, at) => at == 0 ? first : BackupSet.FileOf(first, group.Group)).ToList();
+        if (files.Find(Exists) is { } existing) return Refuse(existing);
+
+        // A group that fails does not keep the others from their backups.
+        var exitCode = files.Count == 0 ? ExitCodes.NotApplied : ExitCodes.Done;
+        foreach (var (session, file) in groups.All.Zip(files))
+        {
+            StderrLogger.Say($"{groups.Label(session)}writing a backup of cluster {target.Cluster} to {file}"
+                + (options.From is { } node ? $", from node {node}" : "")
+                + (options.Overwrite ? ", replacing any existing file" : ""));
+            exitCode = Math.Max(exitCode, await Make(session, file, options, hasTimeout ? target.Timeout : null));
+        }
+
+        return exitCode;
+
+        bool Exists(string file) => !options.Overwrite && File.Exists(file);
+
+        static int Refuse(string file) => ExitCodes.Report(ExitCodes.DataSaysNo,
+            $"{Path.GetFullPath(file)} already exists. Nothing was changed. Choose another name, or add --force.");
+    }
+
+    static async Task<int> Make(ClientSession session, string file, RaftBackupOptions options, TimeSpan? timeout)
+    {
         try
         {
-            var backup = await session.Client.Backup(file, options, new Lines(), hasTimeout ? target.Timeout : null);
+            var backup = await session.Client.Backup(file, options, new Lines(), timeout);
             return StandardOutput.WriteLine(BackupText.Line(file, backup), ExitCodes.Done);
         }
         catch (RaftException failed)

@@ -107,13 +107,12 @@ public static class MembersCommands
             Description = "Proceed even if a majority of the remaining voters is unreachable. Nothing commits until it "
                 + "responds.",
         };
-        return Verb(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed. "
-            + "With auto-join and without --group, it is removed from every group of its process.",
+        return Verb(app, "remove", "Removes a node. A leader transfers leadership once its removal is committed.",
             [node, more], [force], (result, target, runner) =>
         {
             NodeId[] gone = [result.GetRequiredValue(node), .. result.GetValue(more) ?? []];
             var plan = $"removes node{(gone.Length > 1 ? "s" : "")} {string.Join(", ", gone)}";
-            return runner.RunInEachGroup(plan, RemoveAll);
+            return runner.Run(plan, RemoveAll);
 
             async Task<RaftConfiguration> RemoveAll(RaftClient client)
             {
@@ -152,12 +151,12 @@ public static class MembersCommands
         var wait = WaitOption();
         return Verb(app, "replace",
             "Replaces a node: adds the new one, waits until it is a voter, then removes the old one. If interrupted, "
-            + "run it again to resume. With auto-join and without --group, it changes every group of the process.",
+            + "run it again to resume.",
             [old, member], [wait], (result, target, runner) =>
         {
             var (gone, by) = (result.GetRequiredValue(old), result.GetRequiredValue(member));
             // Scripts parse the output of "replace --json" as one document.
-            return runner.RunInEachGroup($"adds node {by}, waits until it votes, and removes node {gone}",
+            return runner.Run($"adds node {by}, waits until it votes, and removes node {gone}",
                 client => Replace(client, gone, by, target.Timeout, result.Or(wait, LongestCatchUp)),
                 printsOneDocument: true);
         });
@@ -187,7 +186,7 @@ public static class MembersCommands
         OperatorProgram app, string name, string description, IEnumerable<Argument> arguments, IEnumerable<Option> own,
         Func<ParseResult, ClientOptions, MembersRunner, Task<int>> run)
     {
-        var options = new ClientOptionSet(app, DefaultTimeout);
+        var options = ClientOptionSet.ForAllGroups(app, DefaultTimeout);
         var json = StatusCommands.JsonOption();
         var command = new Command(name, description);
         foreach (var argument in arguments) command.Add(argument);
@@ -197,8 +196,7 @@ public static class MembersCommands
         command.SetAction((result, _) =>
         {
             var target = options.Read(result);
-            var mayCoverAllGroups = app.ServesAnyGroup && result.GetResult("--group") is null;
-            return run(result, target, new MembersRunner(app, target, result.GetValue(json), mayCoverAllGroups));
+            return run(result, target, new MembersRunner(app, target, result.GetValue(json)));
         });
         return command;
     }

@@ -1,72 +1,59 @@
 namespace AkkaRaft.Tool;
 
 /// <summary>Runs one of the <see cref="MembersCommands"/>, prints the members, and returns the exit code.</summary>
-internal sealed class MembersRunner(OperatorProgram app, ClientOptions target, bool asJson, bool mayCoverAllGroups)
+/// <remarks>
+/// Unless a group is named, it runs in each group of the processes. One that kept a removed node as a voter would lose
+/// its majority at the next restart.
+/// </remarks>
+internal sealed class MembersRunner(OperatorProgram app, ClientOptions target, bool asJson)
 {
     /// <param name="plan">What the command is about to do; empty if it only lists the members.</param>
     /// <param name="change">Returns the members after the change.</param>
-    public Task<int> Run(string plan, Func<RaftClient, Task<RaftConfiguration>> change) =>
-        Change(target, plan, change, Print);
-
-    /// <summary>
-    /// With auto-join, also changes the other groups of the process. A group that kept a stopped node as a voter would
-    /// lose its majority at the next restart.
-    /// </summary>
-    /// <param name="plan">What the command is about to do.</param>
-    /// <param name="removal">Returns the members after the change.</param>
     /// <param name="printsOneDocument">Whether JSON output has only the first group.</param>
-    public async Task<int> RunInEachGroup(
-        string plan, Func<RaftClient, Task<RaftConfiguration>> removal, bool printsOneDocument = false)
+    public async Task<int> Run(string plan, Func<RaftClient, Task<RaftConfiguration>> change,
+        bool printsOneDocument = false)
     {
-        IReadOnlyList<GroupId> others = [];
-        var exitCode = await Run(plan, async client =>
+        // The reports come before the sessions are closed, which can take a second and may be interrupted.
+        await using var groups = await ProcessGroups.Open(app, target);
+        var exitCode = groups.All.Count == 0 ? ExitCodes.NotApplied : ExitCodes.Done;
+        foreach (var (at, session) in groups.All.Index())
         {
-            if (mayCoverAllGroups)
-            {
-                var deadline = client.Channel.DeadlineOf(target.Timeout);
-                others = (await client.Status.GetLeaderStatus(deadline, CancellationToken.None)).Bootstrap.OtherGroups;
-            }
-
-            return await removal(client);
-        });
-        if (exitCode != ExitCodes.Done) return exitCode;
-        foreach (var (done, group) in others.Index())
-        {
-            exitCode = await Change(target with { Group = group }, $"{plan} from group {group}", removal,
-                asJson && printsOneDocument ? _ => ExitCodes.Done : Print);
-            if (exitCode == ExitCodes.Done) continue;
+            if (plan.Length > 0) StderrLogger.Say(groups.Label(session) + plan);
+            var code = await Change(session, isListing: plan.Length == 0, groups.Label(session), change,
+                members => at > 0 && asJson && printsOneDocument ? ExitCodes.Done : StandardOutput.WriteLine(
+                    groups.Shown(at, asJson ? MembersText.JsonOf(members) : null, () => MembersText.Of(members)),
+                    ExitCodes.Done));
+            if (code == ExitCodes.Done) continue;
+            exitCode = code;
+            if (plan.Length == 0) continue;
+            if (at == 0) return code;
             // NotApplied would tell a script that no group has changed.
-            return ExitCodes.Report(exitCode == ExitCodes.NotApplied ? ExitCodes.Unknown : exitCode,
-                $"Only some groups have the change. Still to change: {string.Join(", ", others.Skip(done))}. "
-                + "Fix the problem above, and run the same command again.");
+            return ExitCodes.Report(code == ExitCodes.NotApplied ? ExitCodes.Unknown : code,
+                "Only some groups have the change. Still to change: "
+                + $"{string.Join(", ", groups.All.Skip(at).Select(left => left.Group))}. Fix the problem above, and "
+                + "run the same command again.");
         }
 
-        return ExitCodes.Done;
+        return exitCode;
     }
 
-    // The report comes before the session is closed, which can take a second and may be interrupted.
-    async Task<int> Change(ClientOptions group, string plan, Func<RaftClient, Task<RaftConfiguration>> change,
-        Func<RaftConfiguration, int> report)
+    async Task<int> Change(ClientSession session, bool isListing, string label,
+        Func<RaftClient, Task<RaftConfiguration>> change, Func<RaftConfiguration, int> report)
     {
-        if (plan.Length > 0) StderrLogger.Say(plan);
-        await using var session = ClientSession.Open(app, group);
         try
         {
             var outcome = await session.Members(change);
             if (outcome.Result is { } members) return report(members);
-            var code = outcome.SayWhyNot(isQuery: plan.Length == 0);
-            // Only a plain listing has no plan; it fails if there is no leader.
-            if (code == ExitCodes.NotApplied && plan.Length == 0)
+            var code = (outcome with { Error = label + outcome.Error }).SayWhyNot(isListing);
+            // A listing fails if there is no leader.
+            if (code == ExitCodes.NotApplied && isListing)
                 StderrLogger.Say($"{app.Name} explain asks each node why there is no leader. If a majority is "
                     + $"permanently lost, use {app.Name} recover.");
             return code;
         }
         catch (ArgumentException wrong)
         {
-            return ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message.Split(" (Parameter", 2)[0]);
+            return ExitCodes.Report(ExitCodes.DataSaysNo, label + wrong.Message.Split(" (Parameter", 2)[0]);
         }
     }
-
-    int Print(RaftConfiguration members) =>
-        StandardOutput.WriteLine(asJson ? MembersText.Json(members) : MembersText.Of(members), ExitCodes.Done);
 }

@@ -30,7 +30,9 @@ public static class MembersText
     }
 
     /// <summary>One line of JSON.</summary>
-    public static string Json(RaftConfiguration configuration)
+    public static string Json(RaftConfiguration configuration) => JsonOf(configuration).ToJsonString();
+
+    internal static JsonObject JsonOf(RaftConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
         return new JsonObject
@@ -50,7 +52,7 @@ public static class MembersText
                 ["voted_before"] = member.VotedBefore,
                 ["storage"] = member.Storage?.Value,
             })]),
-        }.ToJsonString();
+        };
     }
 
     /// <summary>One line about a new member's catch-up.</summary>

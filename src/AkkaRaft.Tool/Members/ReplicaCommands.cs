@@ -83,10 +83,16 @@ internal static class ReplicaCommands
         Func<RaftClient, TimeSpan, Task<int>> run)
     {
         await using var session = ClientSession.OpenForLongOperation(app, target);
+        return await Run(session, () => run(session.Client, target.Timeout));
+    }
+
+    /// <summary>The same in an open session.</summary>
+    public static async Task<int> Run(ClientSession session, Func<Task<int>> run)
+    {
         try
         {
             await session.Client.FindLeader();
-            return await run(session.Client, target.Timeout);
+            return await run();
         }
         catch (RaftException failed)
         {

@@ -23,23 +23,40 @@ public static class RestoreCommand
         var command = new Command("restore",
             "Restores a backup into an empty data folder, for a node of a new cluster. Give the new cluster a name "
             + "that was never used before (--cluster), and start the nodes with that name."
-            + (app.ServesAnyGroup ? " Unless a group is named, it is that of the backup." : "")
+            + (app.ServesAnyGroup ? " Without --group, it also restores the files FILE+GROUP beside it." : "")
             + OfflineSystem.WithoutMachine(app)) { file };
         options.AddTo(command);
         command.Add(peers);
-        command.SetAction((result, _) => OfflineSystem.Run(app, options.Read(result), () => GroupOf(result),
-            (system, settings) => Restore(result, system, settings)));
+        command.SetAction((result, _) => RestoreAll(result));
         return command;
 
-        async Task<int> Restore(ParseResult result, ActorSystem system, RaftSettings settings)
+        async Task<int> RestoreAll(ParseResult result)
+        {
+            var (target, first) = (options.Read(result), result.GetRequiredValue(file).FullName);
+            List<string> files = [first];
+            if (app.ServesAnyGroup && target.Group is null) files.AddRange(BackupSet.OthersOf(first));
+            if (files.Count > 1 && WhyNotOneSet(files) is { } why) return ExitCodes.Report(ExitCodes.NotApplied, why);
+            foreach (var (at, path) in files.Index())
+            {
+                var code = await OfflineSystem.Run(app, target, () => GroupOf(path, target),
+                    (system, settings) => Restore(result, system, settings, path, isLast: at == files.Count - 1));
+                if (code == ExitCodes.Done) continue;
+                return at == 0 ? code : ExitCodes.Report(ExitCodes.Unknown, "Only some groups are restored, so do not "
+                    + $"start the node. Fix the problem above, and restore each of: {string.Join(", ", files[at..])}");
+            }
+
+            return ExitCodes.Done;
+        }
+
+        async Task<int> Restore(ParseResult result, ActorSystem system, RaftSettings settings, string path, bool isLast)
         {
             var named = result.GetValue(peers) is { Length: > 0 } given ? given : null;
             var initialMembers = named is null ? settings
                 : settings.WithMembers(PeerList.Parse(named, app.BasePort)).WithJoin(false).With("auto-join = off");
-            var path = result.GetRequiredValue(file).FullName;
             StderrLogger.Say($"restoring node {settings.NodeId} of cluster {settings.ClusterId} from {path}"
                 + (settings.DataDir.Length > 0 ? $", in {Path.GetFullPath(settings.DataDir)}" : ""));
             await using var node = await RaftOfflineNode.Restore(system, initialMembers, path);
+            if (!isLast) return StandardOutput.WriteLine($"{OfflineText.Of(node.Report)}\n", ExitCodes.Done);
             StderrLogger.Say(named is null
                 ? $"Done. Restore each of {string.Join(", ", initialMembers.Members.Select(member => member.Id))} "
                     + $"from this file, and start the service with the cluster id {settings.ClusterId}."
@@ -53,10 +70,28 @@ public static class RestoreCommand
         }
 
         // Under any other name, the application would start an empty group beside the restored one.
-        GroupId? GroupOf(ParseResult result) =>
-            app.ServesAnyGroup && !ApplicationFile.NamesGroup(options.Read(result).ConfigFile)
-                ? RaftBackup.Verify(result.GetRequiredValue(file).FullName).Group
-                : null;
+        GroupId? GroupOf(string path, OfflineOptions target)
+        {
+            if (!app.ServesAnyGroup) return null;
+            var own = RaftBackup.Verify(path).Group;
+            return BackupSet.IsOther(path, own) || !ApplicationFile.NamesGroup(target.ConfigFile) ? own : null;
+        }
+    }
+
+    // All files are checked before the first is restored, because a folder with some of the groups is of no use.
+    static string? WhyNotOneSet(List<string> files)
+    {
+        try
+        {
+            var all = files.ConvertAll(path => RaftBackup.Verify(path));
+            var stray = all.FindIndex(1, other => other.Cluster != all[0].Cluster || other.Group == all[0].Group);
+            return stray < 0 ? null : $"{files[stray]} is not of the same backup as {files[0]}. Nothing was changed. "
+                + "Move it away, or restore each file with --group.";
+        }
+        catch (RaftBackupException wrong)
+        {
+            return wrong.Message;
+        }
     }
 
     static string Start(OperatorProgram app, RaftSettings node) => app.ServesAnyGroup

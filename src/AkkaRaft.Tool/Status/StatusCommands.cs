@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 
 namespace AkkaRaft.Tool;
 
@@ -26,42 +27,40 @@ public static class StatusCommands
     }
 
     /// <summary><c>--json</c></summary>
-    public static Option<bool> JsonOption() => new("--json") { Description = "Print one line of JSON." };
+    public static Option<bool> JsonOption() => new("--json") { Description = "Print one line of JSON per group." };
 
     /// <summary>Shows each node's status; returns the exit code.</summary>
-    public static Task<int> Status(OperatorProgram app, ClientOptions options, bool asJson) => Show(app, options,
-        diagnosis => (
-        asJson ? StatusJson.Status(diagnosis).ToJsonString() : StatusText.Status(diagnosis),
-        diagnosis.Silent.Count == 0 && diagnosis.Explanations.All(answer => answer.WhyStopped is null)
-            ? ExitCodes.Done
-            : ExitCodes.DataSaysNo));
+    public static Task<int> Status(OperatorProgram app, ClientOptions options, bool asJson) =>
+        Show(app, options, asJson ? StatusJson.Status : null, StatusText.Status, diagnosis =>
+            diagnosis.Silent.Count == 0 && diagnosis.Explanations.All(answer => answer.WhyStopped is null));
 
     /// <summary>Explains a missing leader or a stuck commit; returns the exit code.</summary>
-    public static Task<int> Explain(OperatorProgram app, ClientOptions options, bool asJson) => Show(app, options,
-        diagnosis => (
-        asJson ? StatusJson.Diagnosis(diagnosis).ToJsonString() : StatusText.Diagnosis(diagnosis), diagnosis.IsWell
-            ? ExitCodes.Done
-            : ExitCodes.DataSaysNo));
+    public static Task<int> Explain(OperatorProgram app, ClientOptions options, bool asJson) =>
+        Show(app, options, asJson ? StatusJson.Diagnosis : null, StatusText.Diagnosis, diagnosis => diagnosis.IsWell);
 
-    static async Task<int> Show(OperatorProgram app, ClientOptions options,
-        Func<RaftDiagnosis, (string Text, int Code)> show)
+    static async Task<int> Show(OperatorProgram app, ClientOptions options, Func<RaftDiagnosis, JsonObject>? json,
+        Func<RaftDiagnosis, string> text, Func<RaftDiagnosis, bool> isWell)
     {
         ArgumentNullException.ThrowIfNull(options);
 
-        await using var session = ClientSession.Open(app, options);
-        RaftDiagnosis diagnosis;
+        await using var groups = await ProcessGroups.Open(app, options);
+        RaftDiagnosis[] all;
         try
         {
-            diagnosis = await session.Diagnose(options.Timeout);
+            all = groups.All.Count > 0
+                ? await Task.WhenAll(groups.All.Select(group => group.Diagnose(options.Timeout)))
+                : [Model.Diagnosis.Of([], options.Peers.Select(peer => new RaftSilentNode(peer.Id, peer.Address)))];
         }
         catch (AccessDeniedException denied)
         {
             return ExitCodes.Report(ExitCodes.NotApplied, denied.Message);
         }
 
-        if (app.ServesAnyGroup && diagnosis.Explanations.Count == 0) StderrLogger.Say(WhyNobodyAnswers(options));
-        var (text, code) = show(diagnosis);
-        return StandardOutput.WriteLine(text, diagnosis.Explanations.Count == 0 ? ExitCodes.NotApplied : code);
+        var isSilent = Array.TrueForAll(all, diagnosis => diagnosis.Explanations.Count == 0);
+        if (app.ServesAnyGroup && isSilent && groups.All.Count > 0) StderrLogger.Say(WhyNobodyAnswers(options));
+        var shown = all.Select((diagnosis, at) => groups.Shown(at, json?.Invoke(diagnosis), () => text(diagnosis)));
+        return StandardOutput.WriteLine(string.Join('\n', shown),
+            isSilent ? ExitCodes.NotApplied : all.All(isWell) ? ExitCodes.Done : ExitCodes.DataSaysNo);
     }
 
     // A node silently drops messages for another cluster, group or address, so all causes look the same.
@@ -74,7 +73,7 @@ public static class StatusCommands
     static Command Create(OperatorProgram app, string name, string description,
         Func<OperatorProgram, ClientOptions, bool, Task<int>> run)
     {
-        var options = new ClientOptionSet(app, DefaultTimeout);
+        var options = ClientOptionSet.ForAllGroups(app, DefaultTimeout);
         var json = JsonOption();
         var command = new Command(name, description);
         options.AddTo(command);

@@ -28,6 +28,7 @@ internal static class AccessPolicy
         Dictionary<string, AccessRule> rules = [];
         // A client must find the leader before its first request can be denied.
         Pair("LQ", "LR", Right.FindLeader, "a search for the leader");
+        Pair("NQ", "NR", Right.FindLeader, "a search for the groups");
         Pair("SQ", "SR", Right.Read, "a status request");
         Pair("XQ", "XR", Right.Read, "a status request");
         Pair("HQ", "HR", Right.Read, "a status request");
@@ -45,6 +46,7 @@ internal static class AccessPolicy
         Pair("CQ", "CY", Right.Operate, "a comparison of the replicas");
         Pair("OQ", "OR", Right.Operate, "a request for timers or the outbox");
         Pair("YQ", "YR", Right.Operate, "a resync");
+        Pair("GQ", "GY", Right.Operate, "a purge");
         rules.Add("ZQ", Request(Right.Operate, "a read of raw data"));
         rules.Add("ZE", Request(Right.Operate, "an edit of a row"));
         // MB is checked message by message, so its row applies only to a bundle inside a bundle. ND is written past

@@ -17,7 +17,8 @@ internal static class OperatorActions
 
     /// <summary>Whether one action consists of many such requests, all with the same description.</summary>
     public static bool IsPolled(object message) =>
-        message is BackupRequest or BackupChunkRequest or ResyncRequest or VerifyRequest or InspectionBatch;
+        message is BackupRequest or BackupChunkRequest or ResyncRequest or VerifyRequest or InspectionBatch
+            or PurgeRequest;
 
     static (string What, long? Id)? What(IGroupRequest request) => request switch
     {
@@ -28,6 +29,8 @@ internal static class OperatorActions
         BackupChunkRequest m => ($"the download of the snapshot at {m.Snapshot.Last}", m.RequestId),
         VerifyRequest m => ("a comparison of the replicas", m.RequestId),
         ResyncRequest m => ($"a resync from node {m.Source}", m.RequestId),
+        PurgeRequest m => ($"a purge of the node's files at index {m.Index}", null),
+        ActionsRequest m when m.PurgeThrough > LogIndex.Zero => ("a purge of feeds and results", m.RequestId),
         ActionsRequest m when m.Order == ActionOrder.RetryMigration => ("to retry the migration", m.RequestId),
         ActionsRequest { Order.ReleasedKind: { } kind } m =>
             ($"to release the holds of {RaftHold.NameOf(kind)}", m.RequestId),
@@ -40,9 +43,16 @@ internal static class OperatorActions
     };
 
     // The value stays out of the log. A large edit comes later, in pieces, so only the Raft log names its row.
-    static string Edit(ClientRequest request) => RowEditFormat.TryRead(request.Body) is { } edit
-        ? $"{(edit.HasJson ? "put" : "remove")} {Row(edit)}"
-        : "put a large row";
+    static string Edit(ClientRequest request) => RowEditFormat.TryRead(request.Body) switch
+    {
+        Serialization.Proto.RowEdit edit => $"{(edit.HasJson ? "put" : "remove")} {Row(edit)}",
+        Serialization.Proto.OperatorCommand { Lines: { } lines } =>
+            $"{(lines.Use == Serialization.Proto.LinesUse.Patch ? "patch" : "import")} rows of the table "
+            + $"\"{lines.Table}\"",
+        Serialization.Proto.OperatorCommand { Command: { } command } => $"propose a \"{command.Type}\"",
+        Serialization.Proto.OperatorCommand => "purge the results of idempotency keys",
+        _ => "put a large row, or many rows",
+    };
 
     static string Row(Serialization.Proto.RowEdit edit) =>
         edit.HasKey ? $"the row {edit.Key} of the table \"{edit.Table}\"" : $"the cell \"{edit.Table}\"";
@@ -52,6 +62,8 @@ internal static class OperatorActions
         { Rows.Table: var table } => $"rows of the table \"{table}\"",
         { Index: { } index } => $"rows of the table \"{index.Table}\" by the index \"{index.Name}\"",
         { Preview: { } edit } => $"{Row(edit)} before an edit",
+        { Lines.Table: var table } => $"rows of the table \"{table}\" before an import or a patch",
+        { Query.Type: var type } => $"the answer to a \"{type}\"",
         { KindCase: Serialization.Proto.Inspection.KindOneofCase.LogFrom } => "the log",
         _ => "the list of tables",
     };

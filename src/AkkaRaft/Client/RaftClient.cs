@@ -82,6 +82,8 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable
 
     internal StatusClient Status { get; }
 
+    internal PurgeClient Purges => new(Channel, Status, Inspector);
+
     /// <summary>Creates a client. It connects when it is first used.</summary>
     /// <param name="system">An ActorSystem with Akka.Remote, so that nodes can answer.</param>
     /// <param name="settings">The cluster, its contact points, and limits.</param>

@@ -214,3 +214,6 @@ internal sealed record AnnounceCommit : Input
 
 /// <summary>The log archive has the entries up to this one (<see cref="ArchiveHold"/>).</summary>
 internal sealed record Archived(LogIndex Last) : Input;
+
+/// <summary>The entries up to this applied one become <see cref="NodeState.Obsolete"/>.</summary>
+internal sealed record DiscardLog(LogIndex UpTo) : Input;

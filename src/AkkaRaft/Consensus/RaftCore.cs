@@ -129,6 +129,9 @@ internal sealed class RaftCore
                 _node.Archive.Last = archived.Last;
                 SnapshotTaking.Compact(_node, effects);
                 break;
+            case DiscardLog discard:
+                SnapshotTaking.OnDiscard(_node, discard.UpTo, effects);
+                break;
             case CheckLeadership:
                 break;
             default:

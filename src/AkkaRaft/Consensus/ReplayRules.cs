@@ -78,4 +78,7 @@ internal readonly record struct ReplayRules(int Format)
 
     /// <summary>Data that predates a converter is read as the static instance, and not as a copy of it.</summary>
     public bool ReadsStaticInstances => Format >= Formats.SafeDefaults;
+
+    /// <summary>The log may have the note of a purge.</summary>
+    public bool HasPurges => Format >= Formats.SafeDefaults;
 }

@@ -39,6 +39,10 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
     (int Writes, long Bytes) _sinceDeletion;
     bool _deleting;
     bool _keepsOldData;
+
+    // The last event whose deletion was requested, and the last one that is gone.
+    (long Requested, long Done) _deleted;
+    LogIndex _lastStored;
     TimeSpan _nextDeletion;
     long _lastWriteId = -1;
 
@@ -62,7 +66,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
     protected override void Miss(MissingEvents missing)
     {
         _replay!.Miss(missing);
-        _events.Enqueue(new StoredEvent(LastSequenceNr, LogIndex.Zero, IsBoundary: false));
+        _events.Enqueue(new StoredEvent(LastSequenceNr, LogIndex.Zero, IsBoundary: false) { First = LogIndex.Zero });
     }
 
     protected override object Recovered()
@@ -115,8 +119,12 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
             case KeepOldData or ReleaseOldData:
                 _keepsOldData = message is KeepOldData;
                 return true;
-            case DeleteMessagesSuccess:
+            case PurgeLog purge:
+                Purge(purge);
+                return true;
+            case DeleteMessagesSuccess deleted:
                 _deleting = false;
+                _deleted.Done = Math.Max(_deleted.Done, deleted.ToSequenceNr);
                 return true;
             case DeleteMore:
                 return true;
@@ -162,6 +170,10 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
             case LogCompacted compacted:
                 Dequeue();
                 Store(compacted, compacted.History is { } history ? new HistoryKept(history) : null);
+                break;
+            case Boundary boundary:
+                Dequeue();
+                Store(CompactedTo(boundary.Base), null);
                 break;
             case Rewritten done:
                 Dequeue();
@@ -236,6 +248,25 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
         Enqueue(request);
     }
 
+    void Purge(PurgeLog request)
+    {
+        if (_deleted.Done < _deleted.Requested || _events.Any(stored => stored.First <= request.Index))
+        {
+            // A log that has restarted at a snapshot has had no compaction since, and only that deletes events.
+            if (!MayDelete && !_deleting && !_keepsOldData) Enqueue(new Boundary(_outline.Base));
+            Context.Parent.Tell(new StorePurged(request.Index, PurgeOutcome.Working, "It deletes its old log."), Self);
+        }
+        else if (_options.DeletionIsFree)
+        {
+            Journal.Tell(new PurgeSegments(PersistenceId, request, Context.Parent), Self);
+        }
+        else
+        {
+            Context.Parent.Tell(new StorePurged(request.Index, PurgeOutcome.Done,
+                "Its log is in a database, whose own files and backups may keep the deleted rows."), Self);
+        }
+    }
+
     LogCompacted CompactedTo(EntryId upTo) => new(_storage!.Value, upTo) { History = _history, Start = ThisStart };
 
     void Check(long writeId)
@@ -267,9 +298,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
         switch (stored)
         {
             case LogRestarted restarted:
-                // The restart discards all earlier entries, so any later compaction may delete their events.
-                for (var left = _events.Count; left > 0; left--)
-                    _events.Enqueue(_events.Dequeue() with { Last = LogIndex.Zero });
+                DiscardAfter(LogIndex.Zero);
                 _events.Enqueue(new StoredEvent(LastSequenceNr, restarted.Base.Index, IsBoundary: true));
                 break;
             case LogCompacted { UpTo: var upTo }:
@@ -279,11 +308,28 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
             case EntriesAppended appended:
                 var bytes = appended.Entries.Size();
                 _sinceDeletion.Bytes += bytes;
-                _events.Enqueue(new StoredEvent(LastSequenceNr, appended.Entries[^1].Index, IsBoundary: false, bytes));
+                if (appended.Previous.Index < _lastStored) DiscardAfter(appended.Previous.Index);
+                _lastStored = appended.Entries[^1].Index;
+                _events.Enqueue(new StoredEvent(LastSequenceNr, _lastStored, IsBoundary: false, bytes)
+                    { First = appended.Previous.Index.Next });
                 break;
             default:
                 _events.Enqueue(new StoredEvent(LastSequenceNr, LogIndex.Zero, IsBoundary: false));
                 break;
+        }
+    }
+
+    // A restart or a truncation discards entries, so their events may be deleted as soon as the earlier ones may.
+    void DiscardAfter(LogIndex kept)
+    {
+        _lastStored = kept;
+        for (var left = _events.Count; left > 0; left--)
+        {
+            var stored = _events.Dequeue();
+            _events.Enqueue(stored with
+            {
+                First = stored.First > kept ? kept : stored.First, Last = LogIndex.Min(stored.Last, kept),
+            });
         }
     }
 
@@ -302,6 +348,7 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
 
         if (upTo == 0) return false;
         _deleting = true;
+        _deleted.Requested = upTo;
         _nextDeletion = _options.Time.GetElapsedTime(0) + TimeSpan.FromSeconds(bytes / DeletedBytesPerSecond);
         DeleteMessages(upTo);
         return true;
@@ -316,7 +363,14 @@ internal sealed class LogJournal(ClusterId cluster, GroupId group, NodeId node, 
     /// <summary>
     /// A boundary (a restart or a compaction) has no entries, and is not worth a deletion of its own.
     /// </summary>
-    readonly record struct StoredEvent(long SequenceNr, LogIndex Last, bool IsBoundary, long Bytes = 0);
+    readonly record struct StoredEvent(long SequenceNr, LogIndex Last, bool IsBoundary, long Bytes = 0)
+    {
+        /// <summary>Its first entry, or an earlier one if its entries are discarded; null if it has none.</summary>
+        public LogIndex? First { get; init; }
+    }
+
+    /// <summary>A compaction that is stored even if it covers no new entry.</summary>
+    sealed record Boundary(EntryId Base);
 
     sealed record DeleteMore : INoSerializationVerificationNeeded;
 }

@@ -15,7 +15,7 @@ internal sealed class NodeInbox(NodeContext context, NodeParts parts)
         FromClient(message, sender)
         || FromPeer(message, sender)
         || (sender.Equals(context.Children.Machine) && FromMachine(message, sender))
-        || (context.Children.IsStorage(sender) && FromStorage(message))
+        || (context.Children.IsStorage(sender) && FromStorage(message, sender))
         || ForLeadership(message, sender)
         || FromOperator(message, sender)
         || FromOwnProcess(message);
@@ -141,7 +141,7 @@ internal sealed class NodeInbox(NodeContext context, NodeParts parts)
         }
     }
 
-    bool FromStorage(object message)
+    bool FromStorage(object message, IActorRef store)
     {
         switch (message)
         {
@@ -162,6 +162,9 @@ internal sealed class NodeInbox(NodeContext context, NodeParts parts)
                 return true;
             case CompactionFailed failed:
                 parts.Snapshots.OnCompactionFailed(failed);
+                return true;
+            case StorePurged purged:
+                parts.Purge.OnStorePurged(purged, store);
                 return true;
             case BackupChunkRead read:
                 parts.Backups.OnChunkRead(read);
@@ -229,6 +232,9 @@ internal sealed class NodeInbox(NodeContext context, NodeParts parts)
                 return true;
             case BackupChunkRequest request:
                 parts.Backups.OnRequest(request, sender);
+                return true;
+            case PurgeRequest request:
+                parts.Purge.OnRequest(request, sender);
                 return true;
             case ResyncRequest request:
                 parts.Resync.OnRequest(request, sender);

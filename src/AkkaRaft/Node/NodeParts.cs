@@ -57,6 +57,7 @@ internal sealed class NodeParts
         Resync = new Resync(context, node, Peers, LeaderHints, retained.Snapshots);
         Snapshots = new SnapshotTraffic(context, node, PeerTraffic, Resync, retained.Snapshots);
         Storage = new StorageDriver(context, node, peerAdmission, Resync, Snapshots, ready);
+        Purge = new NodePurge(context, node, OwnRequests);
         Digests = new ReplicaDigests(context, node);
         Divergence = new DivergenceWatch(context, node);
         CheckSchedule = new CheckSchedule(context, node, Peers, Agreement, Digests, machine);
@@ -150,6 +151,8 @@ internal sealed class NodeParts
     public SnapshotTraffic Snapshots { get; }
 
     public StorageDriver Storage { get; }
+
+    public NodePurge Purge { get; }
 
     public ReplicaDigests Digests { get; }
 

@@ -14,6 +14,9 @@ internal static class NodePath
     /// <summary>The actor that exchanges coalesced heartbeats. No <see cref="GroupName"/> can equal it.</summary>
     public const string HeartbeatsName = "akkaraft-pulses";
 
+    /// <summary>The actor that lists the groups of its process.</summary>
+    public const string DirectoryName = "akkaraft-groups";
+
     public static string GroupName(GroupId group) => $"raft-{group}";
 
     public static string Of(string protocol, string system, string address, GroupId group) =>

@@ -73,7 +73,7 @@ public sealed class LedgerLifeTests(ITestOutputHelper output) : ClusterTest(outp
         foreach (var group in Groups)
             await Task.WhenAll(Bank.Nodes.Select(node => bank.Restore(node, BackupOf(group, folder))));
 
-        // Without tellers the balances stand still, so each sum has one right value.
+        // Without tellers the balances do not change, so each sum has one right value.
         foreach (var node in Bank.Nodes) bank.Start(node, Bank.CurrentProgram, "--Simulate=false");
         await bank.Members();
     }

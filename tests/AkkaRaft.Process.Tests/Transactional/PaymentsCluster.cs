@@ -60,11 +60,16 @@ internal sealed class PaymentsCluster : IAsyncDisposable
 
     public async Task<string> RunTool(string verb)
     {
-        var run = await ToolProgram.Run(
-            [.. verb.Split(' '), "--cluster", PaymentsNode.Verb, "--peers", _peers, "--timeout", Hashmap.Timeout]);
+        var run = await TryTool(verb);
         run.ExitCode.ShouldBe(0, run.ToString());
         return run.Output;
     }
+
+    /// <summary>A client with a session of its own. It ends with the cluster.</summary>
+    public RaftClient NewClient() => RaftClient.Create(_system, Client.Settings);
+
+    public Task<HashmapRun> TryTool(string verb) => ToolProgram.Run(
+        [.. verb.Split(' '), "--cluster", PaymentsNode.Verb, "--peers", _peers, "--timeout", Hashmap.Timeout]);
 
     public async ValueTask DisposeAsync()
     {

@@ -15,6 +15,7 @@ internal static class PaymentsNode
         var system = ActorSystem.Create(Verb, MistakenNode.Remoting(port));
         var settings = RaftSettings.Create(system).WithClusterId(ClusterId.Parse(Verb)).WithNodeId(NodeId.Parse(node))
             .WithMembers(members).WithDataDir(Path.Combine(folder, node));
+        if (build.EndsWith("OnDisk", StringComparison.Ordinal)) settings = settings.With("table-store = disk");
         var type = Type.GetType($"{typeof(Payments).Namespace}.{build}", throwOnError: true)!;
         var machine = Props.Create(type,
             type.IsAssignableTo(typeof(Payments)) ? [Options.Create(new BranchOptions { Name = node })] : []);

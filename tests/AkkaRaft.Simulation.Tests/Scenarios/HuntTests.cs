@@ -121,6 +121,15 @@ public sealed class HuntTests(ITestOutputHelper output)
     }
 
     [Theory, Trait("Category", "Properties"), Slow]
+    [InlineData("vault", nameof(Faults.All)), InlineData("vault-on-disk", nameof(Faults.All))]
+    public void No_seed_leaves_purged_data_in_a_file(string machine, string faults)
+    {
+        if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;
+
+        RunnerOf(machine, faults).Run(HuntSeeds.First(output), 3).Crashes.ShouldBePositive();
+    }
+
+    [Theory, Trait("Category", "Properties"), Slow]
     [InlineData("market", nameof(Faults.Network)), InlineData("market-on-disk", nameof(Faults.Upgrades))]
     public void No_seed_hides_a_write_from_a_watcher_or_repeats_an_event(string machine, string faults)
     {

@@ -149,4 +149,8 @@ public sealed class LocalCluster : IAsyncDisposable
         await Task.WhenAll(_systems.Values.Select(system => system.Terminate()));
         _folder.Delete(recursive: true);
     }
+
+    /// <summary>The tool's options for all nodes.</summary>
+    public string ToolOptions => $"--cluster {_cluster} --system {Name} --peers "
+        + string.Join(',', Enumerable.Range(1, _ports.Length).Select(node => $"{node}={AddressOf(node)}"));
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text;
 using AkkaRaft.Tests.Backups;
 using AkkaRaft.Tool;
 using Proto = AkkaRaft.Serialization.Proto;
@@ -59,7 +57,6 @@ public sealed class RowToolTests
         Task<ToolRun> Row(string words) => ToolRun.In(folder, $"row {words} --table orders {target}");
     }
 
-    // util-linux's script gives the tool a terminal.
     [FactWith(Needs.Linux), Slow]
     public async Task On_a_terminal_it_asks_and_refuses_a_row_that_changes_meanwhile()
     {
@@ -73,33 +70,8 @@ public sealed class RowToolTests
         (await Answer("yes", () => Task.CompletedTask)).ShouldBe(0);
         (await client.Query(new OfBuyer(1))).ShouldBeEmpty();
 
-        async Task<int> Answer(string answer, Func<Task> meanwhile)
-        {
-            var line = $"dotnet '{typeof(OperatorProgram).Assembly.Location}' row remove --table orders --key 1 "
-                + Target(cluster);
-            var start = new ProcessStartInfo("script", ["-qec", line, "/dev/null"])
-                { RedirectStandardInput = true, RedirectStandardOutput = true, Environment = { ["TERM"] = "dumb" } };
-            using var tool = System.Diagnostics.Process.Start(start)!;
-            using var patience = new CancellationTokenSource(DeployedGroup.Patience);
-            try
-            {
-                var (shown, next) = (new StringBuilder(), new char[1]);
-                while (!$"{shown}".Contains("Type yes", StringComparison.Ordinal))
-                {
-                    (await tool.StandardOutput.ReadAsync(next, patience.Token)).ShouldBe(1, $"{shown}");
-                    shown.Append(next);
-                }
-
-                await meanwhile();
-                await tool.StandardInput.WriteLineAsync(answer);
-                await tool.WaitForExitAsync(patience.Token);
-                return tool.ExitCode;
-            }
-            finally
-            {
-                tool.Kill(entireProcessTree: true);
-            }
-        }
+        Task<int> Answer(string answer, Func<Task> meanwhile) =>
+            Terminal.Answer($"{Terminal.Tool} row remove --table orders --key 1 {Target(cluster)}", answer, meanwhile);
     }
 
     [Theory, InlineData("memory"), InlineData("disk"), Slow]

@@ -59,7 +59,7 @@ public sealed class LocalMessagesTests
         "NodeIdentity", "OutboxView", "PeerHeader", "QueryOptions", "RaftNodeOptions", "SegmentLogOptions",
         "SessionResult", "SnapshotDirectory", "SnapshotOptions", "SnapshotSlot", "StoredRow", "TableFlush",
         "TableImage", "TableVersion", "TermChanged", "TimerView", "VoteCopy",
-        "LeaderFacts", "MemberFacts",
+        "LeaderFacts", "MemberFacts", "HostedNode", "PurgePlan", "PurgedNode",
         "BuildGap", "EvaluationRules", "FailedEvaluation", "IdempotencyLimits", "RepeatedCommand",
         "DeliveryResult", "KeyReview", "WithheldRuns", "OrderConstraint", "FailedStep", "SchemaRecording",
         "ServiceParameter", "BegunIndex", "IndexHalt", "IndexSlice", "GroupIndex", "RunningHandler",

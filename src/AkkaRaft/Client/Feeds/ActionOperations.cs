@@ -15,7 +15,10 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
     /// <summary>If set, the request moves a projection instead.</summary>
     public ProjectionOffset? Offset { get; init; }
 
-    bool IsQuery => order is null && Offset is null;
+    /// <summary>If not zero, the request begins a purge instead.</summary>
+    public LogIndex PurgeThrough { get; init; }
+
+    bool IsQuery => order is null && Offset is null && PurgeThrough == LogIndex.Zero;
 
     protected override bool MayBeDone => _wasLost && !IsQuery;
 
@@ -26,7 +29,10 @@ internal sealed class ActionsOperation(bool ofOutbox, byte[] from, ActionOrder? 
     public override IGroupRequest MessageTo(ClusterId cluster, GroupId group)
     {
         _wasSent = true;
-        return new ActionsRequest(cluster, group, RequestId, ofOutbox) { From = from, Order = order, Offset = Offset };
+        return new ActionsRequest(cluster, group, RequestId, ofOutbox)
+        {
+            From = from, Order = order, Offset = Offset, PurgeThrough = PurgeThrough,
+        };
     }
 
     public override void OnReply(INodeReply message, RaftClientActor client)

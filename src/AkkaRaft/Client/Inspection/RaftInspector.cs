@@ -23,6 +23,9 @@ public sealed class RaftInspector
 
     internal RaftInspector(RequestChannel channel, StatusClient status) => (_channel, _status) = (channel, status);
 
+    RaftClientSettings Limits => field ??=
+        _channel.Settings with { MaxPayloadSize = Math.Max(_channel.Settings.MaxPayloadSize, RowEditFormat.MaxBytes) };
+
     /// <summary>The tables and cells, by name. A machine with its state in fields has none.</summary>
     /// <param name="timeout">Default <see cref="RaftClientSettings.RequestTimeout"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
@@ -121,9 +124,35 @@ public sealed class RaftInspector
     {
         // A person may have looked at the preview for minutes.
         await RequireRelease(null, default).NoContext();
-        var payload = RowEditFormat.Write(new(edit) { Fingerprint = preview.Fingerprint });
+        var payload = RowEditFormat.Write(new Proto.RowEdit(edit) { Fingerprint = preview.Fingerprint });
         var command = new CommandOrQuery(true, Sendable(payload, isCommand: true), _channel.LimitOf(timeout));
         return (await _channel.Submit(command, default).NoContext()).Index;
+    }
+
+    /// <summary>Asks the leader what it would make of the lines of a patch or an import. It changes nothing.</summary>
+    /// <exception cref="RequestRefusedException">A line is wrong.</exception>
+    internal Task<Proto.InspectedPage> Check(Proto.RowLines lines, TimeSpan? timeout = null) =>
+        Read(new() { Lines = lines }, timeout, default);
+
+    /// <summary>Runs a command of the tool, once, like an <see cref="Edit"/>.</summary>
+    /// <exception cref="RaftException">As for a command.</exception>
+    internal Task<StateAnswer> Run(Proto.OperatorCommand command, TimeSpan? timeout = null) => Submit(
+        new CommandOrQuery(true, Sendable(RowEditFormat.Write(command), isCommand: true), _channel.LimitOf(timeout)),
+        default);
+
+    /// <summary>Runs a query of the application, which the leader makes from JSON.</summary>
+    /// <exception cref="RaftException">As for a query.</exception>
+    internal Task<StateAnswer> Query(Proto.TypedJson query, TimeSpan? timeout = null) =>
+        Ask(new() { Query = query }, timeout, default);
+
+    /// <summary>Call it before the methods that take lines or typed JSON.</summary>
+    /// <exception cref="RaftException">The leader's release lacks them, or there is no leader.</exception>
+    internal async Task RequireLines()
+    {
+        var leader = await _status.GetLeaderStatus(_channel.DeadlineOf(null), default).NoContext();
+        if (!(leader.Release?.NewestFormat >= Formats.SafeDefaults))
+            throw new QueryFailedException($"This needs release 0.7 on the leader, and node {leader.Node} runs an "
+                + "earlier one. Nothing was changed. Upgrade it, or transfer the leadership.");
     }
 
     /// <summary>The committed entries, up to the last one at the time of the call.</summary>
@@ -167,17 +196,26 @@ public sealed class RaftInspector
     }
 
     RequestBody Sendable(Payload payload, bool isCommand) =>
-        RequestEncoder.Sendable(payload, isCommand, typeof(RaftStoredRow), _channel.Settings);
+        RequestEncoder.Sendable(payload, isCommand, typeof(RaftStoredRow), Limits);
 
     async Task<Proto.InspectedPage> Read(Proto.Inspection request, TimeSpan? timeout, CancellationToken cancellation)
     {
+        var page = InspectionFormat.ReadPage((await Ask(request, timeout, cancellation).NoContext()).Value!);
+        return page.HasRefusal ? throw new RequestRefusedException(page.Refusal) : page;
+    }
+
+    Task<StateAnswer> Ask(Proto.Inspection request, TimeSpan? timeout, CancellationToken cancellation)
+    {
         cancellation.ThrowIfCancellationRequested();
         var body = Sendable(InspectionFormat.Write(request), isCommand: false);
-        var query = new CommandOrQuery(false, body, _channel.LimitOf(timeout)) { Options = QueryOptions.Inspection };
-        var answer = await _channel.Submit(query, cancellation).NoContext();
-        var page = InspectionFormat.ReadPage(answer.Large is { } large
-            ? await large.Fetch(answer, _channel, patience: null, cancellation).NoContext()
-            : answer.Value!);
-        return page.HasRefusal ? throw new RequestRefusedException(page.Refusal) : page;
+        return Submit(new CommandOrQuery(false, body, _channel.LimitOf(timeout)) { Options = QueryOptions.Inspection },
+            cancellation);
+    }
+
+    async Task<StateAnswer> Submit(CommandOrQuery request, CancellationToken cancellation)
+    {
+        var answer = await _channel.Submit(request, cancellation).NoContext();
+        return answer.Large is not { } large ? answer
+            : answer with { Value = await large.Fetch(answer, _channel, patience: null, cancellation).NoContext() };
     }
 }

@@ -81,6 +81,7 @@ internal static class StoredEntries
             ("outbox", new { sent_at = marked.Message.Index, attempt = marked.Begins ? "begins" : "survived" }),
         NoteEntry { Note: FeedTrimmed trimmed } =>
             ("feed", new { trims = trimmed.Feed, through = trimmed.Through.Index }),
+        NoteEntry { Note: Purged purged } => ("purge", new { through = purged.Through.Value }),
         NoteEntry { Note: var note } when note == ActionOrder.RetryMigration => ("migration", new { order = "retry" }),
         NoteEntry { Note: ActionOrder { ReleasedKind: { } kind } } =>
             ("holds", new { releases = RaftHold.NameOf(kind) }),

@@ -20,6 +20,15 @@ internal static class SnapshotTaking
         TakeIfDue(node, effects);
     }
 
+    /// <summary>The entries leave the log when a snapshot covers them, and the archive has had its time.</summary>
+    public static void OnDiscard(NodeState node, LogIndex upTo, Effects effects)
+    {
+        Invariant.Holds(upTo <= node.Applied);
+        if (upTo > node.Obsolete) node.Archive.OnObsolete(node.Now.Monotonic);
+        node.Obsolete = LogIndex.Max(node.Obsolete, upTo);
+        Compact(node, effects);
+    }
+
     /// <summary>
     /// Takes a snapshot if one is due. It also runs at each tick: one may become due while another is written or sent,
     /// and without new writes the log would stay.

@@ -10,7 +10,8 @@ namespace AkkaRaft.Model;
 internal sealed record ProjectionOffset(string Name, string Journal, long Offset, ulong Id);
 
 /// <summary>
-/// Client to leader: list timers or outbox messages from a key on, resume or drop some, or set a projection's offset.
+/// Client to leader: list timers or outbox messages from a key on, resume or drop some, set a projection's offset, or
+/// begin a purge.
 /// </summary>
 internal sealed record ActionsRequest(ClusterId Cluster, GroupId Group, long RequestId, bool OfOutbox) : IRefusable
 {
@@ -19,6 +20,9 @@ internal sealed record ActionsRequest(ClusterId Cluster, GroupId Group, long Req
     public ActionOrder? Order { get; init; }
 
     public ProjectionOffset? Offset { get; init; }
+
+    /// <summary>If not zero, the leader appends a <see cref="Purged"/> note, and reports its index.</summary>
+    public LogIndex PurgeThrough { get; init; }
 
     public IRaftWireMessage Refuse(NodeId from, LeaderHint leader, string why) =>
         new ActionsReply(from, leader, RequestId) { IsRefused = true };

@@ -95,3 +95,12 @@ internal sealed record Fragment(int Offset, Payload Bytes) : MachineNote
 {
     public override int Size => Bytes.Size + 16;
 }
+
+/// <summary>
+/// From format 8: an operator's purge. Sessions forget their results, and feeds their changes up to an index, because
+/// both may have copies of deleted data.
+/// </summary>
+internal sealed record Purged(LogIndex Through) : MachineNote
+{
+    public override int Size => 16;
+}

@@ -18,6 +18,7 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
     readonly RaftSettings _settings = context.Settings;
     readonly RequestTypes _commands = new(type => new RequestType(types.IsCommand(type), types.IsRetired(type)));
     readonly RequestTypes _queries = new(type => new RequestType(types.IsQuery(type), isRetired: false));
+    readonly TypedRequests _typed = new(types, context.Options.Codec, context.Settings.LargestRequest);
     long _lastWrite;
     long _lastRead;
     TimeSpan _now;
@@ -42,33 +43,45 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
         foreach (var request in batch.Requests)
         {
             if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
-            var command = IdempotentPayload.In(request.Body)?.Command ?? request.Body;
             if (batch is EditBatch) AdmitEdit(batch, request, client);
-            else if (Decode(command, isQuery: false, out var decoded) is { } error)
-            {
-                if (Defers(client, request, error, decoded, isQuery: false)) continue;
-                if (agreement.WhyNotYet(request.Body, node.State.Configuration) is { } notYet)
-                    replies.Refuse(client, request.RequestId, notYet, ClientOutcome.NotAgreed);
-                else replies.Refuse(client, request.RequestId, error);
-            }
-            else if (decoded.Unknown is not null && Defers(client, request, null, decoded, isQuery: false)) continue;
-            else if (_commands.Of(decoded.Value).IsRetired)
-                replies.Refuse(client, request.RequestId, "The application has retired commands of type "
-                    + $"{decoded.Value.GetType()}. This one was definitely not applied. Send the command that replaces "
-                    + "it.");
-            // Only an evaluation can find out whether a command sends a message, and then still roll it back.
-            else if (!agreement.IsTransactional && context.Machine.Actions.Outbox.IsFullUnder(_settings))
-                replies.Batches.AddOrDrop(client, replies.OutboxFull(request.RequestId, copies: default));
-            else AdmitIfRoom(batch, request, client, decoded);
+            else AdmitCommand(batch, request, client);
         }
 
         if (batch.Call is { } call) AdmitSessionCall(call, batch.Session, client);
     }
 
+    void AdmitCommand(ProposeBatch batch, in ClientRequest request, IActorRef client)
+    {
+        var command = IdempotentPayload.In(request.Body)?.Command ?? request.Body;
+        if (Decode(command, isQuery: false, out var decoded) is { } error)
+        {
+            if (Defers(client, request, error, decoded, isQuery: false)) return;
+            if (agreement.WhyNotYet(request.Body, node.State.Configuration) is { } notYet)
+                replies.Refuse(client, request.RequestId, notYet, ClientOutcome.NotAgreed);
+            else replies.Refuse(client, request.RequestId, error);
+        }
+        else if (decoded.Unknown is not null && Defers(client, request, null, decoded, isQuery: false)) return;
+        else if (_commands.Of(decoded.Value).IsRetired)
+            replies.Refuse(client, request.RequestId, "The application has retired commands of type "
+                + $"{decoded.Value.GetType()}. This one was definitely not applied. Send the command that replaces "
+                + "it.");
+        // Only an evaluation can find out whether a command sends a message, and then still roll it back.
+        else if (!agreement.IsTransactional && context.Machine.Actions.Outbox.IsFullUnder(_settings))
+            replies.Batches.AddOrDrop(client, replies.OutboxFull(request.RequestId, copies: default));
+        else AdmitIfRoom(batch, request, client, decoded);
+    }
+
     void AdmitEdit(ProposeBatch batch, ClientRequest request, IActorRef client)
     {
-        if (RowEditFormat.TryRead(request.Body) is { } edit) AdmitIfRoom(batch, request, client, new(edit));
-        else replies.Refuse(client, request.RequestId, UnknownRequest);
+        var edit = RowEditFormat.TryRead(request.Body);
+        if (edit is null)
+            replies.Refuse(client, request.RequestId, UnknownRequest);
+        else if (edit is not Serialization.Proto.OperatorCommand { Command: { } typed })
+            AdmitIfRoom(batch, request, client, new(edit));
+        else if (_typed.Encode(typed, isQuery: false, out var command) is { } error)
+            replies.Refuse(client, request.RequestId, error);
+        else
+            AdmitCommand(batch, request with { Body = command }, client);
     }
 
     void AdmitIfRoom(ProposeBatch batch, ClientRequest request, IActorRef client, DecodedPayload decoded)
@@ -106,27 +119,37 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
         foreach (var request in batch.Requests)
         {
             if (replies.Batches.Retried.TryJoin(client, request) || !HasBody(batch, request, client)) continue;
-            var error = batch.Options.Inspects ? DecodeInspection(request.Body, out var decoded)
-                : Decode(request.Body, isQuery: true, out decoded);
-            if ((error is not null || decoded.Unknown is not null)
-                && batch.Options is { AnyNode: false, Inspects: false }
-                && Defers(client, request, error, decoded, isQuery: true)) continue;
-            if (error is not null)
+            if (!batch.Options.Inspects || InspectionFormat.TryRead(request.Body)?.Query is not { } typed)
+                AdmitQuery(request, batch.Options, client, connection);
+            else if (_typed.Encode(typed, isQuery: true, out var query) is { } error)
                 replies.Refuse(client, request.RequestId, error, isQuery: true);
-            else if (decoded.Unknown is [var unknown, ..])
-                replies.Refuse(client, request.RequestId,
-                    $"{Agreement.WhyNot(unknown, $"node {context.Id}")} This query was not answered.",
-                    ClientOutcome.NotAgreed, isQuery: true);
-            else if (reads.Count - connections.Delayed >= _settings.MaxPendingReads
-                || !connections.MayDelay(connection))
-                replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
-            else if (_queries.Of(decoded.Value) is var type
-                && reads.ShedderOf(type, connections.MustDelay(connection, decoded.Value.GetType()))
-                    .ExcessiveWait(DeadlineOf(request), type.Cost) is { } wait)
-                replies.RefuseLate(client, request, wait, isQuery: true);
-            else if (FitsBuffer(client, request.RequestId, isQuery: true))
-                reads.Add(Pending(++_lastRead, request, client, decoded, type, batch.Options));
+            else
+                AdmitQuery(request with { Body = query }, QueryOptions.AtLeader, client, connection);
         }
+    }
+
+    void AdmitQuery(in ClientRequest request, QueryOptions options, IActorRef client, ClientConnection connection)
+    {
+        var error = options.Inspects ? DecodeInspection(request.Body, out var decoded)
+            : Decode(request.Body, isQuery: true, out decoded);
+        if ((error is not null || decoded.Unknown is not null)
+            && options is { AnyNode: false, Inspects: false }
+            && Defers(client, request, error, decoded, isQuery: true)) return;
+        if (error is not null)
+            replies.Refuse(client, request.RequestId, error, isQuery: true);
+        else if (decoded.Unknown is [var unknown, ..])
+            replies.Refuse(client, request.RequestId,
+                $"{Agreement.WhyNot(unknown, $"node {context.Id}")} This query was not answered.",
+                ClientOutcome.NotAgreed, isQuery: true);
+        else if (reads.Count - connections.Delayed >= _settings.MaxPendingReads
+            || !connections.MayDelay(connection))
+            replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingReads, isQuery: true);
+        else if (_queries.Of(decoded.Value) is var type
+            && reads.ShedderOf(type, connections.MustDelay(connection, decoded.Value.GetType()))
+                .ExcessiveWait(DeadlineOf(request), type.Cost) is { } wait)
+            replies.RefuseLate(client, request, wait, isQuery: true);
+        else if (FitsBuffer(client, request.RequestId, isQuery: true))
+            reads.Add(Pending(++_lastRead, request, client, decoded, type, options));
     }
 
     // In a transactional group, the client retries at a leader whose build can read the request.
@@ -155,7 +178,8 @@ internal sealed class Admission(NodeContext context, ActiveNode node, MachineTyp
     bool HasBody(IClientBatch batch, ClientRequest request, IActorRef client)
     {
         if (PayloadReference.In(request.Body) is { } reference) large.Begin(batch, request, reference, client);
-        else if (request.Body.Bytes.Length <= _settings.LargestRequest) return true;
+        else if (request.Body.Bytes.Length <= Math.Max(_settings.LargestRequest, LargeRequests.OperatorLimitOf(batch)))
+            return true;
         else replies.RefuseTooLarge(client, request.RequestId, request.Body.Bytes.Length, batch is QueryBatch);
         return false;
     }

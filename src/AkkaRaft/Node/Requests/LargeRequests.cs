@@ -19,11 +19,15 @@ internal sealed class LargeRequests(NodeContext context, ClientReplies replies, 
 
     TimeSpan Now => context.Now.Monotonic;
 
+    /// <summary>A patch is one transaction, so an operator's request may exceed the application's limits.</summary>
+    public static int OperatorLimitOf(IClientBatch batch) =>
+        batch is EditBatch or InspectionBatch ? Serialization.RowEditFormat.MaxBytes : 0;
+
     public void Begin(IClientBatch batch, ClientRequest request, PayloadReference large, IActorRef client)
     {
         if (_downloads.Exists(known => known.Is(client, request.RequestId))) return;
         var (settings, isQuery) = (context.Settings, batch is QueryBatch);
-        if (large.Length > settings.MaxPayloadSize)
+        if (large.Length > Math.Max(settings.MaxPayloadSize, OperatorLimitOf(batch)))
             replies.RefuseTooLarge(client, request.RequestId, large.Length, isQuery);
         else if (!budget.Fits(large.Length, _downloads.Sum(known => (long)known.Large.Length)))
             replies.RefuseOverload(client, request.RequestId, SettingKeys.MaxPendingProposalBytes, isQuery);

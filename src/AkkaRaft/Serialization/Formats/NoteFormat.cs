@@ -18,6 +18,7 @@ internal static class NoteFormat
         FeedTrimmed trimmed =>
             new() { FeedTrimmed = new() { Feed = trimmed.Feed, Through = ActionFormat.Write(trimmed.Through) } },
         ActionOrder order => new() { Order = ActionFormat.Write(order) },
+        Purged purged => new() { PurgedThrough = purged.Through.Value },
         _ => throw WireChecks.Bad($"raft.proto has no note for a {note.GetType().Name}"),
     };
 
@@ -35,6 +36,7 @@ internal static class NoteFormat
         Proto.Note.KindOneofCase.FeedTrimmed =>
             new FeedTrimmed(note.FeedTrimmed.Feed, ActionFormat.Read(note.FeedTrimmed.Through)),
         Proto.Note.KindOneofCase.Order => ActionFormat.Read(note.Order),
+        Proto.Note.KindOneofCase.PurgedThrough => new Purged(WireChecks.Index(note.PurgedThrough, "purged index")),
         _ => throw WireChecks.Bad("it has a note of no kind that this version of AkkaRaft knows"),
     };
 

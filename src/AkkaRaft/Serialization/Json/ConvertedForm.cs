@@ -51,7 +51,12 @@ internal sealed class ConvertedForm<T, TStored>(Converter converter, JsonForms f
     public override T Read(ref Utf8JsonReader reader, JsonInput input)
     {
         var isConverted = Wrapped.TryOpen(ref reader, Name);
-        if (!isConverted && HasFields(input.Types)) return Original(Fields.Read(ref reader, input), input.Types);
+        // sql prints the converted value without its wrapper, and a Uri as its text.
+        var isBare = !isConverted && input.IsShownForm && reader.TokenType != JsonTokenType.StartObject;
+        if (isBare && typeof(T) == typeof(Uri) && reader.TokenType == JsonTokenType.String)
+            return (T)(object)new Uri(reader.GetString()!, UriKind.RelativeOrAbsolute);
+        if (!isConverted && !isBare && HasFields(input.Types))
+            return Original(Fields.Read(ref reader, input), input.Types);
 
         // If the wrapper is missing, the member used to have another type, such as byte[] before ReadOnlyMemory<byte>.
         input.IsOfOtherVersion |= !isConverted;

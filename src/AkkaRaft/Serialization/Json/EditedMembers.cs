@@ -21,6 +21,23 @@ internal sealed class EditedMembers(List<DecodedObject> stored, HeldNumbers numb
 
     public HeldNumbers Numbers => numbers;
 
+    /// <summary>The row from which a patch takes the members that its JSON leaves out; else null.</summary>
+    public object? Patched { get; private set; }
+
+    /// <summary>For a value that replaces no stored one.</summary>
+    public static EditedMembers OfNewValue() => new([], new HeldNumbers([]));
+
+    /// <summary>Makes the edit a patch of the stored row. The objects that stay keep their unknown members.</summary>
+    /// <param name="row">The decoded row, in case its objects are not known.</param>
+    public void Patch(object row)
+    {
+        Patched = stored is [.., var own] && own.Value.GetType() == row.GetType() ? own.Value : row;
+        foreach (var (value, extra) in stored.SkipLast(1))
+        {
+            if (extra is not null && value is not ValueType) Carried[value] = extra;
+        }
+    }
+
     public bool Has(Type owner, string name) =>
         _stored.Exists(one => one.Extra.Owner == owner && one.Shown.TryGetProperty(name, out _));
 

@@ -87,7 +87,7 @@ internal sealed class EnumForm<T> : JsonForm<T> where T : struct, Enum
 
         if (reader.TokenType != JsonTokenType.String) throw new TypeMismatchException(ref reader, typeof(T));
         var text = reader.GetString()!;
-        if (_isFlags && text.Length == 0 && input.IsState) return default;
+        if (_isFlags && text.Length == 0 && (input.IsState || input.IsShownForm)) return default;
         if (input.IsShownForm) text = FromPerson(text);
         var value = Parse(text);
         if (TextOf(value) != text) input.IsOfOtherVersion = true;

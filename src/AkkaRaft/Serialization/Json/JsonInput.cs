@@ -93,9 +93,9 @@ internal sealed class JsonInput
     }
 
     /// <inheritdoc cref="IPayloadCodec.ReadShown" />
-    public static object? ReadShown(string json, Type type, PayloadTypes types, EditedMembers edited)
+    public static object? ReadShown(ReadOnlySpan<byte> json, Type type, PayloadTypes types, EditedMembers edited)
     {
-        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json), new JsonReaderOptions
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions
             { MaxDepth = MaxJsonDepth, CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
         reader.Read();
         var input = new JsonInput { Types = types, RunsCallbacks = true, Edited = edited };

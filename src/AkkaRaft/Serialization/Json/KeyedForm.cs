@@ -63,8 +63,10 @@ internal sealed class KeyedForm<TCollection, T>(
     public override TCollection Read(ref Utf8JsonReader reader, JsonInput input)
     {
         input.MayBeConverted |= !_keepsOrder || reader.TokenType != JsonTokenType.StartArray;
-        var wrapped = Wrapped.Open(ref reader, typeof(TCollection));
-        var elements = JsonArrays.Read(ref reader, input, element, typeof(TCollection));
+        var entries = input.IsShownForm && Wrapped.IsOtherObject(reader) ? element as IEntryForm<T> : null;
+        var wrapped = entries is null ? Wrapped.Open(ref reader, typeof(TCollection)) : Wrapped.None;
+        var elements = entries?.ReadAll(ref reader, input)
+            ?? JsonArrays.Read(ref reader, input, element, typeof(TCollection));
         wrapped.Close(ref reader, typeof(TCollection));
         var value = build(elements, wrapped.Codes);
         if (input.Identities is { HasCycle: true } identities) identities.CheckLater((ICollection<T>)value, elements);
@@ -102,9 +104,15 @@ internal sealed class KeyedForm<TCollection, T>(
     }
 }
 
+/// <summary>Reads a dictionary as <c>sql</c> prints it: an object, whose names are the texts of the keys.</summary>
+internal interface IEntryForm<TEntry>
+{
+    List<TEntry> ReadAll(ref Utf8JsonReader reader, JsonInput input);
+}
+
 /// <summary>The JSON of a dictionary entry, [key,value]. Unwrapped, a dictionary would look like a list.</summary>
 internal sealed class EntryForm<TKey, TValue>(JsonForm<TKey> key, JsonForm<TValue> value)
-    : JsonForm<KeyValuePair<TKey, TValue>>
+    : JsonForm<KeyValuePair<TKey, TValue>>, IEntryForm<KeyValuePair<TKey, TValue>>
 {
     public override void Write(JsonOutput output, KeyValuePair<TKey, TValue> entry)
     {
@@ -139,5 +147,45 @@ internal sealed class EntryForm<TKey, TValue>(JsonForm<TKey> key, JsonForm<TValu
         if (!reader.Read() || reader.TokenType != JsonTokenType.EndArray)
             throw new TypeMismatchException(ref reader, typeof(KeyValuePair<TKey, TValue>));
         return entry;
+    }
+
+    public List<KeyValuePair<TKey, TValue>> ReadAll(ref Utf8JsonReader reader, JsonInput input)
+    {
+        List<KeyValuePair<TKey, TValue>> entries = [];
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var readKey = KeyNamed(reader.GetString()!, input);
+            reader.Read();
+            entries.Add(new(readKey, value.Read(ref reader, input)));
+        }
+
+        return entries;
+    }
+
+    // The name does not say whether the key is text, or other JSON, such as a number. Only the key's type can tell.
+    TKey KeyNamed(string name, JsonInput input)
+    {
+        if (typeof(TKey) == typeof(string)) return (TKey)(object)name;
+        var isJson = name is ['{' or '[', ..] or "true" or "false"
+            || decimal.TryParse(name, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
+        try
+        {
+            if (isJson) return ReadKey(Encoding.UTF8.GetBytes(name), input);
+        }
+        catch (Exception wrong) when (wrong is SerializationException or JsonException)
+        {
+            // It is text that looks like JSON.
+        }
+
+        return ReadKey(JsonSerializer.SerializeToUtf8Bytes(name), input);
+    }
+
+    // In an array, because a value at the top would be taken for the row.
+    TKey ReadKey(byte[] json, JsonInput input)
+    {
+        byte[] array = [(byte)'[', .. json, (byte)']'];
+        var reader = JsonInput.ReaderOf(array);
+        reader.Read();
+        return key.Read(ref reader, input);
     }
 }

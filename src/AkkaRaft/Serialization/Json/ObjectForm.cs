@@ -40,6 +40,8 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
     DirectMembers<T> Direct => field ??= new DirectMembers<T>(
         Encoding.UTF8.GetBytes($"[[\"{_names}\"]{(Fields.Length > 0 ? "," : "")}"), Fields);
 
+    ShownObject<T> Shown => field ??= new ShownObject<T>(contract, Fields, _callbacks);
+
     public override bool TryWrite(ref DirectWriter writer, T value) =>
         _callbacks is null && Direct.TryWrite(ref writer, value);
 
@@ -99,7 +101,7 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
 
     public override T Read(ref Utf8JsonReader reader, JsonInput input)
     {
-        if (input.IsShownForm) return ReadShown(ref reader, input);
+        if (input.IsShownForm) return Shown.Read(ref reader, input);
         // This struct was a class in the version that wrote it.
         if (input.IsAtReference(ref reader)) return (T)input.ReadExact(ref reader, this, typeof(T))!;
         if (reader.TokenType != JsonTokenType.StartArray || !reader.Read()
@@ -182,60 +184,6 @@ internal sealed class ObjectForm<T>(TypeContract contract, JsonForms forms) : Js
         reader.Read();
         var made = contract.Make(values, given, CallbacksFor(input)?.Deserializing);
         return (T)(announced is null ? made : contract.Copy(made, announced));
-    }
-
-    // A person wrote this, so the rules for other versions do not apply: they would ignore a misspelled member, and
-    // give the intended one its default.
-    T ReadShown(ref Utf8JsonReader reader, JsonInput input)
-    {
-        if (reader.TokenType != JsonTokenType.StartObject) throw new TypeMismatchException(ref reader, typeof(T));
-        input.Enter();
-        var names = contract.Members.Select(member => member.Name).ToList();
-        var (values, given) = (new object?[names.Count], new bool[names.Count]);
-        Dictionary<string, JsonElement> unknown = [];
-        var outer = input.Edited!.Numbers.Member;
-        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-        {
-            var name = reader.GetString()!;
-            // An old row is shown with the names that it was stored with.
-            var index = names.IndexOf(name) is >= 0 and var current ? current
-                : contract.Members.ToList().FindIndex(member => member.FormerNames.Contains(name));
-            if (index < 0 && input.Edited.Has(typeof(T), name))
-            {
-                reader.Read();
-                unknown[name] = JsonElement.ParseValue(ref reader);
-                continue;
-            }
-
-            if (index < 0 && names.FindAll(one => one.Equals(name, StringComparison.OrdinalIgnoreCase)) is [var only])
-                index = names.IndexOf(only);
-            if (index < 0)
-                throw new SerializationException(
-                    $"{typeof(T)} has no member \"{name}\". Its members are {string.Join(", ", names)}");
-            if (given[index]) throw new SerializationException($"the member \"{name}\" is there twice");
-            input.Edited.Numbers.Member = names[index];
-            reader.Read();
-            try
-            {
-                (values[index], given[index]) = (Fields[index].ReadValue(ref reader, input), true);
-            }
-            catch (TypeMismatchException wrong)
-            {
-                throw new SerializationException($"in the member \"{name}\", {wrong.Message}");
-            }
-
-            if (values[index] is null && !contract.Members[index].MayBeNull)
-                throw new SerializationException($"the member \"{name}\" of {typeof(T)} is not nullable");
-        }
-
-        input.Edited.Numbers.Member = outer;
-        input.Leave();
-        if (names.Where((_, index) => !given[index]).ToList() is [_, ..] missing)
-            throw new SerializationException(
-                $"it lacks these members of {typeof(T)}: {string.Join(", ", missing)}. Give all members");
-        var made = (T)contract.Make(values, given, _callbacks?.Deserializing);
-        if (unknown.Count > 0) input.Edited.Carry(made!, unknown);
-        return SerializationCallbacks.Run(_callbacks?.Deserialized, made);
     }
 
     /// <returns>Null unless the caller collects the objects.</returns>

@@ -34,7 +34,11 @@ internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T
     public override T? Read(ref Utf8JsonReader reader, JsonInput input)
     {
         if (reader.TokenType == JsonTokenType.Null) return null;
-        if (reader.TokenType == JsonTokenType.StartObject && !(input.IsShownForm && HasMembers(reader)))
+        var isShownObject = input.IsShownForm && reader.TokenType == JsonTokenType.StartObject;
+        if (isShownObject && !_isCollection && ShownTypes.NameIn(reader) is { } subclass)
+            return (T?)forms.Exact(SubclassNamed(subclass, input)).ReadObject(ref reader, input);
+        if (reader.TokenType == JsonTokenType.StartObject
+            && !(isShownObject && (HasMembers(reader) || HasEntries(reader, input))))
         {
             var inside = reader;
             if (TypeNamed(ref inside, input) is { } type)
@@ -135,6 +139,17 @@ internal sealed class PolymorphicForm<T>(JsonForms forms) : JsonForm<T?> where T
     // Tells an object of the declared class from a wrapper. A class's name has a comma, which no member's name has.
     bool HasMembers(Utf8JsonReader reader) => !_isCollection && _default is not null && _default != typeof(object)
         && reader.Read() && (reader.TokenType == JsonTokenType.EndObject || !reader.GetString()!.Contains(','));
+
+    // Likewise for a dictionary, which sql prints as an object.
+    bool HasEntries(Utf8JsonReader reader, JsonInput input) =>
+        _isCollection && typeof(T).GenericTypeArguments.Length == 2 && reader.Read()
+        && (reader.TokenType == JsonTokenType.EndObject || (reader.GetString() is { } name
+            && CollectionNames.Find(name, typeof(T)) is null
+            && input.Types.Data.Find(name)?.IsAssignableTo(typeof(T)) != true));
+
+    static Type SubclassNamed(string name, JsonInput input) =>
+        ShownTypes.Named(name, input.Types.Data.Types.Where(typeof(T).IsAssignableFrom)) is [var only] ? only
+            : throw new SerializationException($"\"{name}\" is not the name of exactly one subclass of {typeof(T)}");
 
     // Returns null if the name is not a type name, or names a collection that the member held in another version.
     Type? TypeNamed(ref Utf8JsonReader reader, JsonInput input)

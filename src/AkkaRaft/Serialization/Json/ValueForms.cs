@@ -11,6 +11,9 @@ internal sealed class BooleanForm : JsonForm<bool>
     {
         JsonTokenType.True => true,
         JsonTokenType.False => false,
+        // SQL has no booleans, so the value of an expression is a number.
+        JsonTokenType.Number when input.IsShownForm && reader.ValueSpan is [(byte)'0' or (byte)'1'] =>
+            reader.ValueSpan[0] == '1',
         _ => throw new TypeMismatchException(ref reader, typeof(bool)),
     };
 

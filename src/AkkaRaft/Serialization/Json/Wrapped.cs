@@ -18,7 +18,20 @@ internal readonly struct Wrapped(int count, ComparerCodes codes)
     // A full type name means that the elements have another type.
     const char InFullNamesOnly = ',';
 
+    public static Wrapped None => new(0, new ComparerCodes(Comparers.Default));
+
     public ComparerCodes Codes => codes;
+
+    /// <summary>Whether the reader is at an object that is not the wrapper of comparers or of a substitute.</summary>
+    public static bool IsOtherObject(Utf8JsonReader reader)
+    {
+        if (reader.TokenType != JsonTokenType.StartObject) return false;
+        if (!reader.Read() || reader.TokenType != JsonTokenType.PropertyName) return true;
+        var name = reader.GetString()!;
+        var hasWrappersName = name is [StandInPrefix, ..] || ComparerCodes.Parse(name) is not null;
+        return !(hasWrappersName && reader.Read()
+            && reader.TokenType is JsonTokenType.StartArray or JsonTokenType.StartObject);
+    }
 
     /// <summary>
     /// Moves into the wrappers. The collection's type is ignored, because all types write their elements alike.

@@ -24,6 +24,9 @@ internal static partial class MessageReader
     public static partial DigestRequest Read(Proto.DigestRequest m);
     public static partial ResyncRequest Read(Proto.ResyncRequest m);
     public static partial ResyncReply Read(Proto.ResyncReply m);
+    public static partial PurgeRequest Read(Proto.PurgeRequest m);
+    public static partial PurgeReply Read(Proto.PurgeReply m);
+    public static partial GroupsReply Read(Proto.GroupsReply m);
     public static partial RequestDenied Read(Proto.RequestDenied m);
     public static partial OutcomeRequest Read(Proto.OutcomeRequest m);
     public static partial ActionsRequest Read(Proto.ActionsRequest m);

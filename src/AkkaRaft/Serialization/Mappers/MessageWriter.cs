@@ -27,6 +27,9 @@ internal static partial class MessageWriter
     public static partial Proto.DigestReply Write(DigestReply m);
     public static partial Proto.ResyncRequest Write(ResyncRequest m);
     public static partial Proto.ResyncReply Write(ResyncReply m);
+    public static partial Proto.PurgeRequest Write(PurgeRequest m);
+    public static partial Proto.PurgeReply Write(PurgeReply m);
+    public static partial Proto.GroupsReply Write(GroupsReply m);
     public static partial Proto.RequestDenied Write(RequestDenied m);
     public static partial Proto.OutcomeRequest Write(OutcomeRequest m);
     public static partial Proto.ActionsRequest Write(ActionsRequest m);

@@ -136,7 +136,7 @@ internal interface IPayloadCodec
     /// object must have all members of its type, and no others than those of the edited row. It throws whatever the
     /// reader or the type's own code throws.
     /// </summary>
-    object? ReadShown(string json, Type type, EditedMembers edited) =>
+    object? ReadShown(ReadOnlySpan<byte> json, Type type, EditedMembers edited) =>
         throw new NotSupportedException("This codec has no JSON.");
 
     /// <summary>Like <see cref="InspectStored"/>, and adds each object of a row to the list.</summary>

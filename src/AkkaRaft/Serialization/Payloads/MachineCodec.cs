@@ -120,7 +120,8 @@ internal sealed class MachineCodec(PayloadTypes process) : IPayloadCodec
 
     public DecodedPayload InspectRow(Payload payload, Type declared) => _process.InspectRow(payload, declared);
 
-    public object? ReadShown(string json, Type type, EditedMembers edited) => _process.ReadShown(json, type, edited);
+    public object? ReadShown(ReadOnlySpan<byte> json, Type type, EditedMembers edited) =>
+        _process.ReadShown(json, type, edited);
 
     public DecodedPayload InspectObjects(Payload payload, List<DecodedObject> objects) =>
         _process.InspectObjects(payload, objects);

@@ -266,7 +266,7 @@ internal sealed class PayloadCodec(ExtendedActorSystem system, PayloadTypes type
     public DecodedPayload InspectRow(Payload payload, Type declared) =>
         RenamedRows.TryRead(payload, declared, types) ?? Inspect(payload).AsStored();
 
-    public object? ReadShown(string json, Type type, EditedMembers edited) =>
+    public object? ReadShown(ReadOnlySpan<byte> json, Type type, EditedMembers edited) =>
         JsonInput.ReadShown(json, type, types, edited);
 
     public DecodedPayload InspectObjects(Payload payload, List<DecodedObject> objects) =>

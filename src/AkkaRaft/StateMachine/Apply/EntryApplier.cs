@@ -147,6 +147,10 @@ internal sealed class EntryApplier(
                 output.Orders = output.Orders.Add((entry.Id, selected));
                 if (!order.Drops && entry.Index != _releasingEntry) Resume(order, entry.Index, output);
                 break;
+            case Purged purged:
+                state.Sessions.ForgetResults();
+                state.Feeds.TrimAll(purged.Through);
+                break;
             // Only a deterministic group appends the following. A transaction contains its firing or delivery.
             case TimerFired or DeliveryEnded:
                 commands.ApplyAction(entry, committed.Recorded, output);

@@ -45,10 +45,12 @@ internal sealed record Inspection(Proto.Inspection Request, IReadOnlyList<LogEnt
         try
         {
             if (Request.Index is { } range) return InspectionFormat.Write(IndexInspection.PageOf(range, store));
-            if (Request.Preview is not { } edit) return AnswerFrom(store?.All ?? []);
-            return InspectionFormat.Write(state.IsTransactional
-                ? new Proto.InspectedPage { Preview = new RowEditor(store!, codec, state).Preview(edit) }
-                : new Proto.InspectedPage { Refusal = RowEditor.NotTransactional });
+            if (Request is { Preview: null, Lines: null }) return AnswerFrom(store?.All ?? []);
+            if (!state.IsTransactional) throw new RequestRefusedException(RowEditor.NotTransactional);
+            var editor = new RowEditor(store!, codec, state);
+            return InspectionFormat.Write(Request.Lines is { } lines
+                ? editor.Check(lines)
+                : new Proto.InspectedPage { Preview = editor.Preview(Request.Preview!) });
         }
         catch (RequestRefusedException refused)
         {

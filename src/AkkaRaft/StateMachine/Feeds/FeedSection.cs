@@ -20,13 +20,13 @@ internal sealed class FeedSection : IStateSection
 
     public void Advance(LogEntry entry, ReplicatedState state)
     {
-        if (entry is not NoteEntry { Note: FeedTrimmed trimmed }) return;
-        var feed = Writable(trimmed.Feed);
-        foreach (var row in feed.Rows.Freeze().Scan(to: trimmed.Through.KeyAfter))
-        {
-            feed.Rows.Remove(row.Key);
-            feed.Trimmed = ActionOrdinal.Of(row.Key);
-        }
+        if (entry is NoteEntry { Note: FeedTrimmed trimmed }) Trim(trimmed.Feed, trimmed.Through);
+    }
+
+    /// <summary>Drops the changes of all feeds up to an index.</summary>
+    public void TrimAll(LogIndex through)
+    {
+        foreach (var name in _feeds.Keys) Trim(name, new ActionOrdinal(through.Value, int.MaxValue));
     }
 
     // In a snapshot, each feed begins with a message that has its name.
@@ -49,6 +49,16 @@ internal sealed class FeedSection : IStateSection
         var saved = Parser<Proto.SavedRows>.Read(message);
         if (saved.Trimmed is not null) Writable(_restoring = saved.Feed).Trimmed = ActionFormat.Read(saved.Trimmed);
         foreach (var row in ActionRows.In(saved)) Add(_restoring ?? throw WireChecks.Bad("a change has no feed"), row);
+    }
+
+    void Trim(string name, ActionOrdinal through)
+    {
+        var feed = Writable(name);
+        foreach (var row in feed.Rows.Freeze().Scan(to: through.KeyAfter))
+        {
+            feed.Rows.Remove(row.Key);
+            feed.Trimmed = ActionOrdinal.Of(row.Key);
+        }
     }
 
     Feed Writable(string name)

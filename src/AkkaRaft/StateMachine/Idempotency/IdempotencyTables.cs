@@ -18,8 +18,12 @@ namespace AkkaRaft.StateMachine;
 /// </remarks>
 internal sealed class IdempotencyTables(TableStore store)
 {
-    const string Keys = "~idempotency-keys";
+    public const string Keys = "~idempotency-keys";
+
     const string ByExpiry = "~idempotency-expiry";
+
+    /// <summary>The bytes of keys that one transaction of a purge reads. Commands wait meanwhile.</summary>
+    const int PurgedAtOnce = 48 * 1024;
 
     static readonly KeyType KeyOfKeys = new(typeof(Guid));
     static readonly KeyType KeyOfExpiry = new(typeof((long, Guid)));
@@ -101,6 +105,25 @@ internal sealed class IdempotencyTables(TableStore store)
 
             return true;
         }
+    }
+
+    /// <summary>Drops the results of some keys. The keys stay, so that no repeat runs again.</summary>
+    /// <returns>The row key from which to continue; null after the last one.</returns>
+    public byte[]? DropResults(Proto.ResultsPurge purge)
+    {
+        var bytes = 0;
+        foreach (var row in _keys.Rows.Scan(KeyRange.All with { From = [.. purge.From] }))
+        {
+            if (bytes >= PurgedAtOnce) return [.. row.Key];
+            bytes += row.Bytes.Length;
+            var stored = Parser<Proto.IdempotencyRecord>.Read(row.Value.Span);
+            if (stored.Result is null || stored.Index > purge.Through) continue;
+            stored.Result = null;
+            stored.IsResultDropped = true;
+            Put(_keys, row.Key, stored.ToByteArray());
+        }
+
+        return null;
     }
 
     // A legacy key is indexed by its expiry, which is positive; any other by its command's time, shifted below zero.

@@ -134,5 +134,5 @@ internal sealed record RepeatedCommand(LogIndex Index, bool IsResultDropped)
     /// <summary>Why the caller gets no result; null if it does.</summary>
     public string? Error => !IsResultDropped ? null
         : $"The command with this idempotency key was applied at index {Index}, but its result was too large to be "
-        + "stored with the key. Do not retry the command. Read what you need with a query.";
+        + "stored with the key, or was purged. Do not retry the command. Read what you need with a query.";
 }

@@ -93,11 +93,16 @@ internal sealed class Session(LogIndex id, SessionLimits limits)
     /// </summary>
     public void ForgetOldest()
     {
-        if (Bytes <= Limits.MaxResultBytes) return;
+        if (Bytes > Limits.MaxResultBytes) ForgetDownTo(Limits.MaxResultBytes / 2);
+    }
+
+    /// <summary>Evicts the oldest results until the others have at most this size.</summary>
+    public void ForgetDownTo(long bytes)
+    {
         foreach (var (sequence, result) in Results.Where(pair => pair.Value.Size > 0).OrderBy(pair => pair.Value.Index)
             .ThenBy(pair => pair.Key).ToList())
         {
-            if (Bytes <= Limits.MaxResultBytes / 2) return;
+            if (Bytes <= bytes) return;
             Results.Set(sequence, result.Forgotten());
             Bytes -= result.Size;
         }

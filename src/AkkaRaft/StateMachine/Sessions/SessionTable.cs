@@ -109,6 +109,13 @@ internal sealed class SessionTable : IStateSection
         Record(stamp, new SessionResult(failed.Index, null, null) { Failure = failed.Failure });
     }
 
+    /// <summary>Forgets all results, but not that their commands were applied.</summary>
+    public void ForgetResults()
+    {
+        foreach (var session in _sessions.Values.Where(session => session.Bytes > 0).ToList())
+            Writable(session).ForgetDownTo(0);
+    }
+
     /// <summary>Whether one result alone exceeds its session's byte limit.</summary>
     public bool IsTooLarge(SessionStamp stamp, SessionResult result) =>
         result.Size is > 0 and var size && size > _sessions[stamp.Session].Limits.MaxResultBytes;

@@ -140,7 +140,7 @@ internal sealed class CommandEvaluator(
             return;
         }
 
-        outcome = new HandlerOutcome(command is Proto.RowEdit ? RowEditFormat.Name : NameOf(command.GetType()));
+        outcome = new HandlerOutcome(IsEdit(command) ? RowEditFormat.Name : NameOf(command.GetType()));
         var handler = HandlerOf(command, candidate.Proposal);
         outcome = outcome with { Gap = handler is null ? BuildGap.OfHandler(outcome.Type) : DroppedMembers(rules) };
         if (handler is null || outcome.Gap is not null) return;
@@ -175,7 +175,7 @@ internal sealed class CommandEvaluator(
 
     Func<object, object?>? HandlerOf(object command, Proposal proposal)
     {
-        if (command is Proto.RowEdit) return Edit;
+        if (IsEdit(command)) return Edit;
         if (proposal.Note is not DeliveryEnded { Error: { } error })
             return machine.Commands.Find(command, state.Version);
         return message =>
@@ -185,11 +185,9 @@ internal sealed class CommandEvaluator(
         };
     }
 
-    object? Edit(object edit)
-    {
-        new RowEditor(_tables, start.Codec, state).Apply((Proto.RowEdit)edit, _transaction.Kept);
-        return null;
-    }
+    static bool IsEdit(object command) => command is Proto.RowEdit or Proto.OperatorCommand;
+
+    byte[]? Edit(object edit) => new RowEditor(_tables, start.Codec, state).Apply(edit, _transaction);
 
     // Nothing is committed yet, so a result that its caller could never get fails the command.
     Payload Encode(object result)

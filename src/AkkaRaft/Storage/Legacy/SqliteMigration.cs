@@ -44,6 +44,18 @@ internal sealed class SqliteMigration(ActorSystem system, DataFolder data, Group
         ((string[])[GroupFolder.JournalFileIn(folder), SnapshotsIn(folder)])
         .SelectMany(file => (string[])[file, $"{file}-wal"]).Where(FileErrors.Exists);
 
+    /// <summary>Deletes the SQLite data of a group that has migrated. The stub takes the journal's place.</summary>
+    /// <exception cref="IOException">A file cannot be deleted or written.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    public static void DeleteSource(string folder)
+    {
+        // First, because the commit that has ended the migration may be only in the "-wal" file.
+        var (journals, snapshots) = (GroupFolder.JournalFileIn(folder), SnapshotsIn(folder));
+        if (FileErrors.Exists(journals) && !MovedFile.IsAt(journals)) MovedFile.Store(journals);
+        var files = SqliteRowFile.NamesOf(snapshots).Concat(SqliteRowFile.NamesOf(journals)).Except([journals]);
+        foreach (var file in files.Where(FileErrors.Exists)) DurableFolder.DeleteFile(file);
+    }
+
     /// <summary>Afterwards the WAL is authoritative, although the marker still says that the data is moving.</summary>
     /// <exception cref="RaftStorageException">The data is another node's, or stays in SQLite.</exception>
     public void Run()

@@ -57,6 +57,12 @@ internal interface ISlots : IDisposable
 
     /// <summary>Deletes slots that an interrupted run has left, and that the directory does not know.</summary>
     void DeleteStrays(Predicate<int> isStray) { }
+
+    /// <summary>Removes what is left of states from before an index, once only later slots are kept.</summary>
+    /// <param name="index">The index.</param>
+    /// <param name="kept">The complete slots.</param>
+    /// <param name="done">Gets a sentence if something is still in the way, or else the failure, if any.</param>
+    void Purge(LogIndex index, IReadOnlyList<SnapshotSlot> kept, Action<string?, Exception?> done) => done(null, null);
 }
 
 /// <summary>Writes the bytes of one snapshot to its slot, in order.</summary>

@@ -32,6 +32,13 @@ internal sealed class SlotDirectory
 
     public bool HasGarbage => _garbage.Count > 0;
 
+    /// <summary>The complete slots that are listed or still read.</summary>
+    public IReadOnlyList<SnapshotSlot> Kept => [.. _listed, .. _held];
+
+    /// <summary>Whether a slot may have a state from before this index.</summary>
+    public bool KeepsAnyBefore(LogIndex index) => Kept.Any(slot => slot.Snapshot.Last.Index < index)
+        || _garbage.Count + _deletable.Count > 0 || _open.Exists(slot => slot < Kept.Min(kept => kept.Number));
+
     public void Recover(SnapshotDirectory? stored)
     {
         if (stored is null) return;

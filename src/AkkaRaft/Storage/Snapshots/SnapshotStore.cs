@@ -16,6 +16,7 @@ internal sealed class SnapshotStore(string id, SnapshotOptions options) : Untype
     SnapshotReceiver _receiver = null!;
     StoredSnapshotReader _reader = null!;
     SnapshotImport _import = null!;
+    SnapshotPurge _purge = null!;
     bool _finishing;
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -48,6 +49,7 @@ internal sealed class SnapshotStore(string id, SnapshotOptions options) : Untype
         _reader = new StoredSnapshotReader(_slots, _catalog, node, Self, Schedule);
         _receiver = new SnapshotReceiver(_slots, _catalog, node, _reader);
         _import = new SnapshotImport(_slots, _catalog, node, options);
+        _purge = new SnapshotPurge(_slots, _catalog, _reader, node, options);
         _catalog.Load();
     }
 
@@ -111,6 +113,9 @@ internal sealed class SnapshotStore(string id, SnapshotOptions options) : Untype
                 break;
             case RetainSnapshots retain:
                 _catalog.Retain(retain.Kept);
+                break;
+            case PurgeSnapshots purge:
+                _purge.Advance(purge.Index);
                 break;
             case DropSnapshots:
                 _catalog.DropAll();

@@ -105,6 +105,13 @@ internal sealed class StoredSnapshotReader(
         schedule(snapshot, LentFor, () => EndLoan(snapshot));
     }
 
+    /// <summary>Takes earlier snapshots from the scrubber and from backup clients, which then start again.</summary>
+    public void EndReadsBefore(LogIndex index)
+    {
+        foreach (var lent in _lent.FindAll(snapshot => snapshot.Last.Index < index)) EndLoan(lent);
+        if (_scrubbed?.Snapshot.Last.Index < index) HoldForScrub(null);
+    }
+
     public void ReadForBackup(ReadBackupChunk read)
     {
         var (name, offset) = (read.Request.Snapshot, read.Request.Offset);

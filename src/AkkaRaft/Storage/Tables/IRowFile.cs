@@ -42,6 +42,13 @@ internal interface IRowFile : IDisposable
     /// <returns>Whether another step is needed.</returns>
     bool CollectGarbage(IReadOnlySet<long> versions, IReadOnlySet<int> tables);
 
+    /// <summary>
+    /// Deletes the rows that were replaced up to a version, and rebuilds the file, so that no unused part has their
+    /// bytes. Nobody may read an earlier version.
+    /// </summary>
+    /// <returns>False if a reader was in the way, so that the call must be repeated.</returns>
+    bool TryRewrite(long version);
+
     /// <summary>Begins to read the file into the operating system's cache in the background. It never fails.</summary>
     void WarmCache() { }
 }

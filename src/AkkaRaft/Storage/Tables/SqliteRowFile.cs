@@ -112,6 +112,8 @@ internal sealed class SqliteRowFile : IRowFile
     public bool CollectGarbage(IReadOnlySet<long> versions, IReadOnlySet<int> tables) =>
         _writer.CollectGarbage(versions, tables);
 
+    public bool TryRewrite(long version) => _writer.TryRewrite(version);
+
     public void WarmCache() => _warmer.Start();
 
     public void Dispose()

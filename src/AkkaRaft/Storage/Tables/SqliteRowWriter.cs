@@ -26,6 +26,7 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
     long _addedRows = 1;
     long _keptRows;
     long _oldestKept;
+    long _rewrittenAt;
     bool _isShrinking;
 
     public void Write(long version, IEnumerable<(int Table, Row Row)> rows, Func<byte[]?> head) => Transact(() =>
@@ -49,7 +50,36 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
         return hasMore;
     }
 
+    /// <inheritdoc cref="IRowFile.TryRewrite" />
+    public bool TryRewrite(long version)
+    {
+        lock (_link.Gate)
+        {
+            if (_rewrittenAt < version) Rewrite(version);
+            // Until then, the WAL and the end of the file still have old pages.
+            return _link.Number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+        }
+    }
+
     public void Dispose() => _link.Dispose();
+
+    // secure_delete would not do: it misses what was deleted before, and the copies that splitting a page leaves.
+    void Rewrite(long version)
+    {
+        Transact(() => _link.Execute(
+            string.Create(CultureInfo.InvariantCulture, $"DELETE FROM old WHERE died <= {version}")));
+        try
+        {
+            // VACUUM builds a temporary copy, which may exceed the memory.
+            _link.Execute("PRAGMA temp_store = FILE; VACUUM");
+            _rewrittenAt = version;
+        }
+        finally
+        {
+            _link.Execute("PRAGMA temp_store = MEMORY");
+            Checkpoint(truncates: true);
+        }
+    }
 
     void Transact(Action work, bool isCollecting = false)
     {

@@ -119,6 +119,22 @@ internal sealed class TableFile(int number, IDiskFolder folder, RowFileMode mode
         return hasMore;
     }
 
+    /// <summary>Removes all bytes of rows that were deleted or replaced up to a version.</summary>
+    /// <returns>False while somebody reads an earlier version.</returns>
+    public bool TryRewrite(long version)
+    {
+        lock (_pins)
+        {
+            if (_pins.Values.Any(pin => pin.Version < version)) return false;
+        }
+
+        var hasGarbage = true;
+        while (hasGarbage) hasGarbage = CollectGarbage();
+        var isDone = false;
+        Modify(() => isDone = _rows.TryRewrite(version));
+        return isDone;
+    }
+
     /// <returns>The exception to throw.</returns>
     public InvalidDataException Corrupt(string what)
     {

@@ -90,6 +90,9 @@ internal sealed class SegmentJournal : ActorBase, IWithTimers
             case WriteMessages or ReplayMessages or DeleteMessagesTo:
                 Take(message);
                 return true;
+            case PurgeSegments purge:
+                purge.Node.Tell(WalPurge.Advance(_store!, purge), Sender);
+                return true;
             case CheckJournalHealth:
                 Sender.Tell(new JournalHealthCheckResponse(Health));
                 return true;

@@ -80,6 +80,9 @@ internal sealed class SegmentLog : IDisposable
     /// <summary>The number of the last batch, unless that is a closing batch (<see cref="Close"/>).</summary>
     public long? Unclosed { get; private set; }
 
+    /// <summary>The number of the segment that gets the writes.</summary>
+    public int LastSegment => Current.Number;
+
     WalSegment Current => _segments[^1];
 
     bool HasLargeBatches => _segments is [.., { Batches: > 0 } last] && last.End / last.Batches >= _options.LargeBatch;
@@ -87,7 +90,7 @@ internal sealed class SegmentLog : IDisposable
     int ClosingBytes => WalBatch.HeadBytes + (2 * WalBatch.NoteBytes) + _recent.Sum(WalBatch.MaxBytesOf);
 
     // Space for the next batch, and for the closing batch after it, which also names that batch's streams.
-    bool HasSpace => !Current.IsDeleted && ClosingBytes is var closing && Current.Bytes - Current.End
+    bool HasSpace => !Current.MustBeLeft && ClosingBytes is var closing && Current.Bytes - Current.End
         >= SegmentLayout.Blocks(_pending.Batch.Length + closing) + SegmentLayout.Blocks(2 * closing);
 
     /// <summary>
@@ -227,6 +230,35 @@ internal sealed class SegmentLog : IDisposable
         if (_segments.Exists(segment => segment is { IsDeleted: true, IsKept: false }))
             _later(() => _mustWrite = true);
         return deleted.ConvertAll(segment => segment.Name);
+    }
+
+    /// <summary>
+    /// Moves the events of the segments up to this number into new ones, so that those files are deleted, and with them
+    /// the bytes of deleted events. Call it until none is left.
+    /// </summary>
+    /// <returns>The segments that still exist.</returns>
+    public IReadOnlyList<WalSegment> Retire(int last)
+    {
+        var left = _segments.FindAll(segment => segment.Number <= last);
+        // Without a next segment, a full disk would fail writes that the current one has room for.
+        if (_next is null && left.Contains(Current))
+        {
+            if (!_isCreating) CreateNext(BytesFor(0), Current.Bytes);
+            return left;
+        }
+
+        left.ForEach(segment => segment.IsRetired = true);
+        _mustWrite |= left.Exists(segment => !segment.IsKept);
+        return left;
+    }
+
+    /// <summary>Deletes the bytes of the last torn write, and makes all deletions in the folder durable.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
+    public void ForgetDropped()
+    {
+        _folder.ReplaceNow(DroppedName, []);
+        _folder.Delete(DroppedName);
     }
 
     void WriteClosingBatch()

@@ -3,7 +3,7 @@ namespace AkkaRaft.Storage;
 /// <summary>
 /// Compacts the WAL. When it is more than twice as large as its live events, the events of its emptiest segment are
 /// copied to the end, a few with each batch; the segment is deleted once the copies are durable. Segments whose file
-/// another program has deleted come first.
+/// another program has deleted, or that a purge has retired, come first.
 /// </summary>
 internal sealed class SegmentMover(List<WalSegment> segments, WalContents contents, SegmentLogOptions options)
 {
@@ -28,7 +28,7 @@ internal sealed class SegmentMover(List<WalSegment> segments, WalContents conten
             bytes += segment.Bytes;
             live += segment.Live;
             if (segment.IsKept || segment.Live == 0) continue;
-            if (segment.IsDeleted)
+            if (segment.MustBeLeft)
             {
                 (_from, _at) = (segment, SegmentLayout.Block);
                 return;

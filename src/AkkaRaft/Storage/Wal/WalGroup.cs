@@ -20,4 +20,8 @@ internal sealed record WalGroup(string Owner, ulong Number)
     /// <summary>Called when its first record is durable, before that is acknowledged.</summary>
     /// <exception cref="IOException">The marker file cannot be written.</exception>
     public Action WhenBegun { get; init; } = () => { };
+
+    /// <summary>Deletes the SQLite files that a migration to the WAL has left.</summary>
+    /// <exception cref="IOException">They cannot be deleted.</exception>
+    public Action DeleteMigrated { get; init; } = () => { };
 }

@@ -26,6 +26,12 @@ internal sealed class WalSegment(int number, IDiskFile file, int bytes)
     /// <summary>Whether another program has deleted the file. It stays readable until it is closed.</summary>
     public bool IsDeleted { get; set; }
 
+    /// <summary>Whether a purge needs the file gone.</summary>
+    public bool IsRetired { get; set; }
+
+    /// <summary>Whether it gets no more writes, and its events move to a new segment at once.</summary>
+    public bool MustBeLeft => IsDeleted || IsRetired;
+
     public string Name => SegmentLayout.NameOf(number);
 
     /// <summary>Keeps the file open for a reader, also when the log has deleted it. False if it is closed.</summary>

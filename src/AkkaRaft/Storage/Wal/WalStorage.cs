@@ -59,6 +59,7 @@ internal sealed class WalStorage(GroupFolder? held, IDiskFolder files, IDiskFold
             HasMarker = marker is { State: WalMarkerState.There, IsChecked: true },
             IsOffline = isOffline,
             ReadVote = () => VoteFile.Read(files),
+            DeleteMigrated = held is null ? () => { } : () => SqliteMigration.DeleteSource(held.Path),
             // Migrated data counts only once it is complete.
             WhenBegun = marker.State == WalMarkerState.Moving ? () => { }
                 : () => (marker with { State = WalMarkerState.There }).Store(files),

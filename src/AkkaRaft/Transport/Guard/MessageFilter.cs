@@ -25,7 +25,8 @@ internal sealed partial class MessageFilter(CertificateRole role, string own, st
     public Denial? Inbound(RemoteMessage message)
     {
         var rule = RuleOf(message);
-        if (rule is null || GroupAt(message.To, allowsChildren: false) is not { } group)
+        var asksForGroups = message.Manifest == "NQ" && message.To == $"{own}/system/{NodePath.DirectoryName}";
+        if (rule is null || (asksForGroups ? "" : GroupAt(message.To, allowsChildren: false)) is not { } group)
             return new($"{Shown(message, rule)} to {Shown(message.To)} needs the role node");
         // Replies go to the sender, and a node trusts its own children. So a sender at another address, above all at
         // this one, would make this system act for the peer.

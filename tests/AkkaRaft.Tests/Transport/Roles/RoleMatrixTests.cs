@@ -10,8 +10,8 @@ namespace AkkaRaft.Tests.Transport.Roles;
 [Trait("Category", "Integration")]
 public sealed class RoleMatrixTests
 {
-    const string Reads = "LQ SQ XQ HQ QB LC EQ FQ FR";
-    const string Answers = "LR SR XR HR CR LN ER FQ FR";
+    const string Reads = "LQ NQ SQ XQ HQ QB LC EQ FQ FR";
+    const string Answers = "LR NR SR XR HR CR LN ER FQ FR";
     const string Everything = "*";
 
     static readonly ClusterId Marker = new("marker");
@@ -31,11 +31,11 @@ public sealed class RoleMatrixTests
 
     [Theory, Slow]
     [InlineData("node", Everything, Everything)]
-    [InlineData("operator", $"{Reads} PB TQ MQ KQ KP CQ OQ YQ ZQ ZE", $"{Answers} TR MR KR KC CY OR YR")]
+    [InlineData("operator", $"{Reads} PB TQ MQ KQ KP CQ OQ YQ GQ ZQ ZE", $"{Answers} TR MR KR KC CY OR YR GY")]
     [InlineData("client:*", $"{Reads} PB", Answers)]
     [InlineData("client:default+spy", $"{Reads} PB", Answers)]
     [InlineData("client:default+spy:read-only", Reads, Answers)]
-    [InlineData("client:defaul+default2+sp+spy2+Spy", "LQ", "LR")]
+    [InlineData("client:defaul+default2+sp+spy2+Spy", "LQ NQ", "LR NR")]
     public async Task A_role_sends_and_receives_exactly_its_messages(string role, string sends, string receives)
     {
         await using var cluster = new RoleCluster(3);

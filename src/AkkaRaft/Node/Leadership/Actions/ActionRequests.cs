@@ -7,8 +7,8 @@ using Proto = AkkaRaft.Serialization.Proto;
 namespace AkkaRaft.Node;
 
 /// <summary>
-/// Serves operators on a leader: it lists timers and outbox messages, and appends an entry to resume or drop some, or
-/// to move a projection.
+/// Serves operators on a leader: it lists timers and outbox messages, and appends an entry to resume or drop some, to
+/// move a projection, or to begin a purge.
 /// </summary>
 internal sealed class ActionRequests(NodeContext context, ActiveNode node, LeaderWrites writes, LeaderHints hints)
 {
@@ -16,8 +16,8 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Leade
 
     readonly Dictionary<EntryId, (IActorRef Client, long RequestId)> _orders = [];
 
-    // Those of the orders that move a projection. They are transactions, for which the machine reports no count.
-    readonly Queue<EntryId> _moves = [];
+    // Those for which the machine reports no count, each with the number that its reply has instead.
+    readonly Queue<(EntryId Entry, long Changed)> _uncounted = [];
 
     public void OnRequest(ActionsRequest request, IActorRef client)
     {
@@ -29,6 +29,11 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Leade
         {
             // A deterministic group has no holds that the plain order would end too.
             Propose(writes.AreEvaluated ? order : order.Releasing ?? order, request, client);
+        }
+        else if (request.PurgeThrough > LogIndex.Zero)
+        {
+            if (node.State.LastMoment.Rules.HasPurges) Propose(new Purged(request.PurgeThrough), request, client);
+            else client.Tell(new ActionsReply(context.Id, hints.Current, request.RequestId));
         }
         else if (request.Offset is { } offset)
         {
@@ -53,7 +58,8 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Leade
 
         foreach (var (entry, selected) in applied.Output?.Orders ?? []) Answer(entry, selected);
 
-        while (_moves.TryPeek(out var move) && move.Index <= applied.UpTo) Answer(_moves.Dequeue(), changed: 1);
+        while (_uncounted.TryPeek(out var order) && order.Entry.Index <= applied.UpTo)
+            Answer(_uncounted.Dequeue().Entry, order.Changed);
     }
 
     public void End()
@@ -72,7 +78,7 @@ internal sealed class ActionRequests(NodeContext context, ActiveNode node, Leade
         }
 
         _orders.Add(entry, (client, request.RequestId));
-        if (note is ProjectionMove) _moves.Enqueue(entry);
+        if (note is not ActionOrder) _uncounted.Enqueue((entry, note is Purged ? entry.Index.Value : 1));
     });
 
     void Answer(EntryId order, long changed)

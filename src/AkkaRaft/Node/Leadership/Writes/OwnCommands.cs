@@ -21,6 +21,7 @@ internal sealed class OwnCommands(IPayloadCodec codec, MachineTypes types)
         using var rules = ValueRules.OfThisProcess.Use();
         var written = codec.Encode(command, Formats.Newest);
         return written.Bytes.Length <= maxBytes ? written : throw new InvalidOperationException(
-            $"The {command.GetType()} has {written.Bytes.Length} bytes, and the limit for a command is {maxBytes}.");
+            $"The {command.GetType()} has {written.Bytes.Length} bytes, and the limit for a command is {maxBytes}. "
+            + "Make it smaller, or raise max-command-size.");
     }
 }

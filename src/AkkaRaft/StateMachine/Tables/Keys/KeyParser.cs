@@ -18,12 +18,15 @@ internal sealed partial class KeyParser(string shape)
     /// <inheritdoc cref="Prefix" path="/exception" />
     public byte[] Whole(string key) => Encode(key, _types, _types.Length, out _);
 
-    static byte[] Encode(string key, string[] types, int fewestParts, out bool endsInText)
+    /// <summary>Like <see cref="Whole(string)"/>, for the texts of the parts.</summary>
+    public byte[] Whole(string?[] parts) => Encode(null, _types, _types.Length, out _, parts);
+
+    static byte[] Encode(string? key, string[] types, int fewestParts, out bool endsInText, string?[]? parts = null)
     {
         var bytes = new ArrayBufferWriter<byte>();
         try
         {
-            var parts = PartsOf(key, types);
+            parts ??= PartsOf(key!, types);
             if (parts.Length > types.Length || parts.Length < fewestParts)
                 throw new FormatException($"It has {parts.Length} {(parts.Length == 1 ? "part" : "parts")}.");
             foreach (var (part, type) in parts.Zip(types))
@@ -34,6 +37,7 @@ internal sealed partial class KeyParser(string shape)
         catch (Exception wrong) when (wrong is FormatException or OverflowException or JsonException
             or InvalidOperationException or EncoderFallbackException)
         {
+            key ??= string.Join(", ", parts!.Select(part => part ?? "null"));
             throw new ArgumentException($"{key} is not a key of this table, whose keys have the parts "
                 + $"[{string.Join(", ", types)}]. {wrong.Message} Write it as state shows keys, with a number for an "
                 + "enum.", wrong);
@@ -50,7 +54,7 @@ internal sealed partial class KeyParser(string shape)
             : [TextOf(json.RootElement)];
     }
 
-    static string? TextOf(JsonElement part) =>
+    public static string? TextOf(JsonElement part) =>
         part.ValueKind is JsonValueKind.String or JsonValueKind.Null ? part.GetString() : part.GetRawText();
 
     static object Parse(string text, string type)

@@ -154,6 +154,25 @@ internal sealed class FolderSlots(string owner, IDiskFolder folder, SnapshotOpti
         }
     }
 
+    public void Purge(LogIndex index, IReadOnlyList<SnapshotSlot> kept, Action<string?, Exception?> done)
+    {
+        var (newest, numbers) = (kept.Max(slot => slot.Number), kept.Select(slot => slot.Number).ToList());
+        var files = numbers.Select(_fileOf.GetValueOrDefault).OfType<TableFile>().Distinct().ToList();
+        string? obstacle = null;
+        disk.Run(() =>
+        {
+            // Whatever is being written now has a higher number, and a later state.
+            var others = SnapshotNames.SlotsIn(folder).Except(numbers).Where(slot => slot < newest)
+                .Select(SnapshotNames.OfSlot)
+                .Concat(SnapshotNames.TablesIn(folder).Except(files.Select(file => file.Number))
+                    .Where(file => file < newest).Select(SnapshotNames.OfTables));
+            if (others.FirstOrDefault() is { } other)
+                obstacle = $"It waits until {Path.Combine(folder.Path, other)} is deleted.";
+            else if (!files.TrueForAll(file => file.TryRewrite(index.Value)))
+                obstacle = "It waits for a long query or a state check that reads older rows.";
+        }, failure => done(obstacle, failure));
+    }
+
     void RecoverTables(SnapshotDirectory found, SnapshotSlot newest, Action<SnapshotDirectory?, Exception?> done)
     {
         var file = _fileOf[newest.Number];

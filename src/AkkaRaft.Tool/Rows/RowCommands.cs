@@ -7,6 +7,9 @@ namespace AkkaRaft.Tool;
 /// <summary><c>row put</c> and <c>row remove</c>: correct one row of a running transactional group.</summary>
 internal sealed class RowCommands(OperatorProgram app)
 {
+    public const string NoHandlerRuns = "No handler runs for an edit: change feeds and the outbox see nothing of it, "
+        + "and other rows and timers stay as they are.";
+
     readonly ClientOptionSet _client = new(app, TimeSpan.FromSeconds(20));
 
     readonly Option<string> _table = new("--table")
@@ -38,8 +41,8 @@ internal sealed class RowCommands(OperatorProgram app)
         remove.SetAction((result, _) => Run(result, json: null));
         _client.AddTo(put);
         _client.AddTo(remove);
-        return new Command("row", "Corrects one row of a transactional group, without running a handler.")
-            { put, remove };
+        return new Command("row", "Corrects or loads rows of a transactional group, without running a handler.")
+            { put, remove, new PatchCommand(app).Create(), new ImportCommand(app).Create() };
     }
 
     static string TextOfFile(string path)
@@ -52,16 +55,6 @@ internal sealed class RowCommands(OperatorProgram app)
         {
             throw new FormatException($"--file {path} cannot be read: {problem.Message}", problem);
         }
-    }
-
-    /// <returns>Null if the operator agrees.</returns>
-    static string? WhyNotConfirmed()
-    {
-        // Nobody may have seen a difference that went into a file, and a pipe's text is no answer.
-        if (Console.IsInputRedirected || Console.IsOutputRedirected)
-            return "Nothing was changed, because there is no terminal to ask on. To apply the edit, add --yes.";
-        Console.Write("Type yes to apply this edit: ");
-        return Console.ReadLine()?.Trim() == "yes" ? null : "Nothing was changed.";
     }
 
     static async Task<int> Apply(RaftInspector group, Proto.RowEdit edit, Proto.EditPreview preview, TimeSpan timeout)
@@ -103,9 +96,8 @@ internal sealed class RowCommands(OperatorProgram app)
                 return true;
             });
             if (shown != ExitCodes.Done) return ExitCodes.Report(shown, "Nothing was changed.");
-            StderrLogger.Say("No handler runs for an edit: change feeds and the outbox see nothing of it, and other "
-                + "rows and timers stay as they are.");
-            return !result.GetValue(_yes) && WhyNotConfirmed() is { } why
+            StderrLogger.Say(NoHandlerRuns);
+            return !result.GetValue(_yes) && Confirmation.WhyNot("apply this edit") is { } why
                 ? ExitCodes.Report(ExitCodes.NotApplied, why)
                 : await Apply(client.Inspector, edit, preview, timeout);
         });

@@ -1,0 +1,67 @@
+using System.Text.Json.Nodes;
+
+namespace AkkaRaft.Tool;
+
+/// <summary>The sessions of a command that covers all groups of a cluster's processes, unless one is named.</summary>
+internal sealed class ProcessGroups : IAsyncDisposable
+{
+    readonly ClientSession _first;
+
+    ProcessGroups(ClientSession first, IReadOnlyList<ClientSession> all) => (_first, All) = (first, all);
+
+    /// <summary>The group of the settings comes first, if it runs. Empty if no process answers.</summary>
+    public IReadOnlyList<ClientSession> All { get; }
+
+    /// <summary>Whether the output must name the groups.</summary>
+    public bool AreSeveral => All.Count > 1;
+
+    /// <summary>Finds the groups. If there are none, it says why on stderr.</summary>
+    /// <exception cref="RaftSettingsException">The settings are invalid.</exception>
+    /// <exception cref="FormatException">The configuration file is unusable.</exception>
+    public static async Task<ProcessGroups> Open(OperatorProgram app, ClientOptions options)
+    {
+        var first = ClientSession.Open(app, options, checksNames: !options.CoversAllGroups);
+        if (!options.CoversAllGroups) return new ProcessGroups(first, [first]);
+
+        var search = first.NewSearch();
+        var found = await search.Run(options.Timeout);
+        var groups = found.SelectMany(process => process.Nodes).Where(node => node.Cluster == options.Cluster)
+            .Select(node => node.Group).Distinct()
+            .OrderBy(group => group != first.Group).ThenBy(group => group.Value, StringComparer.Ordinal).ToList();
+        if (groups.Count == 0)
+            StderrLogger.Say(search.WhyWrong(found)
+                ?? $"{search.WhySilent} {StatusCommands.WhyNobodyAnswers(options)}");
+        return new ProcessGroups(first, [.. groups.Select(group => group == first.Group
+            ? first
+            : first.OfOtherGroup(group, PeersOf(group, options, found)))]);
+    }
+
+    /// <summary>The start of a line about a group: its name, if there are several.</summary>
+    public string Label(ClientSession session) => AreSeveral ? $"group {session.Group}: " : "";
+
+    /// <summary>The output for one group, which begins with its name if there are several.</summary>
+    /// <param name="at">The position in <see cref="All"/>.</param>
+    /// <param name="json">Null for text.</param>
+    /// <param name="text">Makes that text.</param>
+    public string Shown(int at, JsonObject? json, Func<string> text)
+    {
+        if (!AreSeveral) return json?.ToJsonString() ?? text();
+        json?.Insert(0, "group", All[at].Group.Value);
+        return json?.ToJsonString() ?? $"{(at == 0 ? "" : "\n")}group {All[at].Group}\n{text()}";
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(All.Except([_first]).Select(other => other.Client.DisposeAsync().AsTask()));
+        await _first.DisposeAsync();
+    }
+
+    // A silent process may run the group too.
+    static IEnumerable<RaftMember> PeersOf(GroupId group, ClientOptions options, List<FoundProcess> found)
+    {
+        var running = found.SelectMany(process => process.Nodes
+            .Where(node => node.Cluster == options.Cluster && node.Group == group)
+            .Select(node => new RaftMember(node.Node, process.Peer.Address)));
+        return running.Concat(options.Peers.Except(found.Select(process => process.Peer))).DistinctBy(peer => peer.Id);
+    }
+}
