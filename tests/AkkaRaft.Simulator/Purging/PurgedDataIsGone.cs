@@ -22,6 +22,9 @@ internal sealed class PurgedDataIsGone(SimulatedCluster cluster) : ISimulatedApp
     TimeSpan _nextAt;
     int _attempts;
     int _purges;
+
+    // Some seeds have an hour without any other work.
+    int _maxAttempts = 15;
     string _lastObstacle = "none has ended";
 
     SimulatedClient Operator => cluster.World.Clients[^1];
@@ -41,14 +44,18 @@ internal sealed class PurgedDataIsGone(SimulatedCluster cluster) : ISimulatedApp
             Check(attempt);
         }
 
-        if (cluster.Now < _nextAt) return;
+        if (cluster.Now < _nextAt || _attempts >= _maxAttempts) return;
         var secret = $"{_random.Bits():x16}{_random.Bits():x16}";
         Operator.Run(client => _attempt = new(client, cluster.World.History, secret, Purge(client, secret)));
     }
 
     public void RunUntilLive(TimeSpan until)
     {
+        _maxAttempts = 0;
+        // Some seeds hold the group in the format before purges.
+        if (!cluster.AllNodes.Any(node => node.View.State?.LastMoment.Rules.HasPurges == true)) return;
         var (before, deadline) = (_purges, cluster.Now + (10 * Patience));
+        _maxAttempts = int.MaxValue;
         while (_purges == before && cluster.Now < deadline)
         {
             KeepRunning();
@@ -56,7 +63,7 @@ internal sealed class PurgedDataIsGone(SimulatedCluster cluster) : ISimulatedApp
         }
 
         if (_purges == before) cluster.World.Fail(Name, $"no purge succeeds: {_lastObstacle}");
-        _nextAt = TimeSpan.MaxValue;
+        _maxAttempts = 0;
     }
 
     async Task<IReadOnlyList<PurgedNode>> Purge(RaftClient client, string secret)

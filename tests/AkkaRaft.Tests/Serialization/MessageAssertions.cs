@@ -32,6 +32,9 @@ internal static class MessageAssertions
                 a.Hashes.ShouldBe(b.Hashes);
                 a.Key.ShouldBe(b.Key);
                 break;
+            case (GroupsReply a, GroupsReply b):
+                a.Nodes.ShouldBe(b.Nodes);
+                break;
             case (ActionsReply a, ActionsReply b):
                 (a with { Rows = b.Rows }).ShouldBe(b);
                 a.Rows.ShouldBe(b.Rows);

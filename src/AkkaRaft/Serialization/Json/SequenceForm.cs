@@ -37,6 +37,9 @@ internal sealed class SequenceForm<TSequence, T>(JsonForm<T> element, Func<List<
         if (input.IsAtReference(ref reader)) return (TSequence)input.ReadExact(ref reader, this, typeof(TSequence))!;
         input.MayBeConverted |=
             reader.TokenType != (typeof(T) == typeof(byte) ? JsonTokenType.String : JsonTokenType.StartArray);
+        // state prints [["a"],[]] as {"a":[]}, which must not be taken for a wrapper around an empty list.
+        if (input.IsShownForm && reader.CurrentDepth == 0 && Wrapped.IsOtherObject(reader))
+            throw new TypeMismatchException(ref reader, typeof(TSequence));
         var wrapped = Wrapped.Open(ref reader, typeof(TSequence));
         var value = build(ReadElements(ref reader, input));
         wrapped.Close(ref reader, typeof(TSequence));

@@ -22,16 +22,17 @@ public sealed class RowLinesTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
             var query = $"select * from {SqlNames.Quoted(sqlNames.GetValueOrDefault(table.Key, table.Key))}";
             var lines = isOfSql ? (await SqlShopBackup.Ask(shop.File, query, SqlFormat.Json)).Lines
                 : [.. table.Select(StoredText.JsonOf)];
-            // A flag without a name is refused as a typing error.
-            var known = lines.Where(line => !line.Contains("17") || table.Key != "shipments").ToArray();
+            // Refused are a flag without a name, a null row from sql, and a list that state prints as an object.
+            var rowsOf = table.Zip(lines).Where(one => (table.Key, one.First.Key) is not ("shipments", "[4,17]")
+                && (table.Key != "notes" || (one.First.Value == "null") != isOfSql)).ToList();
+            string[] original = [.. rowsOf.Select(one => StoredText.JsonOf(one.First))];
 
-            (await Import(group, table.Key, known)).Added.ShouldBe(known.Length, table.Key);
+            (await Import(group, table.Key, [.. rowsOf.Select(one => one.Second)])).Added.ShouldBe(rowsOf.Count);
 
-            // The original has the same values, although sql prints no offsets and may change trailing zeros.
-            var original = table.Select(StoredText.JsonOf).Where((_, at) => known.Contains(lines[at])).ToArray();
-            (await Import(group, table.Key, original)).Unchanged.ShouldBe(known.Length, table.Key);
-            if (!isOfSql)
-                (await group.Rows(table.Key).Select(StoredText.JsonOf).ToListAsync()).ShouldBe(original);
+            if (!isOfSql) (await group.Rows(table.Key).Select(StoredText.JsonOf).ToListAsync()).ShouldBe(original);
+            // sql prints no offsets, and may change trailing zeros. The values are the same.
+            else if (table.Key != "notes") (await Import(group, table.Key, original)).Unchanged.ShouldBe(rowsOf.Count);
+            else (await group.Rows("notes").FirstAsync()).Value.ShouldBe(table.First().Value);
         }
     }
 

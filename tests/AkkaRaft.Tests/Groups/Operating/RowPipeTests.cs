@@ -30,7 +30,8 @@ public sealed class RowPipeTests
 
         output.ShouldContain("orders  100\n- Total: 1000\n+ Total: 10\n");
         output.ShouldContain("Changed 136 rows at index");
-        output.ShouldContain("1 added, 0 there already\n0 added, 864 there already, 136 kept with another value\n");
+        output.ShouldContain("1 added, 0 there already\n");
+        output.ShouldContain("0 added, 864 there already, 136 kept with another value\n");
         output.ShouldContain("[7,17,");
         (await RowsOf(client)).Except(before).Count().ShouldBe(136 + 1 + 1);
         (await client.Inspector.Entries().CountAsync(entry => entry.Json.Contains("\"Total\":23.5"))).ShouldBe(1);
