@@ -14,7 +14,7 @@ public sealed class S3BackupStore : IBackupStore
     readonly string _bucket;
     readonly string _prefix;
     readonly S3Listing _listing;
-    readonly TimeProvider _time;
+    readonly S3Calls _calls;
 
     /// <summary>Creates a store on a client that the application has configured, and disposes of.</summary>
     /// <param name="client">It needs the rights to list, get, put and delete objects, and to abort uploads.</param>
@@ -31,12 +31,9 @@ public sealed class S3BackupStore : IBackupStore
         ArgumentNullException.ThrowIfNull(client);
         ArgumentException.ThrowIfNullOrWhiteSpace(bucket);
         ArgumentNullException.ThrowIfNull(prefix);
-        (_client, _bucket, _prefix) = (client, bucket, prefix.Trim('/') is { Length: > 0 } folder ? $"{folder}/" : "");
-        // Some servers merge the slashes of a key but not those of a listing, which would then be empty.
-        if (_prefix.Contains("//", StringComparison.Ordinal))
-            throw new FormatException($"The S3 prefix {_prefix} has two slashes in a row. Write one. If the bucket has "
-                + "backups whose keys contain both slashes, copy them to the new prefix first.");
-        (_listing, _time) = (new S3Listing(client, bucket, _prefix, time), time);
+        (_client, _bucket, _prefix) = (client, bucket, StorePrefix.Of(prefix, "S3"));
+        _calls = new S3Calls(time);
+        _listing = new S3Listing(client, bucket, _prefix, _calls);
     }
 
     /// <inheritdoc />
@@ -73,10 +70,9 @@ public sealed class S3BackupStore : IBackupStore
     public async Task Write(string name, Func<Stream, Task> write, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(write);
-        var upload = new S3Upload(_client, _bucket, _prefix + name, _time, cancellationToken);
+        var upload = new S3Upload(_client, _bucket, _prefix + name, _calls, cancellationToken);
         await using var closing = upload.NoContext();
-        await write(new SinkStream((bytes, _) => upload.Add(bytes)) { ExpectLength = upload.Expect }).NoContext();
-        await upload.Complete().NoContext();
+        await upload.Run(write).NoContext();
     }
 
     /// <inheritdoc />
@@ -84,14 +80,14 @@ public sealed class S3BackupStore : IBackupStore
     {
         try
         {
-            var response = await S3Call.Run(silence => _client.GetObjectAsync(_bucket, _prefix + name, silence.Token),
-                _time, cancellationToken).NoContext();
+            var response = await _calls.Run(silence => _client.GetObjectAsync(_bucket, _prefix + name, silence.Token),
+                cancellationToken).NoContext();
             // A copy tool may have given an object a wrong content type, but an object has an ETag.
             if (!string.IsNullOrEmpty(response.ETag)
                 || response.Headers.ContentType?.StartsWith("text/html", StringComparison.OrdinalIgnoreCase) != true)
-                return new S3Download(response, _time);
+                return new StoreDownload(response.ResponseStream, response, _calls);
             response.Dispose();
-            throw S3Call.NotS3("its response is a web page");
+            throw S3Calls.NotS3("its response is a web page");
         }
         catch (FileNotFoundException missing)
         {
@@ -100,16 +96,6 @@ public sealed class S3BackupStore : IBackupStore
     }
 
     /// <inheritdoc />
-    public async Task Delete(string name, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await S3Call.Run(silence => _client.DeleteObjectAsync(_bucket, _prefix + name, silence.Token), _time,
-                cancellationToken).NoContext();
-        }
-        catch (FileNotFoundException)
-        {
-            // AWS reports success for a missing object, but not every compatible server does.
-        }
-    }
+    public Task Delete(string name, CancellationToken cancellationToken) =>
+        _calls.Delete(silence => _client.DeleteObjectAsync(_bucket, _prefix + name, silence.Token), cancellationToken);
 }

@@ -5,7 +5,7 @@ using Amazon.S3.Model;
 namespace AkkaRaft.S3;
 
 /// <summary>Lists a folder of a bucket, completely or with an error: a restore ends where the listing ends.</summary>
-internal sealed class S3Listing(IAmazonS3 client, string bucket, string folder, TimeProvider time)
+internal sealed class S3Listing(IAmazonS3 client, string bucket, string folder, S3Calls calls)
 {
     /// <inheritdoc cref="IBackupStore.List" />
     public async IAsyncEnumerable<string> Names(string prefix, string after,
@@ -24,11 +24,11 @@ internal sealed class S3Listing(IAmazonS3 client, string bucket, string folder, 
     {
         while (true)
         {
-            var page = await S3Call.Run(silence => client.ListObjectsV2Async(request, silence.Token), time,
-                cancellation).NoContext();
+            var page = await calls.Run(silence => client.ListObjectsV2Async(request, silence.Token), cancellation)
+                .NoContext();
             // The SDK reads any well-formed document, such as a web page, as an empty listing.
             if (page is { IsTruncated: null, Name: null, S3Objects: null or [], CommonPrefixes: null or [] })
-                throw S3Call.NotS3("its response is not a list of objects");
+                throw S3Calls.NotS3("its response is not a list of objects");
             // Consoles and copy tools create an empty object for the folder itself.
             var keys = (page.S3Objects ?? []).Select(file => file.Key).Concat(page.CommonPrefixes ?? []).Where(key =>
                 key.StartsWith(request.Prefix, StringComparison.Ordinal)

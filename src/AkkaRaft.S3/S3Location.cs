@@ -37,7 +37,7 @@ internal sealed record S3Location(string Bucket, string Prefix, Uri? Endpoint, s
     {
         var config = new AmazonS3Config
         {
-            // This would limit a whole upload, however steadily it goes. S3Silence ends the calls that hang.
+            // This would limit a whole upload, however steadily it goes. StoreSilence ends the calls that hang.
             Timeout = ClientConfig.MaxTimeout,
             HttpClientFactory = new S3HttpClients(),
             // The callers retry too, and report a failure meanwhile.

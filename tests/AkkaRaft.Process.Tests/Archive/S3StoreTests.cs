@@ -6,6 +6,8 @@ namespace AkkaRaft.Process.Tests.Archive;
 /// <summary>AkkaRaft.S3 against a real server. One test, because the server takes long to start.</summary>
 public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    const int PartBytes = 16 * 1024 * 1024;
+
     [FactWith(Needs.SeaweedFs), Slow]
     public Task A_bucket_keeps_the_contract_of_a_store_as_a_folder_does() => WithFolder(async folder =>
     {
@@ -70,13 +72,13 @@ public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
 
     static async Task WritesLargeFilesWholeOrNotAtAll(IBackupStore store)
     {
-        var large = RandomNumberGenerator.GetBytes((2 * S3Upload.PartBytes) + 1);
+        var large = RandomNumberGenerator.GetBytes((2 * PartBytes) + 1);
         await Write(store, "large", large);
         (await Read(store, "large")).AsSpan().SequenceEqual(large).ShouldBeTrue();
 
         await Should.ThrowAsync<InvalidOperationException>(store.Write("broken", async file =>
         {
-            await file.WriteAsync(large.AsMemory(0, S3Upload.PartBytes + 1));
+            await file.WriteAsync(large.AsMemory(0, PartBytes + 1));
             throw new InvalidOperationException("The source has failed.");
         }, default));
         (await Names(store, "broken")).ShouldBeEmpty();

@@ -11,7 +11,7 @@ public sealed class S3AnswerTests
 {
     static readonly SegmentName Segment = new("log/", 2, 1, "chain", 0, 0, 0, 0);
 
-    [Theory, InlineData(3), InlineData(S3Upload.PartBytes + 3)]
+    [Theory, InlineData(3), InlineData(PartedUpload.PartBytes + 3)]
     public async Task A_bucket_with_Object_Lock_accepts_uploads(int bytes)
     {
         ConcurrentQueue<long> sizes = [];

@@ -1,3 +1,4 @@
+using AkkaRaft.Backups;
 using AkkaRaft.S3;
 using Amazon.S3;
 using Microsoft.AspNetCore.Http;
@@ -12,13 +13,13 @@ public sealed class S3SilenceTests
 
     readonly FakeTimeProvider _time = new();
 
-    [Theory, InlineData(S3Upload.PartBytes), InlineData(S3Upload.PartBytes + 1)]
+    [Theory, InlineData(PartedUpload.PartBytes), InlineData(PartedUpload.PartBytes + 1)]
     public async Task An_upload_that_keeps_moving_outlasts_the_limit(int bytes)
     {
         await using var s3 = await MockS3.Serve(async context =>
         {
             // A whole part does not fit into the sockets' buffers, so the client sends some of it between the pauses.
-            var pause = context.Request.ContentLength == S3Upload.PartBytes ? S3Silence.Limit * 0.9 : TimeSpan.Zero;
+            var pause = context.Request.ContentLength == PartedUpload.PartBytes ? StoreSilence.Limit * 0.9 : TimeSpan.Zero;
             _time.Advance(pause);
             await context.Request.Body.CopyToAsync(Stream.Null);
             _time.Advance(pause);
@@ -30,7 +31,7 @@ public sealed class S3SilenceTests
 
         await Write(s3.Open(time: _time), bytes).WaitAsync(Patience);
 
-        (_time.GetUtcNow() - start).ShouldBeGreaterThan(S3Silence.Limit);
+        (_time.GetUtcNow() - start).ShouldBeGreaterThan(StoreSilence.Limit);
         // The SDK's own limit counts real time, from the start of the request.
         using var client = S3Location.Parse(s3.LocationOf(""), MockS3.Variable).CreateClient(MockS3.Variable);
         client.Config.Timeout.ShouldNotBeNull().ShouldBeGreaterThan(TimeSpan.FromDays(1));
@@ -39,7 +40,7 @@ public sealed class S3SilenceTests
     [Theory, InlineData("write"), InlineData("read"), InlineData("list"), InlineData("delete")]
     public async Task A_silent_server_fails_the_call_at_the_limit(string call)
     {
-        await using var s3 = await Silent(() => _time.Advance(S3Silence.Limit));
+        await using var s3 = await Silent(() => _time.Advance(StoreSilence.Limit));
         var store = s3.Open(time: _time);
 
         var failure = await Should.ThrowAsync<IOException>((call switch
@@ -64,7 +65,7 @@ public sealed class S3SilenceTests
         var calling = call switch
         {
             "list" => store.List("", "", default).ToListAsync().AsTask(),
-            "upload" => Write(store, S3Upload.PartBytes + 1),
+            "upload" => Write(store, PartedUpload.PartBytes + 1),
             _ => store.Delete("file", default),
         };
         var closed = await begun.Task.WaitAsync(Patience);
@@ -81,7 +82,8 @@ public sealed class S3SilenceTests
         using var client = new AmazonS3Client("test", "test",
             new AmazonS3Config { ServiceURL = s3.Endpoint, ForcePathStyle = true });
 
-        var calling = new S3Listing(client, "bucket", "shop/", _time).Names("", "", default).ToListAsync().AsTask();
+        var calling = new S3Listing(client, "bucket", "shop/", new S3Calls(_time))
+            .Names("", "", default).ToListAsync().AsTask();
         await begun.Task.WaitAsync(Patience);
 
         (await FailureOf(calling)).Message.ShouldContain("for 60 s");
@@ -99,7 +101,7 @@ public sealed class S3SilenceTests
                 var before = time.Count;
                 await context.Response.WriteAsync(" ");
                 await Eventually.Holds("the client has read it", () => time.Count > before);
-                _time.Advance(S3Silence.Limit * 0.4);
+                _time.Advance(StoreSilence.Limit * 0.4);
             }
 
             await context.Response.WriteAsync(MockS3.Listing(["shop/file"]));
@@ -123,7 +125,7 @@ public sealed class S3SilenceTests
         await file.ReadExactlyAsync(new byte[1]);
 
         var rest = file.ReadAsync(new byte[1]).AsTask();
-        _time.Advance(S3Silence.Limit);
+        _time.Advance(StoreSilence.Limit);
 
         (await Should.ThrowAsync<IOException>(rest.WaitAsync(Patience))).Message.ShouldContain("for 60 s");
     }
@@ -150,7 +152,7 @@ public sealed class S3SilenceTests
         {
             context.Response.StatusCode = status;
             // More than the sockets' buffers hold, so that the client is reading the answer when that stalls.
-            await context.Response.WriteAsync("<Result>" + new string(' ', S3Upload.PartBytes));
+            await context.Response.WriteAsync("<Result>" + new string(' ', PartedUpload.PartBytes));
             begun.TrySetResult(context.RequestAborted);
             await Task.Delay(Timeout.Infinite, context.RequestAborted);
         });
@@ -160,7 +162,7 @@ public sealed class S3SilenceTests
     {
         await Eventually.Holds("the call has ended", () =>
         {
-            _time.Advance(S3Silence.Limit / 10);
+            _time.Advance(StoreSilence.Limit / 10);
             return call.IsCompleted;
         });
         return await Should.ThrowAsync<IOException>(call);

@@ -1,19 +1,19 @@
-namespace AkkaRaft.S3;
+namespace AkkaRaft.Backups;
 
 /// <summary>Cancels one call to the server when no byte has moved for <see cref="Limit"/>.</summary>
-internal sealed class S3Silence : IDisposable
+internal sealed class StoreSilence : IDisposable
 {
     /// <summary>There is no limit on a whole call, because a large upload on a slow link may take any time.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    static readonly AsyncLocal<S3Silence?> s_current = new();
+    static readonly AsyncLocal<StoreSilence?> s_current = new();
 
     // Never disposed of, because the timer's callback may still run after Dispose. It holds no resources.
     readonly CancellationTokenSource _source = new();
     readonly CancellationTokenRegistration _caller;
     readonly ITimer _timer;
 
-    public S3Silence(TimeProvider time, CancellationToken cancellation)
+    public StoreSilence(TimeProvider time, CancellationToken cancellation)
     {
         s_current.Value = this;
         _caller = cancellation.Register(_source.Cancel);
@@ -21,7 +21,7 @@ internal sealed class S3Silence : IDisposable
     }
 
     /// <summary>That of the call on whose behalf the SDK is running.</summary>
-    public static S3Silence? Current => s_current.Value;
+    public static StoreSilence? Current => s_current.Value;
 
     /// <summary>Canceled at the limit, or by the caller.</summary>
     public CancellationToken Token => _source.Token;
@@ -39,7 +39,7 @@ internal sealed class S3Silence : IDisposable
     }
 
     // In a class that derives from MemoryStream, all ways to read a block end in this overload.
-    sealed class WatchedBody(MemoryStream bytes, S3Silence silence)
+    sealed class WatchedBody(MemoryStream bytes, StoreSilence silence)
         : MemoryStream(bytes.GetBuffer(), 0, (int)bytes.Length, writable: false)
     {
         public override int Read(byte[] buffer, int offset, int count)

@@ -1,36 +1,19 @@
 using System.Xml;
+using AkkaRaft.Backups;
 using Amazon.Runtime;
 using Amazon.S3;
 
 namespace AkkaRaft.S3;
 
-/// <summary>Limits a call's silence, and turns its failures into those of an <see cref="IBackupStore"/>.</summary>
-internal static class S3Call
+/// <summary>Runs the calls to S3, and explains their failures.</summary>
+internal sealed class S3Calls(TimeProvider time) : StoreCalls("S3", time)
 {
-    /// <exception cref="FileNotFoundException">There is no such object.</exception>
-    /// <exception cref="IOException">Any other failure.</exception>
-    public static async Task<T> Run<T>(Func<S3Silence, Task<T>> call, TimeProvider time, CancellationToken cancellation)
-    {
-        using var silence = new S3Silence(time, cancellation);
-        try
-        {
-            // A client of the application has no S3HttpClients, and may ignore the token while it reads an answer.
-            return await call(silence).WaitAsync(silence.Token).NoContext();
-        }
-        catch (Exception failure) when (!cancellation.IsCancellationRequested)
-        {
-            if (!silence.Token.IsCancellationRequested) throw Translate(failure);
-            throw new IOException("S3 cannot be reached: it has neither sent nor accepted any data for "
-                + $"{S3Silence.Limit.TotalSeconds:0} s. Check the server and the network.", failure);
-        }
-    }
-
     /// <summary>The error for a response that came from something else, such as a proxy's login page.</summary>
     public static IOException NotS3(string what, Exception? cause = null) => new(
         $"The endpoint does not answer like S3: {what}. Check that it is the address of the S3 API and not of a web "
         + "console, and that no proxy answers in its place.", cause);
 
-    static IOException Translate(Exception failure) => failure switch
+    protected override IOException Translate(Exception failure) => failure switch
     {
         AmazonS3Exception { ErrorCode: "NoSuchKey" } => new FileNotFoundException(failure.Message, failure),
         XmlException or AmazonUnmarshallingException { InnerException: XmlException } =>

@@ -1,7 +1,7 @@
-namespace AkkaRaft.S3;
+namespace AkkaRaft.Backups;
 
 /// <summary>The body of an answer. Every read ends in the one overload that can be canceled.</summary>
-internal abstract class S3Body : Stream
+internal abstract class AnswerBody : Stream
 {
     public override bool CanRead => true;
 
