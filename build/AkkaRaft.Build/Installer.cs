@@ -28,7 +28,9 @@ internal sealed class Installer(Shell shell)
                 Needs.Wine => Debian(["wine", "wine64"]),
                 Needs.Etcd => Debian(["etcd-server"], service: "etcd"),
                 Needs.Nats => Debian(["nats-server"], service: "nats-server"),
-                Needs.NpmValidators => NpmValidators(),
+                Needs.NpmValidators =>
+                    Npm(Machine.Tools, "kubernetes-models@5.1.0", "dockerfile-utils@0.16.3", "yaml@2.9.1"),
+                Needs.Azurite => Npm(Machine.AzuriteFolder, "azurite@3.37.0"),
                 Needs.PowerShell => IntoTools("PowerShell", "dotnet",
                     "tool", "install", "PowerShell", "--version", "7.6.10", "--tool-path", Machine.Tools),
                 Needs.DocFx => IntoTools("DocFX", "dotnet",
@@ -44,12 +46,14 @@ internal sealed class Installer(Shell shell)
         }
     }
 
-    async Task NpmValidators()
+    async Task Npm(string folder, params string[] packages)
     {
-        string[] packages = ["kubernetes-models@5.1.0", "dockerfile-utils@0.16.3", "yaml@2.9.1"];
         if (Programs.Find("npm") is null) await Debian(["npm"]);
         await IntoTools(string.Join(", ", packages), "npm",
-            ["install", "--prefix", Machine.Tools, "--ignore-scripts", "--no-audit", "--no-fund", .. packages]);
+        [
+            "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error",
+            .. packages,
+        ]);
     }
 
     async Task Containers()

@@ -87,4 +87,7 @@ public enum Needs
 
     /// <summary>DocFX. A test run builds the manual's site with it first.</summary>
     DocFx = 1 << 26,
+
+    /// <summary>Node.js, and Azurite as a server for Azure Blob Storage.</summary>
+    Azurite = 1 << 27,
 }

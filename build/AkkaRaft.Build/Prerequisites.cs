@@ -16,6 +16,12 @@ public sealed class Prerequisites(string root)
     /// <summary>The folder with the programs of <see cref="Needs.Kubernetes"/>.</summary>
     public string KubernetesFolder => Path.Combine(Tools, "conda", "kubernetes", "bin");
 
+    /// <summary>The npm project of <see cref="Needs.Azurite"/>. Its 400 packages stay apart from the others.</summary>
+    public string AzuriteFolder => Path.Combine(Tools, "azurite");
+
+    /// <summary>The script of Azurite's blob service.</summary>
+    public string Azurite => Path.Combine(AzuriteFolder, "node_modules", "azurite", "dist", "src", "blob", "main.js");
+
     /// <summary>The folder with <c>initdb</c> and <c>pg_ctl</c>, or null.</summary>
     public static string? PostgreSqlFolder => Path.GetDirectoryName(Programs.Find("initdb",
         (Directory.Exists("/usr/lib/postgresql") ? Directory.GetDirectories("/usr/lib/postgresql") : [])
@@ -60,6 +66,7 @@ public sealed class Prerequisites(string root)
         Needs.Chromium => (Browser is not null, "Chromium, on the path or named by AKKARAFT_CHROMIUM"),
         Needs.NpmValidators => (Has("node") && Directory.Exists(Path.Combine(Tools, "node_modules", "yaml")),
             "Node.js and npm"),
+        Needs.Azurite => (Has("node") && File.Exists(Azurite), "Node.js, and npm to install Azurite"),
         Needs.Promtool => Program("promtool"),
         Needs.Compose => Program("docker-compose"),
         Needs.Systemd => Program("systemd-analyze"),

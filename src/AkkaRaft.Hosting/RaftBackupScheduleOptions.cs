@@ -5,7 +5,8 @@ public sealed class RaftBackupScheduleOptions
 {
     /// <summary>
     /// The folder for the backups, ideally on separate storage that all nodes share. Or <c>s3://bucket/prefix</c>, with
-    /// the package AkkaRaft.S3; or the key of an <see cref="IBackupStore"/> among the services. Default: no backups.
+    /// the package AkkaRaft.S3; or <c>azure://container/prefix</c>, with AkkaRaft.Azure; or the key of an
+    /// <see cref="IBackupStore"/> among the services. Default: no backups.
     /// </summary>
     public string? Folder { get; set; }
 

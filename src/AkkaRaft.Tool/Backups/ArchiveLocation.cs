@@ -21,8 +21,8 @@ internal static class ArchiveLocation
         // The option has reported a file that does not exist.
         if (result.GetResult("--config") is not null && !FileOf(result).Exists) return;
         ApplicationFile.Complete(result, FileOf(result), _ => FolderIn(FileOf(result), group) is not null ? null
-            : "Where is the archive? Name its folder or s3:// location. Or run this beside a service's "
-                + "appsettings.json, with its Raft:ClusterId and Raft:Backup:Folder.");
+            : "Where is the archive? Name its folder, or its s3:// or azure:// location. Or run this beside a "
+                + "service's appsettings.json, with its Raft:ClusterId and Raft:Backup:Folder.");
     }
 
     /// <exception cref="FormatException">The location or the settings are invalid.</exception>

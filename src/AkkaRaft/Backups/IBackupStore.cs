@@ -1,8 +1,8 @@
 namespace AkkaRaft;
 
 /// <summary>
-/// Storage for scheduled backups and the log archive, such as a folder or an S3 bucket. It holds immutable files, whose
-/// names have at most one folder: <c>name</c> or <c>folder/name</c>.
+/// Storage for scheduled backups and the log archive, such as a folder, an S3 bucket or an Azure container. It holds
+/// immutable files, whose names have at most one folder: <c>name</c> or <c>folder/name</c>.
 /// </summary>
 /// <remarks>
 /// Several nodes and threads use it at once. A failure is an <see cref="IOException"/>, and a call that gets no

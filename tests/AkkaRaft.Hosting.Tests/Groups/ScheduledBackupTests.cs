@@ -138,6 +138,8 @@ public sealed class ScheduledBackupTests : HostedTest
     [Theory]
     [InlineData("", "scheduled backups need a folder")]
     [InlineData("s3://bucket/orders", "needs the package AkkaRaft.S3")]
+    [InlineData("azure://backups/orders", "needs the package AkkaRaft.Azure")]
+    [InlineData("AccountName=shop;AccountKey=hidden", "must not contain a connection string")]
     [InlineData("https://key:hidden@bucket/orders", "must be a folder, or begin with s3://")]
     public async Task An_archive_without_a_usable_location_fails_the_start(string location, string error)
     {

@@ -2,7 +2,7 @@ using AkkaRaft.Process.Tests.Deploy;
 
 namespace AkkaRaft.Process.Tests.Archive;
 
-/// <summary>The folds of docs/restore.md, on pods with the environment of the manifest and an S3 server.</summary>
+/// <summary>The folds of docs/restore.md, on pods with the environment of the manifest and a storage server.</summary>
 [Slow]
 public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(output)
 {
@@ -16,42 +16,78 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
     public Task A_bad_command_is_undone_and_a_total_loss_costs_only_the_last_seconds() => WithFolder(async folder =>
     {
         await using var s3 = new S3Server(folder);
-        await s3.Start();
-        await using var pods = await Machines.OfStatefulSet(folder);
-        UseSecret(pods, s3);
-        (pods.Environment["DrainTime"], pods.Environment["Release"]) = ("00:00:00", "cancels");
-        pods.Environment["Raft__RequestTimeout"] = "20s";
-        pods.Start(All);
-        await pods.WhenReady(All);
+        await using var pods = await StartPods(folder, s3);
 
         var (load, cancelledAt) = await CancelAllAfterAnOutageAndAFailover(pods, s3);
-        var index = (await Eventually.Holds("the archived command", () => pods.Tool(0, "log", s3.LocationOf("orders"),
-            "--type", "CancelAll"), run => run.ExitCode == 0)).Output.Split(' ')[0];
-        var found = await pods.Succeeds(0,
-            Manual["ranges"] + Manual["find"].Replace("2030-01-31T14:00Z", $"{cancelledAt:s}Z"));
-        found.ShouldMatch($@"^group default of cluster orders\nindex [^\n]+\n{index}  term [^\n]+CancelAll");
-        await pods.Succeeds(0, Manual["fold"].Replace("48213", index));
-        await Restore(pods, "orders-2");
+        await RestoreBeforeTheCommand(pods, s3, cancelledAt);
         await load.VerifyAt(1, before: cancelledAt);
 
         await LoseAllDisksUnderLoad(pods, load);
     });
 
-    static void UseSecret(Machines pods, S3Server s3)
+    [FactWith(Needs.Mounts | Needs.Azurite)]
+    public Task A_bad_command_is_undone_from_Azure_Blob_Storage() => WithFolder(async folder =>
+    {
+        await using var azurite = new Azurite(folder);
+        await using var pods = await StartPods(folder, azurite);
+
+        await WhenArchiving(pods, azurite);
+        var load = new SeatLoad(pods);
+        DateTime cancelledAt;
+        await using (load)
+        {
+            await load.WhenMoreAreAcknowledged();
+            cancelledAt = await CancelAll(pods, load, pod: 1);
+        }
+
+        await RestoreBeforeTheCommand(pods, azurite, cancelledAt);
+        await load.VerifyAt(1, before: cancelledAt);
+
+        var logs = string.Concat(Directory.GetFiles(folder, "start-*.log").Select(File.ReadAllText));
+        logs.ShouldContain(azurite.LocationOf("orders"));
+        logs.ShouldNotContain(Azurite.Key);
+    });
+
+    static async Task<Machines> StartPods(string folder, IStoreServer store)
+    {
+        await store.Start();
+        var pods = await Machines.OfStatefulSet(folder);
+        UseSecret(pods, store);
+        (pods.Environment["DrainTime"], pods.Environment["Release"]) = ("00:00:00", "cancels");
+        pods.Environment["Raft__RequestTimeout"] = "20s";
+        pods.Start(All);
+        return pods;
+    }
+
+    static async Task RestoreBeforeTheCommand(Machines pods, IStoreServer store, DateTime cancelledAt)
+    {
+        var index = (await Eventually.Holds("the archived command", () => pods.Tool(0, "log",
+            store.LocationOf("orders"), "--type", "CancelAll"), run => run.ExitCode == 0)).Output.Split(' ')[0];
+        var found = await pods.Succeeds(0,
+            Manual["ranges"] + Manual["find"].Replace("2030-01-31T14:00Z", $"{cancelledAt:s}Z"));
+        found.ShouldMatch($@"^group default of cluster orders\nindex [^\n]+\n{index}  term [^\n]+CancelAll");
+        await pods.Succeeds(0, Manual["fold"].Replace("48213", index));
+        await Restore(pods, "orders-2");
+    }
+
+    static void UseSecret(Machines pods, IStoreServer store)
     {
         $"{DeployFiles.StatefulSet["spec"]["template"]["spec"]["containers"][0]["envFrom"][0]["secretRef"]["name"]}"
             .ShouldBe("orders-backups");
-        var secret = new ManualPage("docs/backups.md")["backups.env"]
-            .Replace("https://s3.example.internal", s3.Endpoint)
-            .Replace("=KEY", $"={S3Server.Key}").Replace("=SECRET", $"={S3Server.Secret}");
-        foreach (var line in secret.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var line in store.VariablesOfManual.Split('\n', StringSplitOptions.RemoveEmptyEntries))
             pods.Environment[line.Split('=')[0]] = line.Split('=', 2)[1];
+    }
+
+    static async Task WhenArchiving(Machines pods, IStoreServer store)
+    {
+        await pods.WhenReady(All);
+        await Eventually.Holds("a first range", () => pods.Tool(0, "archive", store.LocationOf("orders")),
+            run => run.ExitCode == 0);
     }
 
     static async Task<(SeatLoad, DateTime)> CancelAllAfterAnOutageAndAFailover(Machines pods, S3Server s3)
     {
-        await Eventually.Holds("a first range", () => pods.Tool(0, "archive", s3.LocationOf("orders")),
-            run => run.ExitCode == 0);
+        await WhenArchiving(pods, s3);
         await using var load = new SeatLoad(pods);
         await load.WhenMoreAreAcknowledged();
         (await pods.Succeeds(0, new ManualPage("docs/tool.md")["live"]))
@@ -65,13 +101,18 @@ public sealed class PointInTimeTests(ITestOutputHelper output) : ClusterTest(out
         s3.Resume();
         pods.Start(leader);
         await load.WhenMoreAreAcknowledged();
+        return (load, await CancelAll(pods, load, (leader + 1) % 3));
+    }
 
+    /// <returns>A time just before the command.</returns>
+    static async Task<DateTime> CancelAll(Machines pods, SeatLoad load, int pod)
+    {
         var now = DateTime.UtcNow;
-        await Eventually.Holds("the bad command", () => pods.Ask((leader + 1) % 3, HttpMethod.Delete, "default"),
+        await Eventually.Holds("the bad command", () => pods.Ask(pod, HttpMethod.Delete, "default"),
             answer => long.TryParse(answer, out _));
         await load.WhenMoreAreAcknowledged();
-        (await pods.Ask((leader + 1) % 3, HttpMethod.Get, $"default/{load.SeatsBefore(now)[0]}")).ShouldBe("");
-        return (load, now);
+        (await pods.Ask(pod, HttpMethod.Get, $"default/{load.SeatsBefore(now)[0]}")).ShouldBe("");
+        return now;
     }
 
     async Task LoseAllDisksUnderLoad(Machines pods, SeatLoad earlier)

@@ -4,7 +4,7 @@ using AkkaRaft.S3;
 namespace AkkaRaft.Process.Tests.Archive;
 
 /// <summary>SeaweedFS on loopback, with one user and one bucket.</summary>
-internal sealed class S3Server(string folder) : IAsyncDisposable
+internal sealed class S3Server(string folder) : IStoreServer
 {
     public const string Bucket = "backups", Key = "test-key", Secret = "test-secret";
 
@@ -16,6 +16,9 @@ internal sealed class S3Server(string folder) : IAsyncDisposable
 
     public string Endpoint => $"http://127.0.0.1:{_firstPort}";
 
+    public string VariablesOfManual => new ManualPage("docs/backups.md")["backups.env"]
+        .Replace("https://s3.example.internal", Endpoint).Replace("=KEY", $"={Key}").Replace("=SECRET", $"={Secret}");
+
     public static string? Variable(string name) =>
         name switch { "AWS_ACCESS_KEY_ID" => Key, "AWS_SECRET_ACCESS_KEY" => Secret, _ => null };
 
@@ -25,7 +28,6 @@ internal sealed class S3Server(string folder) : IAsyncDisposable
 
     public AmazonS3Client NewClient() => S3Location.Parse(LocationOf(""), Variable).CreateClient(Variable);
 
-    /// <summary>Starts or restarts it, and waits until it stores a file.</summary>
     public async Task Start()
     {
         var (data, users) = (Directory.CreateDirectory(Path.Combine(folder, "s3")), Path.Combine(folder, "users.json"));

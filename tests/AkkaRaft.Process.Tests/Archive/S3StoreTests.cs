@@ -1,13 +1,11 @@
-using System.Security.Cryptography;
 using AkkaRaft.S3;
+using static AkkaRaft.Process.Tests.Archive.StoreContract;
 
 namespace AkkaRaft.Process.Tests.Archive;
 
 /// <summary>AkkaRaft.S3 against a real server. One test, because the server takes long to start.</summary>
 public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    const int PartBytes = 16 * 1024 * 1024;
-
     [FactWith(Needs.SeaweedFs), Slow]
     public Task A_bucket_keeps_the_contract_of_a_store_as_a_folder_does() => WithFolder(async folder =>
     {
@@ -15,11 +13,9 @@ public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
         await server.Start();
         var bucket = server.Open("of/orders");
 
-        foreach (var store in new[] { bucket, BackupStore.Open(Path.Combine(folder, "folder")) })
-        {
-            await ListsInPages(store);
-            await WritesLargeFilesWholeOrNotAtAll(store);
-        }
+        // S3 answers with at most 1,000 names.
+        await IsKeptBy(bucket, files: 1100);
+        await IsKeptBy(BackupStore.Open(Path.Combine(folder, "folder")), files: 1100);
 
         using var client = server.NewClient();
         ((await client.ListMultipartUploadsAsync(S3Server.Bucket)).MultipartUploads ?? []).ShouldBeEmpty();
@@ -52,61 +48,5 @@ public sealed class S3StoreTests(ITestOutputHelper output) : ClusterTest(output)
 
         refused.Message.ShouldContain(error);
         refused.Message.ShouldNotContain("hidden");
-    }
-
-    // S3 answers with at most 1,000 names.
-    static async Task ListsInPages(IBackupStore store)
-    {
-        List<string> names = [.. Enumerable.Range(0, 1100).Select(number => $"c+g.archive/{number:D5}+x")];
-        (await Names(store, "c+g.archive/")).ShouldBeEmpty();
-        await Parallel.ForEachAsync(names.Append("c+g+1.backup").Append("other"),
-            new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (name, _) => await Write(store, name, [1]));
-
-        (await Names(store, "c+g.archive/")).ShouldBe(names);
-        (await Names(store, "c+g.archive/", after: "c+g.archive/00050")).ShouldBe(names[50..]);
-        (await Names(store, "c+g")).ShouldBe(["c+g+1.backup", "c+g.archive/"]);
-        await store.Delete("other", default);
-        await store.Delete("other", default);
-        await Should.ThrowAsync<FileNotFoundException>(Read(store, "other"));
-    }
-
-    static async Task WritesLargeFilesWholeOrNotAtAll(IBackupStore store)
-    {
-        var large = RandomNumberGenerator.GetBytes((2 * PartBytes) + 1);
-        await Write(store, "large", large);
-        (await Read(store, "large")).AsSpan().SequenceEqual(large).ShouldBeTrue();
-
-        await Should.ThrowAsync<InvalidOperationException>(store.Write("broken", async file =>
-        {
-            await file.WriteAsync(large.AsMemory(0, PartBytes + 1));
-            throw new InvalidOperationException("The source has failed.");
-        }, default));
-        (await Names(store, "broken")).ShouldBeEmpty();
-    }
-
-    static async Task<List<string>> Names(IBackupStore store, string prefix, string after = "") =>
-        await store.List(prefix, after, default).ToListAsync();
-
-    // S3 may answer any request with "try again", more often than the SDK does that. Nodes retry too.
-    static Task Write(IBackupStore store, string name, byte[] content) => Eventually.Holds($"{name} is stored",
-        async () =>
-        {
-            try
-            {
-                await store.Write(name, file => file.WriteAsync(content).AsTask(), default);
-                return true;
-            }
-            catch (IOException busy) when (busy.Message.Contains("InternalError", StringComparison.Ordinal))
-            {
-                return false;
-            }
-        });
-
-    static async Task<byte[]> Read(IBackupStore store, string name)
-    {
-        await using var file = await store.Read(name, default);
-        using var copy = new MemoryStream();
-        await file.CopyToAsync(copy);
-        return copy.ToArray();
     }
 }

@@ -46,6 +46,7 @@ public sealed partial class PackageTests(BuiltPackages packages, ITestOutputHelp
             "System.Linq.Async 7.0.0",
             // The oldest that have been tried.
             "AWSSDK.S3 4.0.23.3", "AWSSDK.SecurityToken 4.0.5.1", "Cronos 0.11.0", "DistributedLock.Core 1.0.8",
+            "Azure.Storage.Blobs 12.30.1",
             // These read and write stored data, so nothing older than the tested version will do.
             "Hyperion 0.12.2", "K4os.Compression.LZ4 1.3.8", "SQLitePCLRaw.bundle_e_sqlite3 3.0.5",
         ];

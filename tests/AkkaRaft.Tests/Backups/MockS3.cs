@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
-using System.Net;
 using AkkaRaft.S3;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 
 namespace AkkaRaft.Tests.Backups;
@@ -13,26 +11,11 @@ internal sealed class MockS3(WebApplication server) : IAsyncDisposable
     public string Endpoint => server.Urls.Single();
 
     /// <param name="answer">Returns the response's body.</param>
-    public static Task<MockS3> Start(Func<HttpRequest, HttpResponse, string> answer) => Serve(async context =>
-    {
-        using var body = new MemoryStream();
-        await context.Request.Body.CopyToAsync(body);
-        (body.Position, context.Request.Body) = (0, body);
-        var bytes = System.Text.Encoding.UTF8.GetBytes(answer(context.Request, context.Response));
-        context.Response.ContentLength ??= bytes.Length;
-        await context.Response.Body.WriteAsync(bytes);
-    });
+    public static Task<MockS3> Start(Func<HttpRequest, HttpResponse, string> answer) =>
+        Serve(MockServer.Answering(answer));
 
     /// <param name="serve">Reads the request and writes the response, at its own pace.</param>
-    public static async Task<MockS3> Serve(RequestDelegate serve)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        var server = builder.Build();
-        server.Run(serve);
-        await server.StartAsync();
-        return new MockS3(server);
-    }
+    public static async Task<MockS3> Serve(RequestDelegate serve) => new(await MockServer.Start(serve));
 
     /// <summary>A bucket with Object Lock, which accepts an upload only with its checksum.</summary>
     /// <param name="sizes">Gets the size of each upload or part.</param>

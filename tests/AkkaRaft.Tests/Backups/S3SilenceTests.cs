@@ -19,7 +19,8 @@ public sealed class S3SilenceTests
         await using var s3 = await MockS3.Serve(async context =>
         {
             // A whole part does not fit into the sockets' buffers, so the client sends some of it between the pauses.
-            var pause = context.Request.ContentLength == PartedUpload.PartBytes ? StoreSilence.Limit * 0.9 : TimeSpan.Zero;
+            var isPart = context.Request.ContentLength == PartedUpload.PartBytes;
+            var pause = isPart ? StoreSilence.Limit * 0.9 : TimeSpan.Zero;
             _time.Advance(pause);
             await context.Request.Body.CopyToAsync(Stream.Null);
             _time.Advance(pause);
