@@ -26,12 +26,22 @@ internal static class Outputs
         return file;
     }
 
-    public static Task Pack(Shell shell)
+    /// <summary>The value of the tool's property ToolPlatforms that the arguments of <c>pack</c> select.</summary>
+    public static string ToolPlatforms(string[] arguments) => arguments switch
+    {
+        [] => "this",
+        ["--all-platforms"] => "all",
+        ["--portable"] => "",
+        _ => throw BuildException.Usage(
+            $"pack takes --all-platforms or --portable; not '{string.Join(' ', arguments)}'"),
+    };
+
+    public static Task Pack(Shell shell, string toolPlatforms)
     {
         Delete(Packages);
         Directory.CreateDirectory(Packages);
         return shell.Dotnet(["pack", SolutionOfPackages(), "-c", "Release", "-p:RunAnalyzers=false",
-            $"-p:PackageOutputPath={Packages}"]);
+            $"-p:ToolPlatforms={toolPlatforms}", $"-p:PackageOutputPath={Packages}"]);
     }
 
     /// <summary>NuGet never reads an installed version again, so it would use its copy of an earlier build.</summary>

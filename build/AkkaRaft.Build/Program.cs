@@ -26,7 +26,7 @@ targets.Add("launcher", () =>
 });
 targets.Add("simulator", () => shell.Build(Soak.Simulator));
 targets.Add("mutator", () => shell.Build(TestRun.Mutants));
-targets.Add("packages", () => Outputs.Pack(shell));
+targets.Add("packages", () => Outputs.Pack(shell, Outputs.ToolPlatforms(arguments)));
 
 targets.Add("demo", ["launcher"],
     () => shell.Dotnet([Shell.Assembly("samples/ClusterLauncher", "launcher"), "demo", .. arguments]));
@@ -55,7 +55,7 @@ try
         throw BuildException.Usage($"there is no verb '{verb}'");
     }
 
-    if (verb is "smoke" or "pack" or "clean" && arguments.Length > 0)
+    if (verb is "smoke" or "clean" && arguments.Length > 0)
         throw BuildException.Usage($"{verb} takes no arguments");
 
     // Bullseye prints nothing: scripts read the last line of a verb's own output.

@@ -49,7 +49,7 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
         await installer.Provide(Needs.Wine | Needs.PowerShell | Needs.Actionlint | Needs.Containers
             | Needs.Kubernetes | Needs.IpRoute | Needs.Curl | Needs.OpenSsl);
         // The Dockerfile builds a service from the packages.
-        await Outputs.Pack(shell);
+        await Outputs.Pack(shell, Outputs.ToolPlatforms([]));
         await shell.Build(ProcessTests);
         var results = new TestResults("smoke");
         await RunProject(ProcessTests, "Category=Smoke", "smoke", results);

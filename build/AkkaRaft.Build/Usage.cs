@@ -55,7 +55,10 @@ internal static class Usage
                                  --quick: only at the smallest bounds
           docs [--serve]         build the manual and the API reference as a site in artifacts/site;
                                  --serve: then serve it at http://localhost:8080
-          pack                   build the NuGet packages into artifacts/packages, and drop their versions from NuGet's cache
+          pack [--all-platforms | --portable]
+                                 build the NuGet packages into artifacts/packages, and drop their versions from NuGet's
+                                 cache. The tool is compiled ahead of time for this platform, and portable for others;
+                                 --all-platforms: for all six, as for a release; --portable: for none, which is quicker
           clean                  delete bin, obj and artifacts
           help                   print this text
 

@@ -18,7 +18,8 @@ public sealed class InstallTests(ITestOutputHelper output) : ClusterTest(output)
     public Task From_packages() => WithFolder(async folder =>
     {
         var user = await ReadmeUser.In(folder);
-        await user.Shell(new ManualPage("README.md")["install"]);
+        // Compiling the tool ahead would add a minute. ToolPackageTests installs that package.
+        await user.Shell(new ManualPage("README.md")["install"].Replace("build.sh pack", "build.sh pack --portable"));
         await new Manual.Tutorial(user, Report).Follow();
         await user.Shell(Page["packages"]);
         await TheSeatsSurviveTheirLeader(user);

@@ -17,6 +17,10 @@ public sealed class TemplateTests(BuiltPackages packages, ITestOutputHelper outp
             dotnet build Orders/Service -o app
             """);
         Directory.Exists(Path.Combine(user.Cache.Folder, "akkaraft", BuiltPackages.Version)).ShouldBeTrue();
+        (await user.Shell("""
+            echo "[$(dotnet publish Orders/Service -getProperty:PublishReadyToRun)]"
+            echo "[$(dotnet publish Orders/Service -getProperty:PublishReadyToRun --runtime linux-x64)]"
+            """)).ShouldBe("[]\n[true]");
         CompiledAhead.Into(Path.Combine(user.Folder, "app"));
 
         var port = FreePorts.InARow(2);

@@ -27,12 +27,24 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     });
 
     [TheoryWith(Needs.Shell)]
+    [InlineData("pack", "this"), InlineData("pack --all-platforms", "all"), InlineData("pack --portable", "")]
+    public Task Pack_chooses_the_platforms_of_the_tool(string line, string platforms) => WithCheckout(async checkout =>
+    {
+        Directory.CreateDirectory(Path.Combine(checkout.Folder, "src"));
+        checkout.Stub("dotnet", "exit 7");
+
+        (await checkout.Run(line)).ExitCode.ShouldBe(7);
+
+        checkout.Calls.ShouldHaveSingleItem().ShouldContain($"[-p:ToolPlatforms={platforms}]");
+    });
+
+    [TheoryWith(Needs.Shell)]
     [InlineData("help", 0), InlineData("clean --help", 0), InlineData("test -h", 0)]
     [InlineData("soak process --help", 0), InlineData("nonsense", 2), InlineData("test units", 2)]
     [InlineData("clean all", 2), InlineData("soak process --rounds", 2), InlineData("soak properties --times x", 2)]
     [InlineData("test unit A B", 2), InlineData("test Name~A", 2)]
     [InlineData("soak persistence --help", 0), InlineData("soak persistence --faults 0", 2)]
-    [InlineData("docs --help", 0), InlineData("docs all", 2)]
+    [InlineData("docs --help", 0), InlineData("docs all", 2), InlineData("pack linux", 2)]
     public Task Help_and_mistakes_change_nothing(string line, int exitCode) => WithCheckout(async checkout =>
     {
         var built = Directory.CreateDirectory(Path.Combine(checkout.Folder, "src", "A", "bin")).FullName;
