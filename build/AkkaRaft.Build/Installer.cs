@@ -35,6 +35,8 @@ internal sealed class Installer(Shell shell)
                     "tool", "install", "PowerShell", "--version", "7.6.10", "--tool-path", Machine.Tools),
                 Needs.DocFx => IntoTools("DocFX", "dotnet",
                     "tool", "install", "docfx", "--version", "2.81.0", "--tool-path", Machine.Tools),
+                Needs.Aspire => IntoTools("the Aspire CLI", "dotnet",
+                    "tool", "install", "Aspire.Cli", "--version", "17.0.0", "--tool-path", Machine.Tools),
                 Needs.Actionlint => CondaForge("actionlint", "actionlint"),
                 Needs.SeaweedFs => CondaForge("weed", "seaweedfs"),
                 Needs.Containers => Containers(),

@@ -90,4 +90,7 @@ public enum Needs
 
     /// <summary>Node.js, and Azurite as a server for Azure Blob Storage.</summary>
     Azurite = 1 << 27,
+
+    /// <summary>The command <c>aspire</c>, which contains Aspire's orchestrator.</summary>
+    Aspire = 1 << 28,
 }

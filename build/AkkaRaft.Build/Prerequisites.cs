@@ -67,6 +67,7 @@ public sealed class Prerequisites(string root)
         Needs.NpmValidators => (Has("node") && Directory.Exists(Path.Combine(Tools, "node_modules", "yaml")),
             "Node.js and npm"),
         Needs.Azurite => (Has("node") && File.Exists(Azurite), "Node.js, and npm to install Azurite"),
+        Needs.Aspire => Program("aspire"),
         Needs.Promtool => Program("promtool"),
         Needs.Compose => Program("docker-compose"),
         Needs.Systemd => Program("systemd-analyze"),

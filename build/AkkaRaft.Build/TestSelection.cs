@@ -19,7 +19,7 @@ internal sealed partial record TestSelection(List<string> Projects, Needs Needs,
 
     public const Needs ForProcessTests = Needs.Strace | Needs.IpRoute | Needs.Compose | Needs.Systemd
         | Needs.NpmValidators | Needs.Curl | Needs.DiskImages | Needs.SeaweedFs | Needs.Spin | Needs.History
-        | Needs.Azurite;
+        | Needs.Azurite | Needs.Aspire;
 
     public const string LibraryTests = "tests/AkkaRaft.Tests/AkkaRaft.Tests.csproj";
     const string AnalyzerTests = "tests/AkkaRaft.Analyzers.Tests/AkkaRaft.Analyzers.Tests.csproj";

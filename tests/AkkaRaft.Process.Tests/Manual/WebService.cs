@@ -7,6 +7,10 @@ internal sealed class WebService(ProcessStartInfo start, ITestOutputHelper repor
 
     public IReadOnlyList<string> Output => _program.Output.Lines;
 
+    /// <summary>Waits for a line of its output that contains this part, and fails at once if it ends.</summary>
+    public Task Prints(string part) =>
+        _program.Output.WaitFor(part, line => line.Contains(part, StringComparison.Ordinal), 3 * ClusterTest.Patience);
+
     /// <summary>Waits until the answer to a GET contains this part.</summary>
     public static async Task Answers(int port, string path, string part)
     {
