@@ -1,6 +1,7 @@
 // Starts three nodes of samples/Quickstart under Aspire: dotnet run apphost.cs
-#:sdk Aspire.AppHost.Sdk@17.0.0
-#:project ../Quickstart/Quickstart.csproj
+#:package Aspire.Hosting.AppHost@17.0.0
+#:package Aspire.Hosting.Dotnet@17.0.0
+#:property PublishAot=false
 // dotnet run then starts this program itself. Through the Aspire CLI, it would also install a development certificate.
 #:property ASPIRE_SUPPRESS_CLI_RUN_HOOK=true
 
@@ -19,14 +20,14 @@ var members = string.Join(", ", ids.Select(id => $"\"{id}=127.0.0.1:{raftPort + 
 // another, because a node is ready only when a majority runs.
 foreach (var id in ids)
 {
-    builder.AddProject<Projects.Quickstart>($"node-{id}", launchProfileName: null)
+    builder.AddDotnetProject($"node-{id}", "../Quickstart/Quickstart.csproj", node => node.ExcludeLaunchProfile = true)
         .WithHttpEndpoint(httpPort + id - 1, isProxied: false)
         .WithHttpHealthCheck("/ready")
         .WithEnvironment("ASPNETCORE_ENVIRONMENT", "Development")
         .WithEnvironment("Raft__ClusterId", "seats")
         .WithEnvironment("Raft__AutoJoin", "true")
         .WithEnvironment("Raft__Members", $"[{members}]")
-        .WithEnvironment("Raft__NodeId", $"{id}")
+        .WithEnvironment("Raft__NodeId", id.ToString())
         .WithEnvironment("Raft__DataDir", Path.Combine(dataDir, $"{id}"));
 }
 

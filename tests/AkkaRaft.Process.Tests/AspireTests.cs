@@ -46,7 +46,7 @@ public sealed class AspireTests(ITestOutputHelper output) : ClusterTest(output)
         return new ProcessStartInfo(dotnet.FullName,
         [
             "run", "apphost.cs", "-c", ReadmeUser.Configuration, "--no-launch-profile", "--disable-build-servers",
-            "-p:BuildProjectReferences=false", $"-p:AspireCliPath={ThisMachine.Prerequisites.Find("aspire")}", "--",
+            $"-p:AspireCliPath={ThisMachine.Prerequisites.Find("aspire")}", "--",
             $"--RaftPort={port}", $"--HttpPort={port + 3}", $"--DataDir={folder}/data",
         ])
         {
@@ -54,6 +54,10 @@ public sealed class AspireTests(ITestOutputHelper output) : ClusterTest(output)
             Environment =
             {
                 ["PATH"] = path,
+                // Aspire builds the nodes' project. Other tests are using the libraries that it references.
+                ["BuildProjectReferences"] = "false",
+                ["UseSharedCompilation"] = "false",
+                ["MSBUILDDISABLENODEREUSE"] = "1",
                 ["ASPIRE_HOME"] = Path.Combine(folder, "aspire"),
                 ["ASPNETCORE_URLS"] = $"http://127.0.0.1:{port + 6}",
                 ["ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL"] = $"http://127.0.0.1:{port + 7}",
