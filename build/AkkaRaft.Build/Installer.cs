@@ -28,11 +28,15 @@ internal sealed class Installer(Shell shell)
                 Needs.Wine => Debian(["wine", "wine64"]),
                 Needs.Etcd => Debian(["etcd-server"], service: "etcd"),
                 Needs.Nats => Debian(["nats-server"], service: "nats-server"),
-                Needs.NpmValidators => NpmValidators(),
+                Needs.NpmValidators =>
+                    Npm(Machine.Tools, "kubernetes-models@5.1.0", "dockerfile-utils@0.16.3", "yaml@2.9.1"),
+                Needs.Azurite => Npm(Machine.AzuriteFolder, "azurite@3.37.0"),
                 Needs.PowerShell => IntoTools("PowerShell", "dotnet",
                     "tool", "install", "PowerShell", "--version", "7.6.10", "--tool-path", Machine.Tools),
                 Needs.DocFx => IntoTools("DocFX", "dotnet",
                     "tool", "install", "docfx", "--version", "2.81.0", "--tool-path", Machine.Tools),
+                Needs.Aspire => IntoTools("the Aspire CLI", "dotnet",
+                    "tool", "install", "Aspire.Cli", "--version", "17.0.0", "--tool-path", Machine.Tools),
                 Needs.Actionlint => CondaForge("actionlint", "actionlint"),
                 Needs.SeaweedFs => CondaForge("weed", "seaweedfs"),
                 Needs.Containers => Containers(),
@@ -44,12 +48,14 @@ internal sealed class Installer(Shell shell)
         }
     }
 
-    async Task NpmValidators()
+    async Task Npm(string folder, params string[] packages)
     {
-        string[] packages = ["kubernetes-models@5.1.0", "dockerfile-utils@0.16.3", "yaml@2.9.1"];
         if (Programs.Find("npm") is null) await Debian(["npm"]);
         await IntoTools(string.Join(", ", packages), "npm",
-            ["install", "--prefix", Machine.Tools, "--ignore-scripts", "--no-audit", "--no-fund", .. packages]);
+        [
+            "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error",
+            .. packages,
+        ]);
     }
 
     async Task Containers()

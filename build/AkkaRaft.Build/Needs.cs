@@ -87,4 +87,10 @@ public enum Needs
 
     /// <summary>DocFX. A test run builds the manual's site with it first.</summary>
     DocFx = 1 << 26,
+
+    /// <summary>Node.js, and Azurite as a server for Azure Blob Storage.</summary>
+    Azurite = 1 << 27,
+
+    /// <summary>The command <c>aspire</c>, which contains Aspire's orchestrator.</summary>
+    Aspire = 1 << 28,
 }
