@@ -63,7 +63,7 @@ internal sealed class DataSource(OperatorProgram app)
     public void AddTo(Command command, Printer<RaftStoredData> ofStored, Printer<RaftInspector> ofRunning,
         Printer<RaftArchive>? ofArchive = null)
     {
-        if (ofArchive is not null) _path.Description += " Or the folder or s3:// location of a log archive.";
+        if (ofArchive is not null) _path.Description += " Or the folder, s3:// or azure:// location of a log archive.";
         command.Add(_path);
         if (ofArchive is not null && app.ServesAnyGroup) command.Add(_archive);
         command.Add(Json);

@@ -10,7 +10,7 @@ public sealed class PurgeTests(ITestOutputHelper output) : ClusterTest(output)
 
     static readonly string[] Nodes = PaymentsCluster.Nodes;
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public Task No_file_has_deleted_data_with_tables_on_disk() => Purge(nameof(CustomersOnDisk), staysDown: false);
 
     [FactWith(Needs.Shell), Slow]

@@ -85,6 +85,8 @@ internal sealed class SegmentLog : IDisposable
 
     WalSegment Current => _segments[^1];
 
+    bool IsWhole => Contents.Streams.All(stream => stream.Corruption is null);
+
     bool HasLargeBatches => _segments is [.., { Batches: > 0 } last] && last.End / last.Batches >= _options.LargeBatch;
 
     int ClosingBytes => WalBatch.HeadBytes + (2 * WalBatch.NoteBytes) + _recent.Sum(WalBatch.MaxBytesOf);
@@ -247,18 +249,31 @@ internal sealed class SegmentLog : IDisposable
             return left;
         }
 
-        left.ForEach(segment => segment.IsRetired = true);
+        foreach (var segment in left)
+        {
+            // As at a start, a corrupt file goes once nothing is missing, unless the mover has failed to read it.
+            if (IsWhole && (segment.Live == 0 || !segment.IsRetired)) segment.IsKept = false;
+            segment.IsRetired |= !segment.IsKept;
+        }
+
         _mustWrite |= left.Exists(segment => !segment.IsKept);
         return left;
     }
 
-    /// <summary>Deletes the bytes of the last torn write, and makes all deletions in the folder durable.</summary>
+    /// <summary>
+    /// After <see cref="Retire"/>: deletes what the scan could not read, and makes all deletions in the folder durable.
+    /// </summary>
+    /// <returns>The name of a corrupt file that must stay, because events are missing; else null.</returns>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
-    public void ForgetDropped()
+    public string? DeleteUnreadable(int last)
     {
+        var unreadable = _folder.List().Where(name => SegmentLayout.NumberOf(name) <= last).ToList();
+        if (!IsWhole && unreadable is [var first, ..]) return first;
+        unreadable.ForEach(_folder.Delete);
         _folder.ReplaceNow(DroppedName, []);
         _folder.Delete(DroppedName);
+        return null;
     }
 
     void WriteClosingBatch()

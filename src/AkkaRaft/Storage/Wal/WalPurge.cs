@@ -16,12 +16,14 @@ internal static class WalPurge
 
         var last = purge.Request.LastSegment ?? log.LastSegment;
         var left = log.Retire(last);
-        if (left.FirstOrDefault(segment => segment.IsKept) is { } corrupt)
-            return Failed($"It keeps the corrupt file {Path.Combine(store.Path, corrupt.Name)}. When its repair is "
-                + "complete, restart the node, which deletes that file.");
-        if (left.Count > 0) return working with { LastSegment = last };
+        var corrupt = left.FirstOrDefault(segment => segment.IsKept)?.Name;
+        if (corrupt is null && left.Count > 0) return working with { LastSegment = last };
 
-        var failure = FileErrors.Try(log.ForgetDropped) ?? FileErrors.Try(group.DeleteMigrated);
+        var failure = FileErrors.Try(() => corrupt ??= log.DeleteUnreadable(last))
+            ?? FileErrors.Try(group.DeleteMigrated);
+        if (corrupt is not null)
+            return Failed($"It keeps the corrupt file {Path.Combine(store.Path, corrupt)} until all groups of its data "
+                + "folder are repaired.");
         return failure is null
             ? new StorePurged(purge.Request.Index, PurgeOutcome.Done)
             : Failed($"It cannot delete an old file: {FileErrors.MessageOf(failure)}.");
