@@ -234,6 +234,12 @@ internal sealed class SegmentLog : IDisposable
         return deleted.ConvertAll(segment => segment.Name);
     }
 
+    /// <summary>Gives up the corrupt files if no event is missing, as the next start would.</summary>
+    public void ReleaseCorrupt()
+    {
+        if (IsWhole) _segments.ForEach(segment => segment.IsKept = false);
+    }
+
     /// <summary>
     /// Moves the events of the segments up to this number into new ones, so that those files are deleted, and with them
     /// the bytes of deleted events. Call it until none is left.
@@ -249,13 +255,7 @@ internal sealed class SegmentLog : IDisposable
             return left;
         }
 
-        foreach (var segment in left)
-        {
-            // As at a start, a corrupt file goes once nothing is missing, unless the mover has failed to read it.
-            if (IsWhole && (segment.Live == 0 || !segment.IsRetired)) segment.IsKept = false;
-            segment.IsRetired |= !segment.IsKept;
-        }
-
+        left.ForEach(segment => segment.IsRetired = true);
         _mustWrite |= left.Exists(segment => !segment.IsKept);
         return left;
     }

@@ -56,8 +56,9 @@ internal sealed class SegmentMover(List<WalSegment> segments, WalContents conten
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            // No reader needs these events now, so writes continue and the file is kept.
-            _at = _from!.End;
+            // No reader needs these events now, so writes continue and the file is kept. A purge needs the file gone,
+            // and the unreadable block may have no live event.
+            _at = _from!.IsRetired ? _at + SegmentLayout.Block : _from.End;
         }
     }
 

@@ -14,6 +14,7 @@ internal static class WalPurge
         if (store.Log is not { Failure: null } log || !store.TryFind(purge.PersistenceId, out var group, out _))
             return working;
 
+        if (purge.Request.LastSegment is null) log.ReleaseCorrupt();
         var last = purge.Request.LastSegment ?? log.LastSegment;
         var left = log.Retire(last);
         var corrupt = left.FirstOrDefault(segment => segment.IsKept)?.Name;
@@ -22,8 +23,8 @@ internal static class WalPurge
         var failure = FileErrors.Try(() => corrupt ??= log.DeleteUnreadable(last))
             ?? FileErrors.Try(group.DeleteMigrated);
         if (corrupt is not null)
-            return Failed($"It keeps the corrupt file {Path.Combine(store.Path, corrupt)} until all groups of its data "
-                + "folder are repaired.");
+            return Failed($"It keeps the corrupt file {Path.Combine(store.Path, corrupt)} until what it "
+                + "cannot read there is repaired.");
         return failure is null
             ? new StorePurged(purge.Request.Index, PurgeOutcome.Done)
             : Failed($"It cannot delete an old file: {FileErrors.MessageOf(failure)}.");
