@@ -1,4 +1,5 @@
 using System.CommandLine;
+using AkkaRaft.Benchmarks.DataCare;
 using AkkaRaft.Tool;
 
 namespace AkkaRaft.Benchmarks.Bars;
@@ -10,7 +11,7 @@ internal static class BarCommands
             Snapshot(), Sizes(), Tls(), Roles(), Tables(), Actions(), Coordination(), Leases(), Builds(), Idle(),
             Groups(), Persistence(), LargeJournal(), Allocations(), Kommander(), Delay(), LargeValues(), Template(),
             Archive(), Overload(), Embedded(), Actor(), Workloads(), Watches(),
-            Transactions(), Tracking(), Indexes(), FailOver(), Speed(), Process() };
+            Transactions(), Tracking(), Indexes(), Data(), FailOver(), Speed(), Process() };
 
     static Command Recovery()
     {
@@ -88,6 +89,39 @@ internal static class BarCommands
             { AllowMultipleArgumentsPerToken = true, Description = "The parts to run; all by default." };
         return New(OwnBar.Indexes, "What indexes, their build, expiry and long queries cost the writes.", [parts],
             (run, parsed) => IndexesBar.Measure(run, parsed.GetValue(parts) ?? []));
+    }
+
+    static Command Data()
+    {
+        var defaults = new DataPlan();
+        var features = new Option<string[]>("--feature")
+            { AllowMultipleArgumentsPerToken = true, Description = "The features to time; all by default." };
+        features.AcceptOnlyFromAmong([.. DataFeature.All.Select(feature => feature.Name)]);
+        var rows = new Option<int[]>("--rows")
+        {
+            DefaultValueFactory = _ => defaults.Rows, AllowMultipleArgumentsPerToken = true,
+            Description = "The sizes of the table.",
+        };
+        var stores = new Option<RaftTableStore[]>("--store")
+        {
+            DefaultValueFactory = _ => defaults.Stores, AllowMultipleArgumentsPerToken = true,
+            Description = "Where the nodes keep the table.",
+        };
+        var rate = new Option<double>("--rate")
+            { DefaultValueFactory = _ => defaults.WriteRate, Description = "Writes that begin in a second meanwhile." };
+        var other = new Option<FileInfo>("--other")
+            { Description = "AkkaRaft.OrderService.dll of the other build." }.AcceptExistingOnly();
+        return New(OwnBar.Data, "Import, backup, SQL, migration, indexes and expiry at two sizes, beside writes.",
+            [features, rows, stores, rate, other], (run, parsed) => new DataBar(run, new DataPlan
+            {
+                Features = parsed.GetValue(features) is [_, ..] names
+                    ? [.. DataFeature.All.Where(feature => names.Contains(feature.Name))]
+                    : DataFeature.All,
+                Rows = parsed.GetRequiredValue(rows),
+                Stores = parsed.GetRequiredValue(stores),
+                WriteRate = parsed.GetValue(rate),
+                Other = parsed.GetValue(other),
+            }).Measure());
     }
 
     static Command Workloads() => New(OwnBar.Workloads,

@@ -40,6 +40,10 @@ internal sealed record OwnBar(
     public static OwnBar Indexes { get; } =
         new("indexes", "Indexes, expiry and long queries", 5, 3, run => IndexesBar.Measure(run, []));
 
+    /// <summary>Its seconds pass before each feature, with only the writes.</summary>
+    public static OwnBar Data { get; } =
+        new("data", "Caring for the data", 3, 0.5, run => new DataBar(run, new DataPlan()).Measure());
+
     /// <summary>It needs 20 GB of disk, and 16 GB of memory to keep the tables on disk in the page cache.</summary>
     public static OwnBar Workloads { get; } = new("workloads", "Workloads after TPC-B and TPC-C", 5, 4,
         run => new WorkloadsBar(run, WorkloadsOptions.Defaults).Measure());
@@ -92,7 +96,8 @@ internal sealed record OwnBar(
 
     public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
         Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Actor, Workloads, Speed, Watches];
+        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Actor, Workloads, Speed, Watches,
+        Data];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];
