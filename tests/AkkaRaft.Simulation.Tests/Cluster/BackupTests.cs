@@ -54,6 +54,21 @@ public sealed class BackupTests
         startedOver.ShouldBeGreaterThan(3);
     }
 
+    [Fact]
+    public void The_rate_limit_of_snapshots_does_not_hold_up_a_backup()
+    {
+        const int BytesPerSecond = 10;
+        using var cluster = Elected(seed: 1, BytesPerSecond);
+        for (var i = 0; i < 15; i++) cluster.SendUntilDone(new AddLine($"line{i}"));
+        Task<RaftBackup>? backup = null;
+
+        cluster.World.ClientAt(2).Run(client => backup = client.Backup(new MemoryStream()));
+        cluster.RunFor(2.Seconds());
+
+        backup!.IsCompletedSuccessfully.ShouldBeTrue();
+        ResultOf(backup).StateBytes.ShouldBeGreaterThan(10 * BytesPerSecond);
+    }
+
     static RaftBackup ResultOf(Task<RaftBackup> ended) => ended.GetAwaiter().GetResult();
 
     static string[] LinesOf(MemoryStream stream, RaftBackup told, ActorSystem system)
@@ -79,7 +94,7 @@ public sealed class BackupTests
         }
     }
 
-    static SimulatedCluster Elected(ulong seed)
+    static SimulatedCluster Elected(ulong seed, long? writeRate = null)
     {
         var cluster = new SimulatedCluster(seed, new ClusterOptions
         {
@@ -88,7 +103,8 @@ public sealed class BackupTests
             StateMachine = () => new Journaled(),
             Fingerprint = machine => ((Journaled)machine).State,
             Settings = settings => settings.WithSnapshotEntries(1000).WithSnapshotChunkBytes(20)
-                .WithSnapshotWindowBytes(40).WithSnapshotStoreChunkBytes(50),
+                .WithSnapshotWindowBytes(40).WithSnapshotStoreChunkBytes(50)
+                .WithSnapshotWriteRate(writeRate ?? settings.SnapshotWriteRate),
         });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);

@@ -22,6 +22,9 @@ internal sealed class BackupRequests(NodeId me, int pieceBytes)
 
     long _last;
 
+    /// <summary>Whether a client waits for a snapshot.</summary>
+    public bool IsWaiting => _requests.Count > 0 && _requests.Values.Any(request => request.Ready is null);
+
     /// <returns>The id of a new request, which needs a read first.</returns>
     public long? Ask(BackupRequest request, IActorRef client, TimeSpan now, IActorRef self)
     {

@@ -14,7 +14,13 @@ internal sealed class BackupTraffic(NodeContext context, ActiveNode node, OwnReq
         while (_backups.TakeWanted() is var (id, atLeast)) RequestSnapshot(id, atLeast);
     }
 
-    public void OnTick() => _backups.OnTick(context.Now.Monotonic, context.Self);
+    public void OnTick()
+    {
+        _backups.OnTick(context.Now.Monotonic, context.Self);
+        // The rate limit is for snapshots that nobody waits for. Each piece is still synced before the next one is
+        // written, so a write of the log waits for at most one piece.
+        if (_backups.IsWaiting) context.Children.SnapshotStore.Tell(new HurrySnapshot(long.MaxValue), context.Self);
+    }
 
     public void Close(string why) =>
         _backups.RefuseAll($"node {context.Id} leaves its group: {QuotedError.Short(why)}", context.Self);
