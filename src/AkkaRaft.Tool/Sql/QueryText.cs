@@ -18,7 +18,7 @@ internal sealed partial class QueryText
     /// <param name="columns">The columns that it reads.</param>
     public QueryText(string query, LongNumbers numbers, IEnumerable<SqlColumn> columns)
     {
-        _tokens = [.. Token().Matches(query).Where(token => !token.Groups["comment"].Success)];
+        _tokens = [.. TokensOf(query)];
         _stringColumns = StringColumnsOf(columns);
         Dictionary<int, string> collated = [];
         foreach (var at in Enumerable.Range(0, _tokens.Count).Where(at => BeginsComparison(at) && !HasOwnCollation(at)))
@@ -50,6 +50,10 @@ internal sealed partial class QueryText
     public string Sql { get; }
 
     public List<double> Parameters { get; } = [];
+
+    /// <summary>The words, constants and operators of a query, without its comments.</summary>
+    public static IEnumerable<Match> TokensOf(string query) =>
+        Token().Matches(query).Where(token => !token.Groups["comment"].Success);
 
     // SQLite holds an integer of 64 bits exactly, unless it is in a column of decimals.
     static ExactNumber? LongNumberOf(Match token, LongNumbers numbers) =>
@@ -86,7 +90,7 @@ internal sealed partial class QueryText
     HashSet<string> StringColumnsOf(IEnumerable<SqlColumn> columns)
     {
         var names = columns.GroupBy(column => column.SqlName.ToUpperInvariant())
-            .Where(named => named.All(column => column.TypeName.Split(' ', '?')[0] == nameof(String)))
+            .Where(named => named.All(column => column.IsString))
             .Select(named => named.Key).ToHashSet();
         for (var at = 0; at < _tokens.Count; at++)
         {

@@ -37,6 +37,9 @@ internal sealed class SqlColumn(string[] names, string declared, string stored)
 
     public bool IsDecimal { get; } = stored is nameof(Decimal) or nameof(TimeSpan);
 
+    /// <summary>Whether it is declared as a string, and so compares by its spelling.</summary>
+    public bool IsString => declared.Split(' ', '?')[0] == nameof(String);
+
     /// <summary>What the schema promises, and what the rows have shown so far.</summary>
     public SqlContent Seen { get; set; } = stored switch
     {

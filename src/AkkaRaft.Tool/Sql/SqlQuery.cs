@@ -122,7 +122,8 @@ internal sealed class SqlQuery : IDisposable
     {
         var rows = 0L;
         progress.Show(() => $"loading {table.SqlName}: {rows} of {table.Rows} rows, {100 * rows / table.Rows} %");
-        using var loader = new SqlRowLoader(table, [.. _reads[table]], _database);
+        using var loader = new SqlRowLoader(table, [.. _reads[table]], _database)
+            { Filter = _reads.Count == 1 ? RowFilter.Of(_text, table) : null };
         await foreach (var row in saved.Rows)
         {
             try

@@ -24,6 +24,7 @@ internal sealed class SqlRowLoader : IDisposable
     readonly ArrayBufferWriter<byte> _unescaped = new();
 
     sqlite3_stmt? _insert;
+    bool _isRejected;
     (SqlLayout? Layout, Slot?[] Slots) _last = (null, []);
 
     /// <param name="table">The table.</param>
@@ -33,7 +34,7 @@ internal sealed class SqlRowLoader : IDisposable
     {
         (_table, _database) = (table, database);
         _slots = columns.Select((column, at) => new Slot(column, at + 1, column.Kind)).ToDictionary(one => one.Column);
-        _keys = [.. table.Keys.Select(key => SlotOf(key.Column))];
+        _keys = WithoutUnused([.. table.Keys.Select(key => SlotOf(key.Column))]);
         _type = SlotOf(table.TypeColumn);
         database?.Create(table);
         _insert = database?.PrepareInsert(table, columns);
@@ -45,8 +46,12 @@ internal sealed class SqlRowLoader : IDisposable
     /// <summary>Whether the table must be loaded again if the <see cref="LongNumbers"/> are reordered.</summary>
     public bool HasStandIns { get; private set; }
 
+    /// <summary>A row that it rejects is neither read to its end nor inserted.</summary>
+    public RowFilter? Filter { get; init; }
+
     public void Add(Row row)
     {
+        _isRejected = false;
         var key = row.Key;
         for (var at = 0; at < _keys.Length && !key.IsEmpty; at++)
         {
@@ -57,10 +62,14 @@ internal sealed class SqlRowLoader : IDisposable
             else PutKey(slot, part, _table.Keys[at].IsChar, _table.Keys[at].Enum);
         }
 
-        if (row.Form != Row.NoValue) AddValue(row);
+        if (row.Form != Row.NoValue && !_isRejected) AddValue(row);
         if (_insert is null) return;
-        _database!.Step(_insert);
-        sqlite3_reset(_insert);
+        if (!_isRejected)
+        {
+            _database!.Step(_insert);
+            sqlite3_reset(_insert);
+        }
+
         sqlite3_clear_bindings(_insert);
     }
 
@@ -70,21 +79,25 @@ internal sealed class SqlRowLoader : IDisposable
         _nested.Dispose();
     }
 
+    // The parts of a key or a value that follow the last loaded one need not be parsed.
+    static Slot?[] WithoutUnused(Slot?[] slots) => slots[..(Array.FindLastIndex(slots, slot => slot is not null) + 1)];
+
     Slot? SlotOf(SqlColumn? column) => column is null ? null : _slots.GetValueOrDefault(column);
 
     void AddValue(Row row)
     {
-        var layout = _table.Open(row, out var value, out var reader);
+        var layout = _table.Open(row, out var value);
         if (!ReferenceEquals(layout, _last.Layout))
-            _last = (layout, [.. layout.Targets.Select(target => SlotOf(target.Column))]);
+            _last = (layout, WithoutUnused([.. layout.Targets.Select(target => SlotOf(target.Column))]));
         if (_type is not null) PutText(_type, layout.TypeName);
         if (layout.Names is null)
         {
-            if (_last.Slots[0] is { } whole) PutWhole(whole, layout, value);
+            if (_last.Slots is [{ } whole]) PutWhole(whole, layout, value);
             return;
         }
 
-        for (var at = 0; at < _last.Slots.Length && reader.Read(); at++)
+        var reader = new Utf8JsonReader(value.Span, isFinalBlock: true, layout.AfterNames);
+        for (var at = 0; at < _last.Slots.Length && !_isRejected && reader.Read(); at++)
         {
             if (_last.Slots[at] is { } slot) Put(slot, ref reader, value, layout.Targets[at].Shape);
             else reader.Skip();
@@ -222,7 +235,9 @@ internal sealed class SqlRowLoader : IDisposable
     {
         var isSafe = number is >= -LargestSafeInteger and <= LargestSafeInteger;
         if (!Accepts(slot, isSafe ? SqlContent.Integer : SqlContent.LargeInteger)) return;
-        if (!isSafe && slot.Kind is SqlContent.Decimal or SqlContent.Float) Bind(slot, new ExactNumber(number, 0));
+        if (slot.Column == Filter?.Column && slot.Kind == SqlContent.Integer && Filter.Rejects(number))
+            _isRejected = true;
+        else if (!isSafe && slot.Kind is SqlContent.Decimal or SqlContent.Float) Bind(slot, new ExactNumber(number, 0));
         else Check(sqlite3_bind_int64(_insert, slot.Parameter, number));
     }
 
@@ -241,7 +256,9 @@ internal sealed class SqlRowLoader : IDisposable
 
     void PutText(Slot slot, ReadOnlySpan<byte> text)
     {
-        if (Accepts(slot, SqlCollation.LooksLikeTime(text) ? SqlContent.Time : SqlContent.Text)) Bind(slot, text);
+        if (!Accepts(slot, SqlCollation.LooksLikeTime(text) ? SqlContent.Time : SqlContent.Text)) return;
+        if (slot.Column == Filter?.Column && Filter.Rejects(text)) _isRejected = true;
+        else Bind(slot, text);
     }
 
     // An empty span has no address, which SQLite takes for null.

@@ -15,6 +15,9 @@ internal sealed record SqlLayout(ValueForm Form, StoredMember[]? Names)
 
     public string TypeName { get; set; } = "";
 
+    /// <summary>The state of a reader whose next token is the first member's value.</summary>
+    public JsonReaderState AfterNames { get; set; }
+
     /// <summary>For each stored member, or else for the whole value, its column; null if it was removed.</summary>
     public (SqlColumn? Column, RecordedShape Shape)[] Targets { get; set; } = [];
 
@@ -37,7 +40,7 @@ internal sealed class SqlTable(string name, string keyShape, ImmutableArray<stri
     readonly bool[] _mayHaveMembers = [.. forms.Select(form => form.SerializerId == JsonPayloadSerializer.Id
         && !form.Manifest.StartsWith("System.", StringComparison.Ordinal))];
 
-    (int Form, byte[] Names, SqlLayout? Layout) _last = (0, [], null);
+    (int Form, byte[] Head, SqlLayout? Layout) _last = (0, [], null);
 
     public string Name { get; } = name;
 
@@ -58,26 +61,34 @@ internal sealed class SqlTable(string name, string keyShape, ImmutableArray<stri
     public void Survey(Row row)
     {
         if (Rows++ < SampleRows) _sample.Add(row);
-        if (row.Form != Row.NoValue) Open(row, out _, out _).Rows++;
+        if (row.Form != Row.NoValue) Open(row, out _).Rows++;
     }
 
     /// <summary>Finds the layout of a row that has a value.</summary>
     /// <param name="row">The row.</param>
-    /// <param name="value">Its value, decompressed.</param>
-    /// <param name="reader">If the row has members, the next token is the first one's value.</param>
-    public SqlLayout Open(Row row, out ReadOnlyMemory<byte> value, out Utf8JsonReader reader)
+    /// <param name="value">Its value, decompressed. If the row has members, only what follows their names.</param>
+    /// <returns>The layout, whose <see cref="SqlLayout.AfterNames"/> lets a reader continue there.</returns>
+    public SqlLayout Open(Row row, out ReadOnlyMemory<byte> value)
     {
         var form = forms[row.Form - 1];
         value = form.SerializerId == JsonPayloadSerializer.Id ? PackedJson.Unpack(row.Value) : row.Value;
-        var mayHaveMembers = _mayHaveMembers[row.Form - 1];
-        if (mayHaveMembers && value.Span.StartsWith("{\"~\":"u8)) value = value[5..^1];
-        reader = new Utf8JsonReader(value.Span, new JsonReaderOptions { MaxDepth = NestedJson.MaxDepth });
-        if (!mayHaveMembers || !value.Span.StartsWith("[[\""u8)) return LayoutOf(row.Form, null);
+        if (!_mayHaveMembers[row.Form - 1]) return LayoutOf(row.Form, null);
+        if (value.Span.StartsWith("{\"~\":"u8)) value = value[5..^1];
 
-        for (var token = 0; token < 3; token++) reader.Read();
-        if (_last.Form != row.Form || !reader.ValueSpan.SequenceEqual(_last.Names))
-            _last = (row.Form, reader.ValueSpan.ToArray(), LayoutOf(row.Form, reader.GetString()));
-        return reader.Read() && reader.TokenType == JsonTokenType.EndArray ? _last.Layout! : LayoutOf(row.Form, null);
+        // Nearly every row begins like the one before it, and so needs no parser.
+        if (_last.Form != row.Form || !value.Span.StartsWith(_last.Head))
+        {
+            if (!value.Span.StartsWith("[[\""u8)) return LayoutOf(row.Form, null);
+            var reader = new Utf8JsonReader(value.Span, new JsonReaderOptions { MaxDepth = NestedJson.MaxDepth });
+            for (var token = 0; token < 3; token++) reader.Read();
+            var names = reader.GetString();
+            if (!reader.Read() || reader.TokenType != JsonTokenType.EndArray) return LayoutOf(row.Form, null);
+            _last = (row.Form, value[..(int)reader.BytesConsumed].ToArray(), LayoutOf(row.Form, names));
+            _last.Layout.AfterNames = reader.CurrentState;
+        }
+
+        value = value[_last.Head.Length..];
+        return _last.Layout!;
     }
 
     /// <summary>Determines the columns.</summary>

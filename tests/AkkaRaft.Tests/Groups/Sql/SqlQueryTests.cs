@@ -177,6 +177,29 @@ public sealed class SqlQueryTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
         File.Exists(copy).ShouldBeFalse();
     }
 
+    // SQLite numbers the rows as they are loaded.
+    [Theory]
+    [InlineData("select rowid, Id, Total from orders where key = 3", "1,3,100.00")]
+    [InlineData("SELECT rowid, Id FROM orders WHERE \"buyerid\" == 9 AND Total > 1;", "1,4")]
+    [InlineData("select rowid, key from wallets where Owner = 'z' order by key desc", "2,5|1,4")]
+    public Task A_lookup_loads_only_the_matching_rows(string query, string rows) => Expect(query, rows);
+
+    [Theory]
+    [InlineData("select Id from orders where Id = 1 or Id = 2", "1|2")]
+    [InlineData("select Id from orders where Id = 1 and 0 or Id = 2", "2")]
+    [InlineData("select Id from orders where Id = 1 + 1", "2")]
+    [InlineData("select Id from orders where Id = 1 = 0", "2|3|4")]
+    [InlineData("select Id from orders where Id = 1.0", "1")]
+    [InlineData("select Id from orders where Id = '2'", "2")]
+    [InlineData("select Id from orders where Total = 100", "3")]
+    [InlineData("select (select count(*) from orders) from orders where Id = 1", "4")]
+    [InlineData("select count(*) from orders a, orders b where a.Id = 1", "4")]
+    [InlineData("select Id from orders where Id = 1 union all values (7)", "1|7")]
+    [InlineData("select key from wallets where Owner = 'E' collate nocase", "6")]
+    [InlineData("select key from notes where Token = '0B9F6C1E-52A7-4D0C-9C55-3F1F5D0A7E11'", "1|2|3")]
+    [InlineData("select key from notes where Text = ''", "3")]
+    public Task Any_other_query_sees_all_rows(string query, string rows) => Expect(query, rows);
+
     [Fact]
     public void Only_long_work_shows_its_progress()
     {
