@@ -362,6 +362,7 @@ internal sealed class RaftNode : FSM<RaftRole, NodeData>, INodeTimers
                 why));
         if (active is not null) _options.Observer?.Left();
         active?.Close(why);
+        _strategy.Dismiss(_children.Machine);
         _children.Close();
         SetTimer(OverdueTimer, StopOverdue.Instance, _settings.StopTimeout, repeat: false);
     }

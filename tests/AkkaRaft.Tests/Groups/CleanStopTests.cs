@@ -36,6 +36,68 @@ public sealed class CleanStopTests
         errors.ShouldBeEmpty();
     }
 
+    [Fact, Slow]
+    public async Task A_machine_that_is_still_reading_its_tables_on_disk_logs_no_error()
+    {
+        await using var cluster = new LocalCluster(1, more: "akka.raft.table-store = disk");
+        var system = cluster.NewSystem(1);
+        var errors = new ConcurrentQueue<Exception?>();
+        var witness = system.ActorOf(Props.Create(() => new ErrorWitness(errors)));
+        await witness.Ask<string>("ready", Patience);
+        var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var failed = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var group = Raft.Get(system).Start(Props.Create(() => new EndlessReader(reading, failed)),
+            RaftSettings.Create(system));
+        await group.Client.Propose(new Increase(1), Patience);
+        await group.Client.Backup(cluster.FileNamed("flushed"), timeout: Patience);
+        await group.Client.Query(new HowMany(), timeout: Patience);
+        var endless = group.Client.Query(new ReadForever(), timeout: Patience);
+        await reading.Task.WaitAsync(Patience);
+
+        await group.Stop().WaitAsync(Patience);
+
+        (await failed.Task.WaitAsync(Patience)).Message.ShouldContain("is closed");
+        await Should.ThrowAsync<Exception>(endless);
+        await witness.Ask<string>("all is seen", Patience);
+        errors.ShouldBeEmpty();
+    }
+
+    public sealed record ReadForever;
+
+    sealed class EndlessReader : TransactionalStateMachine
+    {
+        public EndlessReader(TaskCompletionSource reading, TaskCompletionSource<Exception> failed)
+        {
+            var rows = Table<int, long>("rows");
+            Command((Increase increase) => rows[0] = rows[1] = increase.By);
+            Query((HowMany _) => rows.Count);
+            Query((ReadForever _) =>
+            {
+                reading.SetResult();
+                try
+                {
+                    while (rows[0] == rows[1]) Thread.Yield();
+                }
+                catch (Exception cause)
+                {
+                    failed.SetResult(cause);
+                }
+
+                return 0;
+            });
+        }
+    }
+
+    sealed class ErrorWitness : ReceiveActor
+    {
+        public ErrorWitness(ConcurrentQueue<Exception?> errors)
+        {
+            Context.System.EventStream.Subscribe(Self, typeof(Error));
+            Receive<Error>(error => errors.Enqueue(error.Cause));
+            Receive<string>(text => Sender.Tell(text));
+        }
+    }
+
     sealed class QuiescenceWatch : INodeObserver
     {
         volatile bool _isQuiescent;
