@@ -65,6 +65,32 @@ public sealed class TableRowsTests : IDisposable
     }
 
     [Fact]
+    public void Ascending_lookups_follow_a_scan_that_neither_outlives_a_flush_nor_hides_a_failure()
+    {
+        var folder = new SimulatedFolder(new SimulationRandom(1, "rows"), run => run());
+        var file = _file = new TableFile(1, folder, RowFileMode.Create, new TableCorruption(TimeProvider.System));
+        for (var key = 0; key < 400; key += 2) _rows.Put(RowOf(key, 0));
+        Write(file, _rows.BeginFlush(() => 1, [1]).Changes);
+        _rows.EndFlush(file);
+        var stored = folder.FindRows(SnapshotNames.OfTables(1))!;
+        _rows.Put(RowOf(102, 5));
+        var changes = _rows.BeginFlush(() => 1, [1]).Changes;
+
+        for (var key = 0; key <= 100; key++) ValueIn(_rows.Find(KeyOf(key))).ShouldBe(key % 2 == 0 ? 0 : -1);
+        stored.RowsRead.ShouldBeInRange(50, 200);
+
+        _version++;
+        Write(file, changes);
+        _rows.EndFlush(file);
+        ValueIn(_rows.Find(KeyOf(102))).ShouldBe(5);
+
+        stored.Corrupt(position: 100, Corruption.FlippedBit);
+        Should.Throw<InvalidDataException>(
+            () => Enumerable.Range(103, 200).Count(key => _rows.Find(KeyOf(key)).Exists));
+        ValueIn(_rows.Find(KeyOf(398))).ShouldBe(0);
+    }
+
+    [Fact]
     public void An_enumeration_that_outlives_a_flush_throws()
     {
         for (var key = 0; key < 2; key++) _rows.Put(RowOf(key, 0));

@@ -205,7 +205,7 @@ internal sealed class TableStore(ApplyScope scope, ReplicatedState state, int si
     }
 
     /// <summary>Decodes a row for the library itself. A failure does not end the running transaction.</summary>
-    public RowTrial TryRead(StoredTable table, Row row) => RowTrial.Of(table, row.Key, table.ValueOf(row), Codec);
+    public RowTrial TryRead(StoredTable table, Row row) => RowTrial.Of(table, row, Codec);
 
     /// <summary>Decodes a row of a scan, which has the rows of the moment at which it began.</summary>
     /// <remarks>

@@ -14,6 +14,26 @@ internal readonly record struct RowTrial(string? Error, IReadOnlyList<UnknownMem
     /// <inheritdoc cref="DecodedPayload.Lacking" />
     public IReadOnlyList<LackingMember>? Lacking { get; private init; }
 
+    /// <summary>Tries the direct decoder first, which takes only rows with exactly this build's members.</summary>
+    [SuppressMessage("Design", "CA1031", Justification = "A key's constructor may throw anything.")]
+    public static RowTrial Of(StoredTable table, Row row, IPayloadCodec codec)
+    {
+        try
+        {
+            if (table.Direct.Read(codec, table, row, transaction: null) is { } value)
+            {
+                table.KeyType?.Decode(row.Key);
+                return new RowTrial(null) { Value = value };
+            }
+        }
+        catch (Exception cause)
+        {
+            return Failed(cause);
+        }
+
+        return Of(table, row.Key, table.ValueOf(row), codec);
+    }
+
     /// <summary>Uses only the table's declaration and not its rows, so any thread may call it.</summary>
     [SuppressMessage("Design", "CA1031", Justification = "Constructors and converters may throw anything.")]
     public static RowTrial Of(StoredTable table, ReadOnlySpan<byte> key, Payload? stored, IPayloadCodec codec)
@@ -30,7 +50,10 @@ internal readonly record struct RowTrial(string? Error, IReadOnlyList<UnknownMem
         }
         catch (Exception cause)
         {
-            return new RowTrial(QuotedError.Short(QuotedError.WithoutOutcome(UserErrors.MessageOf(cause))));
+            return Failed(cause);
         }
     }
+
+    static RowTrial Failed(Exception cause) =>
+        new(QuotedError.Short(QuotedError.WithoutOutcome(UserErrors.MessageOf(cause))));
 }

@@ -22,6 +22,7 @@ internal class TableRows
     RowTree _recent = new();
     RowTree? _flushing;
     TableFile? _file;
+    FileLookups? _lookups;
     EmptyRanges? _empty;
 
     // Set in a copy that a long query reads.
@@ -57,6 +58,9 @@ internal class TableRows
     /// <summary>Likewise, the last row that a handler could not read.</summary>
     public virtual Row LastUnreadable { get; set; }
 
+    /// <summary>If set, it gets the key of each row that is put. A fork has none.</summary>
+    public RecentKeys? Recorder { get; set; }
+
     public static TableRows In(TableFile file, TablePart part) => new()
     {
         _file = file, Id = part.Id, _sum = part.Sum, Count = part.Count, Bytes = part.Bytes,
@@ -76,6 +80,7 @@ internal class TableRows
         // A write buffer is dropped too soon to be worth packing.
         var old = Overlay(_lastPut = row, packs && Id == 0);
         if (!old.Exists) _empty?.Fill(row.Key);
+        Recorder?.Add(row.Key);
         Account(row, 1);
         Account(old, -1);
         return old;
@@ -158,7 +163,7 @@ internal class TableRows
     public virtual TableRows Fork()
     {
         var fork = (TableRows)MemberwiseClone();
-        (fork._recent, fork._empty) = (_recent.Fork(), null);
+        (fork._recent, fork._empty, fork._lookups, fork.Recorder) = (_recent.Fork(), null, null, null);
         return fork;
     }
 
@@ -191,7 +196,7 @@ internal class TableRows
 
     public void EndFlush(TableFile file)
     {
-        if (_flushing is not null) (_file, _flushing) = (file, null);
+        if (_flushing is not null) (_file, _flushing, _lookups) = (file, null, null);
     }
 
     bool MayBeBelow(ReadOnlySpan<byte> key) => key.SequenceCompareTo(_end) < 0;
@@ -219,7 +224,7 @@ internal class TableRows
         var row = _flushing?.Find(key) ?? default;
         if (!row.Exists && _file is not null)
             row = _view?.Scan(_file, Id, new KeyRange([.. key], KeyRange.Successor(key))).FirstOrDefault()
-                ?? _file.Find(Id, key);
+                ?? (_lookups ??= new FileLookups(_file, Id)).Find(key);
         return _lastRead = row.Exists ? row : Row.Of(key, Row.Removed, []);
     }
 
