@@ -197,6 +197,30 @@ public sealed class ChangedMeaningTests
     }
 
     [Fact]
+    public void A_new_leader_checks_a_plain_index_again_only_for_the_rows_that_were_written_since_the_trial()
+    {
+        using var group = new Rollout();
+        var node = group.Follower;
+        List<int> selected = [];
+        group.Start(() => Shops.Deployed(shop => shop.Orders.Index("share", order => ShareOf(order))), node);
+        group.AwaitReady(node).ShouldBeNull();
+        group.Send(new Place(2, "bob", 0));
+        selected.Clear();
+
+        group.Cluster.TransferLeadership(node);
+        group.Settle();
+
+        group.WhyNotReady(node).ShouldNotBeNull().ShouldContain("the selector fails for the row with the key 2");
+        selected.ShouldBe([2]);
+
+        int ShareOf(Shops.Order order)
+        {
+            selected.Add(order.Id);
+            return 100 / order.Euros;
+        }
+    }
+
+    [Fact]
     public void Followers_do_not_wait_for_the_trial_of_a_leader_that_hangs()
     {
         static RaftStateMachine Indexed() => Shops.Deployed(shop => shop.Orders.Index("euros", order => order.Euros));

@@ -24,6 +24,9 @@ internal sealed class BuildTrial(MachineDefinition machine, ReplicatedState stat
     // The passed suspicions that a later write may prove, each with the last entry that its scan has seen.
     readonly Dictionary<string, LogIndex> _provisional = [];
 
+    // For those of them that have a recheck: the keys that were written since that scan, or earlier.
+    readonly Dictionary<string, RecentKeys> _writtenSince = [];
+
     public MachineSchema Schema => field ??= new MachineSchema(machine, start.Codec);
 
     Fitness Fitness
@@ -86,8 +89,7 @@ internal sealed class BuildTrial(MachineDefinition machine, ReplicatedState stat
         if (NeedsMigration)
         {
             start.Activity.BeginSteps(state.Applied);
-            var failure = steps.Try(steps.NextEntry(request.Build), MigrationWrites.ToDiscard(), observer: null,
-                ReviewOfSteps());
+            var failure = steps.Rehearse(steps.NextEntry(request.Build), ReviewOfSteps());
             if (failure is not null) OnFailed(failure);
             else
                 Fitness = Fitness with
@@ -152,17 +154,32 @@ internal sealed class BuildTrial(MachineDefinition machine, ReplicatedState stat
     {
         _filled.Clear();
         _passed.Clear();
+        foreach (var keys in _writtenSince.Values) keys.Stop();
+        _writtenSince.Clear();
     }
 
     void Scan()
     {
         start.Activity.BeginSteps(state.Applied);
         var suspicions = Review(state.Version, isAfterSteps: false);
-        Fitness = VerdictOf(FindingAmong(suspicions));
+        Fitness = VerdictOf(FindingAmong(suspicions.ConvertAll(Narrowed)));
         if (Fitness.IsStandby) return;
         _passed.UnionWith(suspicions.Select(one => one.Why));
         foreach (var one in suspicions.Where(one => one.MayArise)) _provisional[one.Why] = state.Applied;
+        foreach (var one in suspicions)
+        {
+            if (one.Recheck?.Table.Uncommitted is not { } rows) continue;
+            if (rows.Recorder is not { IsComplete: true }) rows.Recorder = new RecentKeys();
+            _writtenSince[one.Why] = rows.Recorder;
+        }
     }
+
+    // Requests wait while a new leader repeats a scan. A table that was cleared or restored since has no recorder.
+    Suspicion Narrowed(Suspicion one) => one.Recheck is { } recheck
+        && _writtenSince.GetValueOrDefault(one.Why) is { IsComplete: true } keys
+        && recheck.Table.Uncommitted.Recorder == keys
+        ? one with { Scan = () => recheck.Scan(keys) }
+        : one;
 
     bool IsAccepted => start.AcceptedSchema == AnySchema || start.AcceptedSchema == Schema.Hash;
 

@@ -37,16 +37,41 @@ internal static class MigrationPieces
     /// <summary>Applies the stored writes, and removes them. No code of the application runs.</summary>
     public static void Apply(TableStore tables, ReplicatedState state, LogIndex agreement, MachineActivity activity)
     {
-        if (tables.Schema.Find(Name)?.Rows is not { } pieces) return;
-        tables.Schema.Drop(Name);
-        var reader = new TransactionReader(tables);
-        foreach (var chunk in ChunksIn(pieces))
+        foreach (var writes in TakeWrites(tables))
         {
             // This shows progress, so that a large migration is not reported as a stall.
             activity.Begin(MachineWork.Entry, agreement.Value);
-            foreach (var write in reader.Read(new Payload(Payload.TransactionId, Name, chunk)).Writes)
-                Apply(write, tables, state, agreement);
+            foreach (var write in writes) Apply(write, tables, state, agreement);
         }
+    }
+
+    /// <summary>On a fork of the tables: stores and applies the pieces, as every replica will.</summary>
+    public static void Rehearse(Queue<Payload> pieces, TableStore tables, ReplicatedState state)
+    {
+        // An abandoned attempt may have left some.
+        tables.Schema.Drop(Name);
+        var reader = new TransactionReader(tables);
+        while (pieces.TryDequeue(out var piece))
+        {
+            foreach (var write in reader.Read(piece).Writes) write.ApplyToTable(undo: null);
+        }
+
+        foreach (var write in TakeWrites(tables).SelectMany(writes => writes))
+        {
+            // Timers, the outbox and feeds have no fork.
+            if (write is { Table: not null } or { Kind: Proto.WriteKind.Drop or Proto.WriteKind.Rename })
+                Apply(write, tables, state, state.Applied);
+        }
+    }
+
+    // Each list is read only after the one before it is applied, and is valid until the next one is requested.
+    static IEnumerable<List<StateWrite>> TakeWrites(TableStore tables)
+    {
+        if (tables.Schema.Find(Name)?.Rows is not { } pieces) yield break;
+        tables.Schema.Drop(Name);
+        var reader = new TransactionReader(tables);
+        foreach (var chunk in ChunksIn(pieces))
+            yield return reader.Read(new Payload(Payload.TransactionId, Name, chunk)).Writes;
     }
 
     static void Apply(StateWrite write, TableStore tables, ReplicatedState state, LogIndex agreement)

@@ -11,6 +11,8 @@ internal sealed record TableMove(int Version, string From, string? To);
 /// <summary>Collects what one run of the pending steps writes, as <see cref="MigrationPieces"/>.</summary>
 internal sealed class MigrationWrites(int entryBytes, bool keepsPieces = true)
 {
+    const int UsualEntryBytes = 64 * 1024;
+
     readonly int _pieceBytes = entryBytes - MigrationPieces.Overhead;
     readonly TransactionWriter _writer = new();
     readonly List<StateWrite> _chunk = [];
@@ -24,8 +26,11 @@ internal sealed class MigrationWrites(int entryBytes, bool keepsPieces = true)
     /// <summary>All calls of <c>DropTable</c> and <c>RenameTable</c> in order, also those that found no rows.</summary>
     public List<TableMove> Moves { get; } = [];
 
-    /// <summary>For a trial. It serializes the writes, because that takes time and may fail.</summary>
-    public static MigrationWrites ToDiscard() => new(entryBytes: 64 * 1024, keepsPieces: false);
+    /// <summary>For a run whose writes nobody needs. It serializes them, because that may fail.</summary>
+    public static MigrationWrites ToDiscard() => new(UsualEntryBytes, keepsPieces: false);
+
+    /// <summary>For a run whose pieces never reach a log.</summary>
+    public static MigrationWrites ToRehearse() => new(UsualEntryBytes);
 
     /// <summary>Call it before the table is dropped.</summary>
     public void AddDrop(string name) => Add(Proto.WriteKind.Drop, name, []);

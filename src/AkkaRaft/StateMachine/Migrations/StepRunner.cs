@@ -42,6 +42,41 @@ internal sealed class StepRunner(
             : RunOnFork(entry, writes, onEmptyTables: false, observer, review, new PendingRenames(tables, trial.Moves));
     }
 
+    /// <summary>
+    /// Does all that a migration does on its leader, except for replication, and keeps nothing. With tables on disk,
+    /// applying the writes takes a large part of the time for which requests will wait.
+    /// </summary>
+    /// <inheritdoc cref="Try" path="/param[@name='entry' or @name='review']" />
+    [SuppressMessage("Design", "CA1031", Justification = "A lack of memory must fail the rehearsal, not the node.")]
+    public FailedStep? Rehearse(AgreementEntry entry, Func<string?>? review)
+    {
+        if (TryForPieces(entry, review, out var pieces) is { } failure) return failure;
+        var (agreed, discardFork) = (state.Agreed, machine.Tables!.Schema.Fork(isEmpty: false));
+        try
+        {
+            state.Agree(entry.Gained);
+            MigrationPieces.Rehearse(pieces, machine.Tables, state);
+            return null;
+        }
+        catch (Exception cause) when (cause is not RaftInvariantException)
+        {
+            return new FailedStep(entry.Gained.Version, UserErrors.Capture(cause));
+        }
+        finally
+        {
+            discardFork();
+            state.Agreed = agreed;
+        }
+    }
+
+    // A method of its own, so that the objects which the steps have tracked are garbage when it returns.
+    FailedStep? TryForPieces(AgreementEntry entry, Func<string?>? review, out Queue<Payload> pieces)
+    {
+        var writes = MigrationWrites.ToRehearse();
+        pieces = writes.Pieces;
+        return Try(entry, writes, observer: null, review);
+    }
+
     FailedStep? RunOnFork(AgreementEntry entry, MigrationWrites writes, bool onEmptyTables,
         INodeObserver? observer = null, Func<string?>? review = null, PendingRenames? renames = null)
     {

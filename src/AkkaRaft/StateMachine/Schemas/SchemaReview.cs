@@ -14,7 +14,13 @@ internal sealed record Suspicion(string Why, Func<string?>? Scan = null)
     /// <summary>Whether the running build can write a row that proves the reason, after a scan has found none.
     /// </summary>
     public bool MayArise { get; init; }
+
+    /// <summary>Set if only such a new row can prove it then, whatever the other rows and the time are.</summary>
+    public RowRecheck? Recheck { get; init; }
 }
+
+/// <summary>Repeats the scan of a <see cref="Suspicion"/> for the rows of a table that were written since.</summary>
+internal sealed record RowRecheck(StoredTable Table, Func<RecentKeys, string?> Scan);
 
 /// <summary>Compares a build's schema with the recorded ones, so that only the suspect tables must be read.</summary>
 /// <remarks>
@@ -145,7 +151,7 @@ internal sealed class SchemaReview(
                 yield return new Suspicion($"{owner}.{member.Name} is new, and its default varies, so the older rows "
                     + $"of \"{table.Name}\" would get another value at each read. Assign the value where a row is "
                     + "created, or add a Migration that writes each row back", () => search.FindLacking(lacking))
-                    { MayArise = true };
+                    { MayArise = true, Recheck = new(table, keys => search.Among(keys).FindLacking(lacking)) };
             else if (before is not (null or MemberDefaults.Varies)
                 && !schema.Defaults.AreSame(before, now, member.Type))
                 yield return new Suspicion($"the default of {owner}.{member.Name} has changed from {before} to {now}, "
@@ -171,6 +177,9 @@ internal sealed class SchemaReview(
         if (before != index.Source)
             yield return new Suspicion($"{index} is new or changed, and cannot take all rows. Correct the selector, or "
                 + "correct the rows, by commands or in a Migration", () => search.FindUnfit(index))
-                { MayArise = true };
+            {
+                MayArise = true,
+                Recheck = index.IsUnique ? null : new(index.Owner.Table, keys => search.Among(keys).FindUnfit(index)),
+            };
     }
 }

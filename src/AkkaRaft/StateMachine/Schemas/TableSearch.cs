@@ -14,7 +14,12 @@ internal sealed class TableSearch(TableStore tables, StoredTable table, TimeProv
     IndexKeys Keys => tables.Indexes.Keys;
 
     IEnumerable<(Row Row, RowTrial Read)> Rows =>
-        table.Rows.Scan(KeyRange.All).Select(row => (row, tables.TryRead(table, row)));
+        (Only?.RowsIn(table.Rows) ?? table.Rows.Scan(KeyRange.All)).Select(row => (row, tables.TryRead(table, row)));
+
+    RecentKeys? Only { get; init; }
+
+    /// <summary>The same searches among some rows. A search for duplicates needs all.</summary>
+    public TableSearch Among(RecentKeys keys) => new(tables, table, time) { Only = keys };
 
     public string? FindUnreadable() => Rows.Where(one => one.Read.Error is not null)
         .Select(one => $"{NameOf(one.Row)} is unreadable").FirstOrDefault();

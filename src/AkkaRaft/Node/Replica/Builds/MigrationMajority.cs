@@ -10,8 +10,18 @@ internal sealed class MigrationMajority(NodeContext context, ActiveNode node, Ag
 {
     TimeSpan? _askingSince;
 
+    // The last term whose leader has had this migration pending.
+    Term? _leaderMigratesIn;
+
     /// <summary>Whether the migration is next, so that a deployment must not replace another node before it.</summary>
     public bool IsReached => node.State.Quorum.Holds(voter => voter == context.Id || (Answers(voter) && IsNew(voter)));
+
+    /// <summary>Whether the leader has this <c>Migration</c> pending, or has run it in its term.</summary>
+    /// <remarks>
+    /// A leader that has finished reports that it serves, maybe long before this node has applied the writes. That
+    /// report alone says nothing, because a leader of release 0.6 may serve before its migration.
+    /// </remarks>
+    public bool LeaderMigrates => _leaderMigratesIn == node.State.Term || HasLeaderPending;
 
     /// <summary>Whether every member has had the time to answer since the migration became pending here.</summary>
     public bool HasAskedAll => Now - _askingSince >= context.Settings.LongestSilence;
@@ -44,6 +54,9 @@ internal sealed class MigrationMajority(NodeContext context, ActiveNode node, Ag
     List<NodeId> Unreported =>
         [.. Others.Where(peer => agreement.StateOf(peer) is null && (Answers(peer) || !HasAskedAll))];
 
+    bool HasLeaderPending => node.State.Leader is { } leader
+        && (leader == context.Id || (IsNew(leader) && agreement.StateOf(leader) > BuildState.Serves));
+
     TimeSpan Now => context.Now.Monotonic;
 
     /// <summary>
@@ -61,9 +74,11 @@ internal sealed class MigrationMajority(NodeContext context, ActiveNode node, Ag
         }
     }
 
-    /// <summary>Whether a member has this <c>Migration</c> pending. One of release 0.6 may serve before it.</summary>
-    public bool WillMigrate(NodeId member) =>
-        member == context.Id || (IsNew(member) && agreement.StateOf(member) > BuildState.Serves);
+    /// <summary>Call it in each turn of a standby, so that <see cref="LeaderMigrates"/> misses no report.</summary>
+    public void ObserveLeader()
+    {
+        if (HasLeaderPending) _leaderMigratesIn = node.State.Term;
+    }
 
     public bool Answers(NodeId peer) => Now - peers.HeardAt(peer) <= context.Settings.LongestSilence;
 

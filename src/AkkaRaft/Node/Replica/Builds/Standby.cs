@@ -77,7 +77,7 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
         {
             if (Fitness.Kind != FitnessKind.Rehearsed || !IsCurrent || !MayMigrate) return false;
             if (!node.State.Quorum.Contains(context.Id)) return false;
-            return node.State.Leader is { } leader && !majority.WillMigrate(leader);
+            return node.State.Leader is not null && !majority.LeaderMigrates;
         }
     }
 
@@ -188,6 +188,7 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
             LogChange();
         }
 
+        if (Fitness.NeedsMigration) majority.ObserveLeader();
         trial.Advance(isWanted: !isMigrating && WantsTrial());
         context.Options.Replica?.IsInStandby = Fitness.IsStandby;
         context.Options.Rehearsals.Report(Group, OwnRehearsal());
@@ -218,11 +219,11 @@ internal sealed class Standby(NodeContext context, ActiveNode node, Agreement ag
     bool WantsTrial()
     {
         if (Fitness.Kind != FitnessKind.Untried || IsUnfit || !IsCurrent) return false;
-        if (node.State.Leader is not { } leader) return false;
+        if (node.State.Leader is null) return false;
         // A trial without steps never waits for the leader's: that leader may hang, and would then have no successor.
         if (!Fitness.NeedsMigration) return true;
         // A leader that is about to migrate needs no rehearsal, unless several groups wait for each other's.
-        var isMigrationNext = majority.IsReached && majority.WillMigrate(leader);
+        var isMigrationNext = majority.IsReached && majority.LeaderMigrates;
         return !isMigrationNext || context.Options.Rehearsals.HasOthers(except: Group);
     }
 
