@@ -19,6 +19,9 @@ internal sealed record InternalSettings
     /// <summary>A snapshot's bytes in one read or write of the store.</summary>
     public int SnapshotStoreChunkBytes { get; init; } = 1024 * 1024;
 
+    /// <summary>The most entries of one slice of index work. At their default size, that is half of a batch.</summary>
+    public int IndexSliceEntries { get; init; } = 8;
+
     /// <summary>For tests: replaces the derived <see cref="RaftSettings.SnapshotChunkBytes"/>.</summary>
     public int? SnapshotChunkBytes { get; init; }
 

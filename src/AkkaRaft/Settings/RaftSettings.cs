@@ -356,6 +356,9 @@ public sealed class RaftSettings
     /// <inheritdoc cref="InternalSettings.MaxReadSets" />
     internal int MaxReadSets => _internal.MaxReadSets;
 
+    /// <inheritdoc cref="InternalSettings.IndexSliceEntries" />
+    internal int IndexSliceEntries => _internal.IndexSliceEntries;
+
     /// <summary>A running peer is heard within this time, even after an election and a lost handshake.</summary>
     internal TimeSpan LongestSilence => ElectionTimeoutMax + (2 * GreetingInterval);
 

@@ -110,7 +110,8 @@ public sealed class ExpiryTests
     [Theory, InlineData(RaftTableStore.Memory), InlineData(RaftTableStore.Disk)]
     public void An_idle_group_expires_rows_by_the_clocks_of_a_majority(RaftTableStore store)
     {
-        using var group = new PeopleCluster(WithExpiry, rows: 150, settings: all => all.WithTableStore(store));
+        using var group = new PeopleCluster(WithExpiry, rows: 150, settings: all => all.WithTableStore(store),
+            sliceEntries: 8);
         group.Do(people => people.Rows.Values.Select(one => one.Until = people.Now.AddMinutes(10)).ToList());
 
         group.Cluster.SetClockSkew(group.Leader.Number, TimeSpan.FromDays(1));

@@ -28,6 +28,22 @@ public sealed class IndexDeploymentTests
     }
 
     [Fact]
+    public void A_slice_fills_several_entries_and_the_build_outlasts_a_leader_that_dies_with_them_in_flight()
+    {
+        using var group = new PeopleCluster(null, WithMail, Rows, sliceEntries: 8);
+        group.DeployUntilBuilding();
+        var (leader, log) = (group.Leader, group.Leader.View.State!.Log);
+        var before = log.Last.Index;
+
+        group.RunUntil(() => log.Last.Index > before);
+
+        (log.Last.Index - before).ShouldBe(8);
+        group.Cluster.Crash(leader.Number);
+        group.RunUntil(() => group.Entries == Rows);
+        group.Do(FindsLastRow).ShouldBe("True");
+    }
+
+    [Fact]
     public void OnMessage_loses_only_its_message_to_an_unfinished_index()
     {
         using var group = new PeopleCluster(null, WithMail, Rows);

@@ -3,19 +3,20 @@ using static AkkaRaft.TestKit.Conditions;
 
 namespace AkkaRaft.Simulation.Tests.Indexes;
 
-/// <summary>A simulated cluster with two builds of <see cref="People"/>. A slice has about 20 rows.</summary>
+/// <summary>A simulated cluster with two builds of <see cref="People"/>. An entry has about 20 rows.</summary>
 internal sealed class PeopleCluster : ClusterDriver
 {
     readonly List<Func<People, object?>> _scripts = [];
 
     public PeopleCluster(Action<People>? old, Action<People>? next = null, int rows = 0,
-        Func<RaftSettings, RaftSettings>? settings = null, bool checksIndexes = true)
+        Func<RaftSettings, RaftSettings>? settings = null, bool checksIndexes = true, int sliceEntries = 1)
     {
         Cluster = new SimulatedCluster(1, new ClusterOptions
         {
             StateMachine = () => new People(_scripts, old),
             NextStateMachine = () => new People(_scripts, next),
-            Settings = all => (settings?.Invoke(all) ?? all).WithMaxCommandSize(2048),
+            Settings = all => (settings?.Invoke(all) ?? all).WithMaxCommandSize(2048)
+                .WithInternal(old => old with { IndexSliceEntries = sliceEntries }),
             Clients = 5,
             ChecksIndexes = checksIndexes,
         });

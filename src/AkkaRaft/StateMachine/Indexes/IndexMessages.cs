@@ -10,8 +10,20 @@ internal sealed record IndexSlice(long Leadership, long? ExpiresUpTo = null) : M
 {
     public const string ExpiryName = "~expiry";
 
+    /// <summary>Commands and queries wait for a slice, so it is as short as a batch of commands.</summary>
+    public static readonly TimeSpan UsualTime = TimeSpan.FromMilliseconds(5);
+
     /// <summary>Ends the hold on expiry after a restore.</summary>
     public static readonly IndexSlice Resume = new(Leadership: 0);
+
+    /// <summary>After this time, its evaluation begins no further row.</summary>
+    public TimeSpan Time { get; init; } = UsualTime;
+
+    /// <summary>
+    /// How many entries it may fill in that time. Each is a whole transaction that continues the one before it, so a
+    /// log that has only the first ones is valid too.
+    /// </summary>
+    public int MostEntries { get; init; } = 1;
 
     /// <summary>The command type of its transaction.</summary>
     public string Name => ExpiresUpTo is null ? IndexCatalog.Name : ExpiryName;

@@ -2,8 +2,9 @@ using AkkaRaft.Storage;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>Limits one slice of background work to a few milliseconds and about one entry of the log.</summary>
-internal sealed class SliceBudget(StartMachine start, TransactionScope transaction, EvaluationRules rules)
+/// <summary>Limits one transaction of background work to a time, and to about one entry of the log.</summary>
+internal sealed class SliceBudget(
+    StartMachine start, TransactionScope transaction, EvaluationRules rules, TimeSpan maxTime)
 {
     const int MaxBytes = 256 * 1024;
 
@@ -13,14 +14,14 @@ internal sealed class SliceBudget(StartMachine start, TransactionScope transacti
     /// </summary>
     const int ReadPerByte = 8;
 
-    static readonly TimeSpan MaxTime = TimeSpan.FromMilliseconds(5);
-
     readonly long _began = start.Time.GetTimestamp();
     long _read;
 
     /// <summary>False until the first row, so that each slice makes progress.</summary>
-    public bool IsSpent => _read > 0 && (start.Time.GetElapsedTime(_began) >= MaxTime
-        || Math.Max(transaction.Bytes, _read / ReadPerByte) >= Math.Min(rules.MaxEntryBytes, MaxBytes) * 7 / 8);
+    public bool IsSpent => _read > 0 && (IsEntryFull || start.Time.GetElapsedTime(_began) >= maxTime);
+
+    public bool IsEntryFull =>
+        Math.Max(transaction.Bytes, _read / ReadPerByte) >= Math.Min(rules.MaxEntryBytes, MaxBytes) * 7 / 8;
 
     /// <summary>The ready indexes in which the slice has corrected an entry.</summary>
     public HashSet<IndexDefinition> Outdated { get; } = [];

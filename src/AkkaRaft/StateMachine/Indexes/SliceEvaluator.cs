@@ -15,21 +15,27 @@ internal sealed class SliceEvaluator(
     /// <summary>The writes of the last run. They are in the tables and the undo log.</summary>
     public List<StateWrite> Writes => _transaction.Writes;
 
+    /// <summary>Whether the last run has stopped only because its entry was full.</summary>
+    public bool HasFilledEntry { get; private set; }
+
     /// <returns>Why another member should do the work; null if this leader has done it.</returns>
     public BuildGap? Run(IndexSlice slice, EvaluationRules rules)
     {
         var mark = store.Undo.Count;
+        HasFilledEntry = false;
         WritesOf(_ =>
         {
             if (slice == IndexSlice.Resume) _indexes.Catalog.ResumeExpiry();
-            else Work(slice, new SliceBudget(start, _transaction, rules), mark);
+            else Work(slice, new SliceBudget(start, _transaction, rules, slice.Time), mark);
         });
         start.Activity.Begin(MachineWork.Batch, 0);
 
         // A member that this build lacks may say that the row must stay.
         var gap = _transaction.Unknown.Count > 0 && BuildGap.Of(_transaction.Unknown) is var members
             && rules.HasSuccessor(members) ? members : warnings.JudgeDroppedIndexes(_transaction, rules);
-        if (gap is not null) RollBack(mark);
+        if (gap is null) return null;
+        RollBack(mark);
+        HasFilledEntry = false;
         return gap;
     }
 
@@ -62,6 +68,7 @@ internal sealed class SliceEvaluator(
             why = QuotedError.Short(UserErrors.MessageOf(cause));
         }
 
+        HasFilledEntry = why is null && budget.IsEntryFull;
         foreach (var index in budget.Outdated) warnings.NoteOutdated(index);
         var halt = why is null ? null : new IndexHalt(why, start.Time.GetTimestamp());
         if (slice.ExpiresUpTo is null) declared.Findings.PassHalt = halt;

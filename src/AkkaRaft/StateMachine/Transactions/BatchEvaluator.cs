@@ -31,6 +31,7 @@ internal sealed class BatchEvaluator
     readonly StartMachine _start;
     readonly CommandEvaluator _commands;
     readonly BuildTrial _trial;
+    readonly SliceEvaluator _slices;
     readonly CandidateEvaluator _candidates;
     readonly BatchOverlay _overlay;
     readonly TransactionReader _reader;
@@ -41,9 +42,9 @@ internal sealed class BatchEvaluator
     {
         (_tables, _state, _start, _commands, _trial) = (machine.Tables!, state, start, commands, trial);
         (_overlay, _reader) = (new BatchOverlay(state), new TransactionReader(_tables));
+        _slices = new SliceEvaluator(_tables, scope, state, start, commands.Warnings);
         _candidates = new CandidateEvaluator(commands, new IdempotentEvaluator(_tables, state, start.Codec, commands),
-            new SliceEvaluator(_tables, scope, state, start, commands.Warnings), trial, _overlay,
-            new RoomCheck(_tables, state.Timers), new ProjectionTable(_tables, state));
+            _slices, trial, _overlay, new RoomCheck(_tables, state.Timers), new ProjectionTable(_tables, state));
         _tables.FindMutableValues();
     }
 
@@ -118,10 +119,13 @@ internal sealed class BatchEvaluator
         {
             if (candidate.Claim?.TryBegin(now) == false) continue;
             var proposal = candidate.Proposal;
-            if (proposal.Command is not null
-                || proposal.Note is TimerFired or DeliveryEnded or IndexSlice or ProjectionNote)
+            if (proposal.Command is not null || proposal.Note is TimerFired or DeliveryEnded or ProjectionNote)
             {
                 bytes += Append(candidate, batch.Rules, output);
+            }
+            else if (proposal.Note is IndexSlice slice)
+            {
+                AppendSlice(candidate, slice, batch.Rules, output);
             }
             else
             {
@@ -139,6 +143,27 @@ internal sealed class BatchEvaluator
         }
 
         return output;
+    }
+
+    // A round of replication costs more than the rows of one entry, so a slice fills several while it has time. Its
+    // proposer waits for the last one. It is a barrier, so the batch ends with it.
+    void AppendSlice(Candidate candidate, IndexSlice slice, EvaluationRules rules, BatchEvaluated output)
+    {
+        var (began, next, expired, bytes) = (_start.Time.GetTimestamp(), candidate, 0, 0L);
+        for (var entries = 1; ; entries++)
+        {
+            output.ExpiredRows = 0;
+            bytes += Append(next, rules, output);
+            expired += output.ExpiredRows;
+            var left = slice.Time - _start.Time.GetElapsedTime(began);
+            var hasRoom = entries < slice.MostEntries && bytes < MaxBatchBytes && left > TimeSpan.Zero;
+            if (!_slices.HasFilledEntry || !hasRoom) break;
+            output.Entries[^1] = output.Entries[^1] with { ProposalId = 0 };
+            next = new Candidate(candidate.Proposal with { Note = slice with { Time = left } });
+        }
+
+        output.ExpiredRows = expired;
+        if (output.Deferred is var (_, gap)) output.Deferred = (candidate, gap);
     }
 
     // The release of one kind of hold becomes the entries that release 0.6 writes for it.

@@ -24,15 +24,16 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, LeaderWr
     /// <summary>Nobody waits for a verification, so it takes a tenth of the machine's time.</summary>
     static readonly TimeSpan VerifyPause = TimeSpan.FromMilliseconds(45);
 
-    /// <summary>A slice that was slow because of an outage must not delay the next one as long.</summary>
-    static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
-
     readonly long _term = node.State.Term.Value;
     readonly LeaderState _leader = node.State.Leadership!;
+    readonly SlicePacing _pacing = new();
 
-    // The slice in flight. Its index is null until it is appended.
+    // The slice in flight. The index of its last entry is null until it is appended.
     (TimeSpan ProposedAt, LogIndex? Index)? _slice;
-    (LogIndex Index, TimeSpan EndedAt, TimeSpan Pause) _last;
+    (TimeSpan EndedAt, TimeSpan Pause) _last;
+
+    // The proposals that the leader had appended at the end of the last slice.
+    long _proposalsSeen;
     bool _wasExpiry;
     long _wall = NoTime;
 
@@ -51,7 +52,7 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, LeaderWr
         if (_slice is var (proposedAt, appendedAt))
         {
             if (appendedAt is not { } index || node.State.Applied < index) return;
-            OnSliceApplied(proposedAt, index);
+            OnSliceApplied(proposedAt);
         }
 
         if (!reports.Refresh(_term)) return;
@@ -105,26 +106,24 @@ internal sealed class IndexUpkeep(NodeContext context, ActiveNode node, LeaderWr
         _wasExpiry = mayExpire && mayPass ? !_wasExpiry : mayExpire;
         var proposedAt = Now;
         _slice = (proposedAt, null);
-        writes.Propose([new IndexSlice(_term, _wasExpiry ? _wall : null)],
-            appended => _slice = appended is { } entry ? (proposedAt, entry.Index) : null);
+        var slice = new IndexSlice(_term, _wasExpiry ? _wall : null);
+        // A verification must keep to its tenth of the time.
+        if (_wasExpiry || report.Need == PassNeed.Build)
+            slice = slice with { Time = _pacing.SliceTime, MostEntries = context.Settings.IndexSliceEntries };
+        writes.Propose([slice], appended => _slice = appended is { } entry ? (proposedAt, entry.Index) : null);
     }
 
-    void OnSliceApplied(TimeSpan proposedAt, LogIndex index)
+    void OnSliceApplied(TimeSpan proposedAt)
     {
-        var pause = PauseAfter(Now - proposedAt, index);
-        _last = (index, Now, pause);
+        // One of those proposals is the slice itself.
+        var commands = writes.Evaluated.AppendedProposals - _proposalsSeen - 1;
+        _proposalsSeen = writes.Evaluated.AppendedProposals;
+        // Commands can have the group to themselves for three times as long as the slice has taken. Expiry gets at
+        // least half of the time instead, because it must keep up with the commands that add rows.
+        var pause = _pacing.OnSliceApplied(Now - proposedAt, commands, mostRounds: _wasExpiry ? 1 : 3);
+        _last = (Now, pause);
         _slice = null;
         reports.Invalidate();
         if (pause > TimeSpan.Zero) context.Timers.SetTimer(WakeTimer, IndexPauseEnded.Instance, pause);
-    }
-
-    // If there are commands, they have the group to themselves for three times as long as the slice has taken. Expiry
-    // gets half of the time instead, because it must keep up with the commands that add rows.
-    TimeSpan PauseAfter(TimeSpan took, LogIndex slice)
-    {
-        var hadCommands = slice != _last.Index.Next;
-        if (!hadCommands) return TimeSpan.Zero;
-        var pause = took < LongestPause ? took : LongestPause;
-        return _wasExpiry ? pause : 3 * pause;
     }
 }

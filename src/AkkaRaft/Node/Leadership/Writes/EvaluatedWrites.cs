@@ -37,6 +37,9 @@ internal sealed class EvaluatedWrites(NodeContext context, ActiveNode node, Prop
     LogIndex _barrier;
     EntryId _end;
 
+    /// <summary>How many proposals this leadership has appended, however many entries each has taken.</summary>
+    public long AppendedProposals { get; private set; }
+
     /// <summary>Makes the buffered commands ready for the next batch, or refuses them.</summary>
     public void Flush()
     {
@@ -178,7 +181,9 @@ internal sealed class EvaluatedWrites(NodeContext context, ActiveNode node, Prop
         foreach (var stuck in evaluated.StuckSteps) context.Projections.Stuck.TryAdd(stuck.Step.Key, stuck);
         for (var i = 0; i < entries.Count; i++)
         {
-            if (entries[i].ProposalId != 0) waiting.OnAppended(entries[i].ProposalId, basis.IdAt(i));
+            if (entries[i].ProposalId == 0) continue;
+            AppendedProposals++;
+            waiting.OnAppended(entries[i].ProposalId, basis.IdAt(i));
         }
 
         foreach (var failed in evaluated.Failures) Report(failed);
