@@ -47,19 +47,16 @@ internal sealed class DataBar(BarRun run, DataPlan plan)
         return [.. cases.SelectMany(one => plan.Features.SelectMany(feature => Results(one, feature)))];
     }
 
-    static double Percentile99(IEnumerable<Timing> rounds)
-    {
-        double[] writes = [.. rounds.SelectMany(timing => timing.Writes).Order()];
-        return writes[(int)Math.Ceiling(0.99 * writes.Length) - 1];
-    }
-
     static string Summary(List<Timing> rounds)
     {
         var text = $"{Spread.Of([.. rounds.Select(timing => timing.Seconds)])} s";
         if (rounds[0].Announced is not null)
             text += $", announced {Spread.Of([.. rounds.Select(timing => timing.Announced!.Value)])} s";
-        var writes = rounds.Sum(timing => timing.Writes.Count);
-        return writes == 0 ? text : BarRun.Text($"{text}; p99 of {writes} writes {Percentile99(rounds):0} ms");
+        double[] writes = [.. rounds.SelectMany(timing => timing.Writes).Order()];
+        if (writes.Length == 0) return text;
+        // One stall weighs more in the percentile of shorter work, so the slowest write is named too.
+        var p99 = writes[(int)Math.Ceiling(0.99 * writes.Length) - 1];
+        return BarRun.Text($"{text}; p99 of {writes.Length} writes {p99:0} ms, the slowest {writes[^1]:0} ms");
     }
 
     async Task Round(Case one)
