@@ -50,8 +50,8 @@ public sealed class CleanStopTests
             RaftSettings.Create(system));
         await group.Client.Propose(new Increase(1), Patience);
         await group.Client.Backup(cluster.FileNamed("flushed"), timeout: Patience);
-        await group.Client.Query(new HowMany(), timeout: Patience);
-        var endless = group.Client.Query(new ReadForever(), timeout: Patience);
+        await group.Client.Query<int>(new HowMany(), timeout: Patience);
+        var endless = group.Client.Query<int>(new ReadForever(), timeout: Patience);
         await reading.Task.WaitAsync(Patience);
 
         await group.Stop().WaitAsync(Patience);

@@ -20,7 +20,7 @@ internal sealed record Suspicion(string Why, Func<string?>? Scan = null)
 }
 
 /// <summary>Repeats the scan of a <see cref="Suspicion"/> for the rows of a table that were written since.</summary>
-internal sealed record RowRecheck(StoredTable Table, Func<RecentKeys, string?> Scan);
+internal readonly record struct RowRecheck(StoredTable Table, Func<RecentKeys, string?> Scan);
 
 /// <summary>Compares a build's schema with the recorded ones, so that only the suspect tables must be read.</summary>
 /// <remarks>
