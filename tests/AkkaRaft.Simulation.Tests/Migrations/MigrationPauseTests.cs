@@ -16,7 +16,9 @@ public sealed class MigrationPauseTests
         group.DeployUntil(() => group.Runs == 1);
         foreach (var node in group.Cluster.AllNodes) SnapshotsOf(group, node.Number).FailProbability = 1;
         group.RunUntil(() => group.Versions.All(version => version == 2));
+        group.Cluster.RunFor(10.Milliseconds());
 
+        group.Cluster.AllNodes.ShouldAllBe(node => node.View.State != null && !node.View.State.Buffers.AreFull);
         group.Try(new Raise("a", 5)).Output.ShouldBe(6);
     }
 
@@ -43,8 +45,8 @@ public sealed class MigrationPauseTests
         group.Cluster.Upgrade(node.Number);
         group.RunUntil(() => group.Runs == 1);
 
-        // A write looks up the row that it replaces: once in the step, and once more when it is applied.
-        (rowsRead() - before).ShouldBeGreaterThan(Rows * 3 / 2);
+        // The rest of the trial reads each row twice. Applying a write looks up its row a third time.
+        (rowsRead() - before).ShouldBeGreaterThan(Rows * 5 / 2);
         var tables = node.Machine!.Definition.Tables!;
         (tables.Bytes, node.Machine.Replicated.Version, Deployment.PiecesOf(node)).ShouldBe((0, 1, 0));
         group.Deploy();
