@@ -59,7 +59,7 @@ public sealed class CleanStopTests
 
         (await failed.Task.WaitAsync(Patience)).Message.ShouldContain("is closed");
         await caller.CancelAsync();
-        await ((Task)endless).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Should.ThrowAsync<OperationCanceledException>(() => endless);
         await witness.Ask<string>("all is seen", Patience);
         errors.ShouldBeEmpty();
     }
