@@ -14,8 +14,8 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-// The demo starts this program once for each member of the cluster.
-if (args is not ["node", .. var options]) return await KillDemo.Run(args);
+// The demo starts this program once for each member of the cluster. AddRaft runs the commands after "akkaraft".
+if (args is not ["node" or "akkaraft", .. var options]) return await KillDemo.Run(args);
 
 // With Akka's defaults, the accounts of a dead member would wait most of a minute.
 const string FastDowning = """

@@ -138,10 +138,11 @@ groups:
         annotations:
           summary: Outbox messages or timers are failed or held. Run akkaraft outbox and akkaraft timers.
 
-      # The alert above covers timers and outbox messages.
+      # The alert above covers timers and outbox messages, and a wait after a restore ends by itself.
       - alert: RaftHoldsWork
         expr: >
-          max by (akkaraft_cluster, akkaraft_group, akkaraft_kind) (akkaraft_holds{akkaraft_kind!~"timers|outbox"}) > 0
+          max by (akkaraft_cluster, akkaraft_group, akkaraft_kind)
+          (akkaraft_holds{akkaraft_kind!~"timers|outbox|wait"}) > 0
         for: 1m
         annotations:
           summary: A build, command types, a projection or the expiry of rows are held. Run akkaraft holds.

@@ -36,6 +36,9 @@ public sealed class CoordinationMachine : TableStateMachine
         _keys = new KeySpace(Table<string, ReadOnlyMemory<byte>>("keys"),
             Table<(long, string), bool>("leased keys"), Cell("used bytes", 0L), Cell("quota", KeyLimits.DefaultQuota),
             ChangeFeed<byte[]>(KeyFeed));
+        ReportWaitAfterRestore(LongestLockLease,
+            "all locks and leases, which singletons, shards and sharded entities need",
+            "A restore or recovery may have lost grants whose holders may still run for a minute.");
 
         Command((GrantLease grant) => Renew(GroupHistory.Revision, grant.Duration));
         Command((RenewLease renew) => Live(renew.Id) is { } lease && Renew(renew.Id, lease.Duration) != 0);

@@ -1,5 +1,5 @@
 using Akka.Hosting;
-using AkkaRaft.Hosting.Backups;
+using AkkaRaft.Hosting.Commands;
 using AkkaRaft.Hosting.Logs;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Hosting.Starting;
@@ -15,9 +15,10 @@ namespace AkkaRaft.Hosting;
 public static class RaftHostingExtensions
 {
     /// <summary>Makes <see cref="IRaft{T}"/> a service, for each group that <c>AddAkka</c> declares.</summary>
-    /// <remarks>If the process's arguments begin with <c>akkaraft fold</c>, the host runs that command and exits,
-    /// instead of starting its services. If a node refuses to start and the application does not catch the exception,
-    /// the process prints the reason and exits: with code 2 for a wrong setting, otherwise with code 1.</remarks>
+    /// <remarks>If the process's arguments begin with <c>akkaraft</c>, the host runs the command that follows, such as
+    /// <c>fold</c>, and exits instead of starting its services. If a node refuses to start and the application does not
+    /// catch the exception, the process prints the reason and exits: with code 2 for a wrong setting, otherwise with
+    /// code 1.</remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Configures how the host shuts down.</param>
     public static IServiceCollection AddRaft(this IServiceCollection services,
@@ -44,8 +45,8 @@ public static class RaftHostingExtensions
         {
             SettingsCheck.AddTo(services);
             ScopedConstructorCheck.AddTo(services);
+            if (ServiceCommandLine.Arguments is not null) EarlyStep.Prepend<ServiceCommandLine>(services, services);
             EarlyStep.Prepend<DevelopmentDefaults>(services);
-            if (ServiceCommandLine.Arguments is not null) EarlyStep.Prepend<ServiceCommandLine>(services);
             EarlyStep.Prepend<StartFailure>(services);
             services.AddSingleton<HostDrain>().AddHostedService(all => all.GetRequiredService<HostDrain>());
         }

@@ -12,6 +12,7 @@ namespace AkkaRaft.Persistence;
 /// number. Offsets change, and there is no order across several groups. It ends by comparing both sides.</para>
 /// <para>Run it again after any interruption: it skips what the target has. No actor or projection may use the target
 /// until it has completed.</para>
+/// <para>A hosted service needs no code to import or export: run <c>dotnet SERVICE.dll akkaraft journal</c>.</para>
 /// </remarks>
 public static class JournalCopy
 {

@@ -4,6 +4,8 @@ using Akka.Hosting;
 using Akka.Persistence.Hosting;
 using Akka.Persistence.Query;
 using AkkaRaft.Hosting;
+using AkkaRaft.Hosting.Commands;
+using AkkaRaft.Persistence.Commands;
 using AkkaRaft.Persistence.Setup;
 using Microsoft.Extensions.Configuration;
 
@@ -111,6 +113,7 @@ public static class PersistenceHostingExtensions
         var hosted = HostedJournal.Add(akka, group is "" ? GroupDefaults.Group : group, section);
         // The groups share the plug-ins, whose health checks cover them all.
         var isFirst = hosted.Count == 1;
+        if (isFirst) ServiceCommandLine.Add(akka, JournalCommand.Create);
         return akka.AddHocon(RaftPersistence.PluginConfig(), HoconAddMode.Append)
             .WithJournal(new RaftJournalOptions(isDefault),
                 builder => (journal ?? (_ => { }))(isFirst ? builder.WithHealthCheck() : builder))

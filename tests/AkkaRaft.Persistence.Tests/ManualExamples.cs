@@ -17,7 +17,7 @@ public sealed class Tagger : IWriteEventAdapter
     public object ToJournal(object evt) => new Tagged(evt, ["deposit"]);
 }
 
-/// <summary>The code of docs/persistence.md, which other tests run.</summary>
+/// <summary>The code of docs/persistence.md, which other tests run. The export is as release 0.6 shows it.</summary>
 internal static class ManualExamples
 {
     public static void Node(HostApplicationBuilder builder)

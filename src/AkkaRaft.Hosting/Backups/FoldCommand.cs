@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
 using Akka.Actor;
+using AkkaRaft.Hosting.Commands;
 
 namespace AkkaRaft.Hosting.Backups;
 
@@ -11,8 +12,6 @@ internal sealed record FoldSubject(RaftArchive Archive, ActorSystem System, Prop
 /// <summary>The command <c>fold</c>, of a service and of the tool.</summary>
 internal sealed partial class FoldCommand
 {
-    const int Done = 0, Exists = 1, NothingWritten = 3;
-
     readonly Argument<string> _file = new("file")
         { Description = "The backup file to write. It appears only when it is complete." };
 
@@ -104,13 +103,15 @@ internal sealed partial class FoldCommand
             foreach (var warning in folded.Warnings) bar.Say($"Warning: {warning}");
             Console.WriteLine($"{file}: {folded}");
             bar.Say($"To check it before a restore: akkaraft state {file} --table NAME");
-            return Done;
+            return ServiceExit.Done;
         }
         catch (Exception failed) when (failed is RaftException or FormatException or ArgumentException
             or InvalidOperationException or OperationCanceledException)
         {
             bar.Say(failed is OperationCanceledException ? "Interrupted. Nothing was written." : failed.Message);
-            return (failed as RaftBackupException)?.Failure == RaftBackupFailure.FileExists ? Exists : NothingWritten;
+            return (failed as RaftBackupException)?.Failure == RaftBackupFailure.FileExists
+                ? ServiceExit.DataSaysNo
+                : ServiceExit.Failed;
         }
     }
 }

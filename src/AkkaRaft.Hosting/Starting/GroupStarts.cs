@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.DependencyInjection;
 using Akka.Hosting;
 using AkkaRaft.Hosting.Backups;
+using AkkaRaft.Hosting.Commands;
 using AkkaRaft.Hosting.Health;
 using AkkaRaft.Hosting.Reading;
 using AkkaRaft.Settings;
@@ -57,6 +58,10 @@ internal static class GroupStarts
         return [.. all.Select(group => group.Node).OfType<RaftGroup>()];
     }
 
+    /// <summary>The groups of which this process is a node or a client.</summary>
+    public static List<DeclaredGroup> DeclaredGroups(AkkaConfigurationBuilder akka) =>
+        [.. Declared.GetOrCreateValue(akka)];
+
     /// <summary>The groups that have a node in this process.</summary>
     public static List<DeclaredGroup> DeclaredNodes(AkkaConfigurationBuilder akka) =>
         Declared.GetOrCreateValue(akka).FindAll(declared => declared.Declaration is not null);
@@ -96,11 +101,16 @@ internal static class GroupStarts
         {
             RemotingDefaults.Add(akka);
             TlsCheck.Add(akka);
+            if (ServiceCommandLine.Arguments is not null) CommandSetup.Use(akka, CommandSetup.Inert);
         }
 
+        declared.Start = start;
         all.Add(declared);
         return akka.WithActors((system, registry, resolver) =>
         {
+            if (ServiceCommandLine.Arguments is not null)
+                throw new InvalidOperationException("The command line of AkkaRaft needs services.AddRaft(). No node "
+                    + "was started.");
             // An application that uses only Raft.Get(system) need not call AddRaft.
             if (resolver.GetService(typeof(HostedGroups)) is HostedGroups groups) groups.Declare([.. all]);
             if (all[0] == declared) RemotingDefaults.Check(system);

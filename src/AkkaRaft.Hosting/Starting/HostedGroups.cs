@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Configuration;
+using Akka.DependencyInjection;
 
 namespace AkkaRaft.Hosting.Starting;
 
@@ -21,6 +23,9 @@ internal sealed class DeclaredGroup(Type type, Action<Config, Func<Type, object?
 
     /// <summary>The options with which the application has declared the group.</summary>
     public Reading.OptionSource? Options { get; init; }
+
+    /// <summary>Starts the node or client. Null until the group has been added to a host.</summary>
+    public Func<ActorSystem, IDependencyResolver, HostedGroup>? Start { get; set; }
 
     public Task<HostedGroup> WhenStarted => _started.Task;
 

@@ -57,9 +57,6 @@ internal sealed class NodeDeclaration
 
     public HostedGroup Start(ActorSystem system, IDependencyResolver resolver, Props machine, Type type)
     {
-        if (ServiceCommandLine.Arguments is not null)
-            throw new InvalidOperationException("The command line of AkkaRaft needs services.AddRaft(). No node was "
-                + "started.");
         (resolver.GetService(typeof(InMemoryRaft)) as InMemoryRaft)?.CheckApplied(system);
         var own = ((ExtendedActorSystem)system).Provider.DefaultAddress;
         if (_developmentFolder is not null && (own.Host == "0.0.0.0" || ClientAddress.Is(own.Host)))
@@ -83,6 +80,20 @@ internal sealed class NodeDeclaration
         var schedule = backups is null ? null : new ScheduledBackups(group, backups, RaftSetup.Of(system), log);
         (Archiver, group.Backups) = (schedule?.Archiver, schedule?.Run() ?? Task.CompletedTask);
         return new HostedGroup(Group, group.Client, group);
+    }
+
+    /// <summary>Starts a client of the group in place of the node, which may be running in another process.</summary>
+    /// <remarks>It needs no node id or data folder, which a deployment may give only to the running service.</remarks>
+    public HostedGroup Connect(ActorSystem system)
+    {
+        var (settings, address) = (CurrentSettings, RemotingDefaults.AddressIn(RemotingDefaults.HoconOf(_akka)));
+        if (_developmentFolder is { } folder)
+            settings = SingleNode.ForDevelopment(settings, system.Name, address, folder);
+        GroupStarts.Refuse($"The client of group \"{Group}\" refuses to start:", _options.Errors, _remotingErrors);
+        var own = RaftClientSettings.OfNode(system, settings, settings.Self?.Address ?? address);
+        var client = RaftClient.CreateShared(system, own.WithContactPoints(
+            [.. own.ContactPoints.Where(node => node.Id.Value is not null && RaftMember.IsAddress(node.Address))]));
+        return new HostedGroup(Group, client, null);
     }
 
     // Merges and validates the settings. The name is the ActorSystem's, and null until that exists.

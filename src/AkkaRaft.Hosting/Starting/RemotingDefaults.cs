@@ -81,6 +81,15 @@ internal static class RemotingDefaults
         && (system.GetString(OptionKeys.Host, "") is { Length: > 0 } host ? host
             : system.GetString(OptionKeys.BindHost, "")) is "" or "0.0.0.0" or "::";
 
+    /// <summary>The <c>host:port</c> that the settings advertise. A part that they leave open is empty.</summary>
+    public static string AddressIn(Config hocon)
+    {
+        return $"{FirstOf(OptionKeys.Host, OptionKeys.BindHost)}:{FirstOf(OptionKeys.Port, OptionKeys.BindPort)}";
+
+        string? FirstOf(params string[] keys) =>
+            keys.Select(key => hocon.GetString(key, "")).FirstOrDefault(value => value is not (null or "" or "0"));
+    }
+
     /// <summary>Another transport may have its own kind of address.</summary>
     public static bool IsOurTransport(Config system) =>
         system.GetString(SocketSettings.TransportKey, "").Contains(nameof(HostedTransport), StringComparison.Ordinal);

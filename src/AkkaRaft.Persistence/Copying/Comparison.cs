@@ -91,6 +91,7 @@ internal sealed class Comparison(JournalAccess source, JournalAccess target, boo
     {
         if (!ignoreManifests && !string.IsNullOrEmpty(one.Manifest) && one.Manifest != other.Manifest)
             throw new JournalMismatchException(one.PersistenceId, "the target has not kept the manifest "
-                + $"\"{one.Manifest}\" of event {one.SequenceNr} (export with ignoreManifests if no adapter reads it)");
+                + $"\"{one.Manifest}\" of event {one.SequenceNr} (if no adapter reads it, export with "
+                + "--ignore-manifests, or ignoreManifests in code)");
     }
 }

@@ -39,7 +39,8 @@ internal sealed class UnreadableEvents(Func<string, long, long, Task> read, Func
             // An outage must not pass for an unreadable event: the journal must answer, and the event fail again.
             await highest(id).NoContext();
             if (await ErrorOf(id, from, to).NoContext() is not { } cause) return;
-            var error = new UnreadableEventException(id, from, null, ", or leave it out with ImportSkipping", cause);
+            var error = new UnreadableEventException(id, from, null,
+                ", or leave it out with --skip-unreadable (ImportSkipping in code)", cause);
             lock (_choosing) _skipped.GetOrAdd(id, _ => []).Add(skip(error) ? from : throw error);
         }
     }

@@ -8,14 +8,15 @@ internal static class HoldsCommand
     static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     static readonly Dictionary<string, RaftHoldKind> Kinds =
-        Enum.GetValues<RaftHoldKind>().ToDictionary(RaftHold.NameOf);
+        Enum.GetValues<RaftHoldKind>().Where(kind => !RaftHold.EndsByItself(kind)).ToDictionary(RaftHold.NameOf);
 
     public static Command Create(OperatorProgram app)
     {
         var options = ClientOptionSet.ForAllGroups(app, StatusCommands.DefaultTimeout);
         var json = new Option<bool>("--json") { Description = "Print one JSON object on each line." };
         var holds = new Command("holds",
-            "Lists everything that waits for a person, such as a failed migration. Exit code 1 if there is any.")
+            "Lists everything that waits for a person, such as a failed migration, or for a time after a restore. Exit "
+            + "code 1 if there is any.")
             { json, Release(app) };
         options.AddTo(holds);
         holds.SetAction(async (result, _) =>

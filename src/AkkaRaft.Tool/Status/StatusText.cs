@@ -86,8 +86,9 @@ public static class StatusText
             }
         }
 
-        if (told.Holds is [_, ..] holds)
-            text.Append("This waits for a person:\n").AppendJoin("", holds.Select(hold => $"  * {hold}\n"));
+        foreach (var holds in told.Holds.GroupBy(hold => RaftHold.EndsByItself(hold.Kind)))
+            text.Append(holds.Key ? "This ends by itself:\n" : "This waits for a person:\n")
+                .AppendJoin("", holds.Select(hold => $"  * {hold}\n"));
         return text.Append(Releases(told)).ToString().TrimEnd('\n');
     }
 

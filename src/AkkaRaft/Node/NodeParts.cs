@@ -248,6 +248,7 @@ internal sealed class NodeParts
             new StateChecks(context, node, writes, Peers, LeaderHints, Agreement, CheckSchedule, Digests,
                 all => DeterministicReplica.DigestOf(all, context.Options.Machine.Type, _types)),
             new IndexUpkeep(context, node, writes, Indexes, clock, Agreement, _types.Machine),
+            new RestoreWaitWatch(context, node, _types.Machine.Actions.RestoreWait),
             [.. context.Options.Projections.Select(one => new LeaderProjection(context, node, writes, commands, one))]);
     }
 

@@ -28,7 +28,8 @@ internal sealed class ReplicatedState
         && ReferenceEquals(known.Timers, Timers.View)
         && ReferenceEquals(known.Outbox, Outbox.View) && ReferenceEquals(known.Feeds, Feeds.View)
         ? known
-        : _view = new ActionView(History, Timers.View, Outbox.View, Feeds.View) { Origin = Origin };
+        : _view = new ActionView(History, Timers.View, Outbox.View, Feeds.View)
+            { Origin = Origin, RestoredAt = HistoryStart.RestoredAt };
 
     /// <summary>The latest <see cref="NoOpEntry.Origin"/>, which changes with a restore or a recovery.</summary>
     public ulong Origin { get; set; }

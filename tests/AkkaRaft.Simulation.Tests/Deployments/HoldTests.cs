@@ -31,6 +31,29 @@ public sealed class HoldTests
     }
 
     [Fact]
+    public void A_declared_wait_is_shown_by_each_leader_after_a_recovery_until_its_time_has_passed()
+    {
+        using var group = new Rollout(() => Shops.Deployed(shop => shop.WithholdGifts(60.Seconds())));
+        group.Status().Holds.ShouldBeEmpty("the group was never restored");
+        group.Cluster.RecoverFrom(group.Leader.Number);
+        group.Cluster.MendRecoveries();
+        group.Settle();
+        var first = group.Status().Actions.RestoreWait.ShouldNotBeNull().Left;
+
+        group.Cluster.RunFor(20.Seconds());
+        (first - group.Status().Actions.RestoreWait!.Left).TotalSeconds.ShouldBe(20, tolerance: 1);
+        group.Cluster.Crash(group.Leader.Number);
+        group.Send(new Place(2, "bob", 1));
+
+        var status = group.Status();
+        status.Holds.ShouldHaveSingleItem().ToString().ShouldStartWith("wait: all gifts. They may have been sent.");
+        status.Actions.Findings().ShouldHaveSingleItem().Cause.ShouldBe(RaftCause.WaitAfterRestore);
+        status.Actions.RestoreWait!.Left.ShouldBeLessThan(first - 19.Seconds());
+        group.Cluster.RunFor(status.Actions.RestoreWait.Left);
+        group.Status().Holds.ShouldBeEmpty();
+    }
+
+    [Fact]
     public void A_restore_holds_expiry_even_if_the_backup_has_none()
     {
         using var old = new MachineTester<Shop<Shops.Order>>(() => Shops.Deployed());

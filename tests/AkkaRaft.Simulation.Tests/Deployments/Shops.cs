@@ -95,6 +95,8 @@ internal sealed class Shop<TOrder> : TransactionalStateMachine
 
     public void Rename(string from, string to) => RenameTable(from, to);
 
+    public void WithholdGifts(TimeSpan wait) => ReportWaitAfterRestore(wait, "all gifts", "They may have been sent.");
+
     public void Remind() => Command((Gift c) => After(1.Seconds(), "later", new Place(c.Id, "timer", 1)));
 
     public void TakeGifts() => Command((Gift c) => Orders.Remove(c.Id));

@@ -29,8 +29,10 @@ internal static class NodesDiagnosis
             .. group.Answers.Where(answer => answer.WhyStopped is null)
                 .SelectMany(answer => TroublesOf(answer.Status, group)),
             .. DifferentBuilds(group),
-            .. group.Answers.MaxBy(answer => (answer.Status.Actions.NeededKeyBytes, answer.Status.AppliedIndex))
-                ?.Status.Actions.Findings() ?? [],
+            // Only a leader reports the first two.
+            .. group.Answers.Select(answer => answer.Status).MaxBy(status =>
+                    (status.Actions.NeededKeyBytes, status.Actions.RestoreWait is not null, status.AppliedIndex))
+                ?.Actions.Findings() ?? [],
         ];
         var count = findings.SelectMany(finding => finding.Evidence).Select(fact => fact.Node).Distinct().Count();
         var worst = findings is [{ Cause: RaftCause.StateDiverged }, ..] ? $"{DivergedHeadline} " : "";

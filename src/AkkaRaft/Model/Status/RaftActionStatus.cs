@@ -33,6 +33,9 @@ internal sealed record RaftActionStatus
     /// </summary>
     public long NeededKeyBytes { get; init; }
 
+    /// <summary>On a leader: the state machine's wait after a restore, while that lasts. Otherwise null.</summary>
+    public RaftRestoreWait? RestoreWait { get; init; }
+
     /// <summary>The retained changes of all feeds.</summary>
     public long Changes { get; init; }
 
@@ -51,6 +54,7 @@ internal sealed record RaftActionStatus
                 + "release timers, and the same for outbox. If it is a copy, drop them instead."
                 + (HeldTimers == 0 ? "" : " Without a restore, the leader's log says why the timer was held, such as a "
                     + "rollback or a crash in its handler: deploy a build that can run it, and then resume it."), []);
+        if (RestoreWait is not null) yield return RestoreWait.ToFinding();
         if (FailedMessages > 0)
             yield return new RaftFinding(RaftCause.OutboxFailed,
                 $"{FailedMessages} outbox messages have used up their attempts, and block later ones with their keys.",

@@ -226,4 +226,7 @@ public enum RaftCause
 
     /// <summary>The nodes have run different builds for longer than a rolling deployment takes.</summary>
     BuildsDiffer,
+
+    /// <summary>The state machine withholds something, such as locks, for a time after a restore or recovery.</summary>
+    WaitAfterRestore,
 }

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace AkkaRaft;
 
-/// <summary>Something that waits for a person.</summary>
+/// <summary>Something that waits for a person, or for the end of a wait after a restore.</summary>
 /// <param name="Kind">What is held.</param>
 /// <param name="Subject">Names or counts it.</param>
 /// <param name="Reason">Why it is held.</param>
@@ -13,6 +13,9 @@ internal sealed record RaftHold(RaftHoldKind Kind, string Subject, string Reason
 
     /// <summary>The kind as the tool and the metrics spell it.</summary>
     internal string KindName => NameOf(Kind);
+
+    /// <summary>Whether it ends by itself, and cannot be released.</summary>
+    internal static bool EndsByItself(RaftHoldKind kind) => kind == RaftHoldKind.Wait;
 
     /// <summary>One line for logs.</summary>
     public override string ToString() => $"{KindName}: {Subject}. {Reason} {Remedy}";
@@ -56,5 +59,6 @@ internal sealed record RaftHold(RaftHoldKind Kind, string Subject, string Reason
             yield return new(RaftHoldKind.Build, $"the build of node {node}", $"It is held because {finding}.",
                 "Deploy a corrected build or the previous one, or remove the cause and run akkaraft holds release "
                 + "build.");
+        if (actions.RestoreWait is { } wait) yield return wait.ToHold();
     }
 }

@@ -20,4 +20,7 @@ internal enum RaftHoldKind
 
     /// <summary>Projections, after a restore, with a new journal, or at an event that keeps failing.</summary>
     Projections,
+
+    /// <summary>What a state machine withholds for a time after a restore, such as locks. Only time ends it.</summary>
+    Wait,
 }

@@ -47,7 +47,11 @@ internal sealed class MachineDriver(NodeContext context)
     /// <inheritdoc cref="ApplyEntries.ReportsKeys" />
     public bool ReportsKeys { get; set; }
 
-    public RaftActionStatus ActionStatus => Actions.StatusUnder(context.Settings);
+    /// <summary>On a leader: gives what is left of the wait after a restore. Metrics call it on other threads.</summary>
+    public Func<RaftRestoreWait?>? RestoreWait { get; set; }
+
+    public RaftActionStatus ActionStatus =>
+        Actions.StatusUnder(context.Settings) with { RestoreWait = RestoreWait?.Invoke() };
 
     IActorRef Machine => context.Children.Machine;
 

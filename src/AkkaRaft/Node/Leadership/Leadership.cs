@@ -12,7 +12,7 @@ namespace AkkaRaft.Node;
 /// </remarks>
 internal sealed class Leadership(LeaderWrites writes, LeaderMigration migration, GroupUpgrades upgrades,
     LeaderActions actions, ActionRequests actionRequests, StateChecks checks, IndexUpkeep indexes,
-    LeaderProjection[] projections)
+    RestoreWaitWatch restoreWait, LeaderProjection[] projections)
 {
     public LeaderWrites Writes => writes;
 
@@ -35,6 +35,7 @@ internal sealed class Leadership(LeaderWrites writes, LeaderMigration migration,
         actions.Advance();
         indexes.Advance();
         foreach (var projection in projections) projection.Advance();
+        restoreWait.Advance();
     }
 
     /// <summary>Moves the waiting proposals, of clients and of the duties, toward the log.</summary>
@@ -78,6 +79,7 @@ internal sealed class Leadership(LeaderWrites writes, LeaderMigration migration,
         actionRequests.End();
         indexes.End();
         foreach (var projection in projections) projection.End();
+        restoreWait.End();
         writes.End();
     }
 

@@ -80,6 +80,9 @@ internal static partial class MessageReader
     private static partial RaftMember Map(Member member);
     private static partial ReplicaOutcome Read(Proto.ReplicaOutcome outcome);
 
+    static RaftRestoreWait? ReadWait(Proto.RestoreWait? m) =>
+        m is null ? null : new RaftRestoreWait(m.Subject, m.Reason, ReadClock(m.Left));
+
     static RaftMember ReadMember(Proto.Member? m) => Map(WireValues.Read(m));
     static TimeSpan ReadClock(long ticks) => new(ticks);
     static ReadOnlyMemory<byte> ReadMemory(ByteString key) => key.IsEmpty ? default : key.Memory;

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaRaft.StateMachine;
 
-/// <summary>The change feeds and outboxes that a state machine's constructor declares.</summary>
+/// <summary>The change feeds, the outboxes and the wait that a state machine's constructor declares.</summary>
 internal sealed class ActionDeclarations
 {
     readonly Dictionary<string, Type> _feeds = [];
@@ -13,6 +13,12 @@ internal sealed class ActionDeclarations
     public IReadOnlyCollection<Type> Outboxes => _outboxes.Keys;
 
     public IEnumerable<Type> Types => _feeds.Values.Concat(_outboxes.Keys);
+
+    /// <summary>The whole wait after a restore; null if the machine has none.</summary>
+    public RaftRestoreWait? RestoreWait { get; private set; }
+
+    public void AddWait(RaftRestoreWait wait) => RestoreWait = RestoreWait is null ? wait
+        : throw new InvalidOperationException("ReportWaitAfterRestore was called twice. Report the longest wait.");
 
     public void AddFeed(string name, Type type)
     {

@@ -12,6 +12,9 @@ internal sealed record ActionView(
     /// <summary>The <see cref="FormatSwitch.OriginOf"/> of the leader that began its history; 0 for none.</summary>
     public ulong Origin { get; init; }
 
+    /// <inheritdoc cref="GroupHistory.RestoredAt" />
+    public TimeSpan? RestoredAt { get; init; }
+
     /// <summary>The number of rows that replicas compare; all timers together count as one.</summary>
     public long Count => Math.Min(Timers.All.Count, 1) + Outbox.Rows.Count + Changes;
 

@@ -20,6 +20,25 @@ public abstract partial class RaftStateMachine
     protected GroupHistory GroupHistory =>
         new(Visible.History, Visible.HistoryStart, Scope.Entry?.Index ?? Position.Applied);
 
+    /// <summary>
+    /// Declares, in the constructor, that the handlers withhold something for a time after a restore or recovery. While
+    /// that lasts, <c>akkaraft holds</c>, <c>explain</c> and the leader's health check show it.
+    /// </summary>
+    /// <remarks>It only reports the wait, which the handlers keep by <see cref="GroupHistory.RestoredAt"/>.</remarks>
+    /// <param name="duration">How long, on the group clock; at most a year.</param>
+    /// <param name="subject">What is withheld, such as "all locks". Anonymous callers may see it.</param>
+    /// <param name="reason">Why, as a sentence.</param>
+    /// <exception cref="InvalidOperationException">The machine has already declared a wait.</exception>
+    protected void ReportWaitAfterRestore(TimeSpan duration, string subject, string reason)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, TimeSpan.FromDays(365));
+        ArgumentException.ThrowIfNullOrWhiteSpace(subject);
+        ArgumentException.ThrowIfNullOrWhiteSpace(reason);
+        Definition.ToRegister("The wait after a restore").Actions
+            .AddWait(new RaftRestoreWait(QuotedError.Short(subject), QuotedError.Short(reason), duration));
+    }
+
     /// <summary>Declares a change feed, in the constructor (docs/change-feeds.md).</summary>
     /// <typeparam name="T">The type of the changes, or their abstract base type.</typeparam>
     /// <param name="name">The name under which it is stored and read.</param>

@@ -1,4 +1,4 @@
-namespace AkkaRaft.Tool;
+namespace AkkaRaft;
 
 /// <summary>Keeps a customer's text from commanding a terminal, or from reordering what is shown around it.</summary>
 /// <remarks>The escapes are those of JSON, so a line of JSON keeps its meaning.</remarks>
