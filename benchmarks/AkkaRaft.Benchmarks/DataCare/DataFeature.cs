@@ -23,6 +23,7 @@ internal sealed record DataFeature(string Name, string Title, Func<DataRun, Task
     public static IReadOnlyList<DataFeature> All { get; } =
     [
         Import,
+        new("row-import", "import by `akkaraft row import`", run => run.ImportRows()) { OwnCluster = Changes.None },
         new("backup", "`RaftClient.Backup`", run => run.Time(run.Backup)),
         new("tool-backup", "`akkaraft backup`", run => run.TimeTool(0, "backup", run.BackupFile, "--force")),
         new("sql-group", "`akkaraft sql`, group by", run => run.TimeTool(4, "sql", GroupBy)),

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using AkkaRaft.OrderService;
 using static AkkaRaft.Benchmarks.Load.SteadyCommands;
@@ -36,6 +37,14 @@ internal sealed partial class DataRun(OrderCluster cluster, OrderTable table, do
     {
         if (!File.Exists(BackupFile)) await Backup();
         return await Time(() => cluster.OfflineTool("sql", query, BackupFile));
+    }
+
+    public async Task<Timing> ImportRows()
+    {
+        var file = Path.Combine(cluster.Folder, "orders.jsonl");
+        await File.WriteAllLinesAsync(file,
+            Enumerable.Range(1, table.Rows).Select(id => JsonSerializer.Serialize(OrderTable.OrderOf(id))));
+        return await TimeTool(1, "row", "import", "--table", Orders.TableName, "--file", file);
     }
 
     public async Task ReadPages()

@@ -31,7 +31,10 @@ internal sealed partial class FoldCommand
         { Description = "Continue although this build may compute another state than the group had." };
 
     public Option<string?> Archive { get; } = new("--archive")
-        { Description = "The folder or s3:// location of the backups and the log archive.", HelpName = "LOCATION" };
+    {
+        Description = "The folder, s3:// or azure:// location of the backups and the log archive.",
+        HelpName = "LOCATION",
+    };
 
     public Option<string?> Cluster { get; } = new("--cluster")
         { Description = "The cluster that wrote the archive.", HelpName = "NAME" };

@@ -36,23 +36,21 @@ public static class BackupCommands
         };
         options.AddTo(command, asksNobody: result => result.GetValue(verify));
         command.SetAction((result, _) => result.GetValue(verify)
-            ? Task.FromResult(Verify(result.GetRequiredValue(file), result.GetResult("--group") is null))
+            ? Task.FromResult(Verify(result.GetRequiredValue(file), result.GetValue(options.Group)))
             : Make(app, options.Read(result), result.GetRequiredValue(file),
                 new RaftBackupOptions { From = result.GetValue(node), Overwrite = result.GetValue(force) },
                 hasTimeout: result.GetResult("--timeout") is not null));
         return command;
     }
 
-    static int Verify(string first, bool withOthers)
+    static int Verify(string path, GroupId? only)
     {
         try
         {
-            var files = (withOthers ? BackupSet.OthersOf(first) : []).Prepend(first);
-            return StandardOutput.WriteLine(
-                string.Join("\n\n", files.Select(file => BackupText.Of(file, RaftBackup.Verify(file)))),
-                ExitCodes.Done);
+            var texts = BackupSet.Verify(path, only).Select(file => BackupText.Of(file.Path, file.Backup));
+            return StandardOutput.WriteLine(string.Join("\n\n", texts), ExitCodes.Done);
         }
-        catch (RaftBackupException wrong)
+        catch (Exception wrong) when (wrong is RaftBackupException or FormatException)
         {
             return ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message);
         }
@@ -62,9 +60,10 @@ public static class BackupCommands
         bool hasTimeout)
     {
         if (Exists(first)) return Refuse(first);
-        await using var groups = await ProcessGroups.Open(app, ClientSession.ForLongOperation(target));
+        await using var groups = await ProcessGroups.OpenForChange(app, ClientSession.ForLongOperation(target));
         var files = groups.All.Select((group, at) => at == 0 ? first : BackupSet.FileOf(first, group.Group)).ToList();
         if (files.Find(Exists) is { } existing) return Refuse(existing);
+        options = options with { Set = BackupSet.NewMark([.. groups.All.Select(session => session.Group)]) };
 
         // A group that fails does not keep the others from their backups.
         var exitCode = files.Count == 0 ? ExitCodes.NotApplied : ExitCodes.Done;

@@ -1,36 +1,43 @@
+using AkkaRaft.Backups;
+
 namespace AkkaRaft.Tool;
 
-/// <summary>Names the files of a backup of several groups: FILE for the first, and FILE+GROUP for the others.</summary>
+/// <summary>One file of a backup, verified.</summary>
+internal sealed record VerifiedBackup(string Path, RaftBackup Backup);
+
+/// <summary>The files of a backup of several groups: FILE for the first, and FILE+GROUP for the others.</summary>
 /// <remarks>No group's name has a plus sign, and a script that knows only FILE keeps working.</remarks>
 internal static class BackupSet
 {
     public static string FileOf(string first, GroupId other) => $"{first}+{other}";
 
-    /// <summary>The files of the other groups beside the first one.</summary>
-    public static List<string> OthersOf(string first)
-    {
-        var (folder, prefix) = (Path.GetDirectoryName(Path.GetFullPath(first))!, $"{Path.GetFileName(first)}+");
-        return !Directory.Exists(folder) ? [] : [.. Directory.EnumerateFiles(folder).Select(Path.GetFileName)
-            .Where(name => name!.StartsWith(prefix, StringComparison.Ordinal))
-            .Select(name => first + name![(prefix.Length - 1)..]).Where(MayBeOther).Order(StringComparer.Ordinal)];
-    }
+    /// <summary>Null for a single group.</summary>
+    public static BackupSetMark? NewMark(IReadOnlyList<GroupId> groups) =>
+        groups.Count > 1 ? new BackupSetMark(Guid.NewGuid().ToString("N"), groups) : null;
 
-    /// <summary>Whether the file has the name that a backup of several groups gives it.</summary>
-    public static bool IsOther(string file, GroupId group) => file.EndsWith($"+{group}", StringComparison.Ordinal);
-
-    // A further extension marks an unfinished file, a copy or a checksum. Any other damaged file counts, so that its
-    // group does not silently start empty.
-    static bool MayBeOther(string file)
+    /// <summary>Verifies a file, and the further ones if it is the first of a set.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="only">Limits the result to one file: that of this group if the set has it, else the given one.
+    /// </param>
+    /// <exception cref="RaftBackupException">A file is damaged.</exception>
+    /// <exception cref="FormatException">A file is missing, or is of another backup.</exception>
+    public static List<VerifiedBackup> Verify(string path, GroupId? only)
     {
-        try
+        var first = new VerifiedBackup(path, RaftBackup.Verify(path));
+        var groups = first.Backup.Set?.Groups ?? [];
+        var others = groups is [var leading, ..] && leading == first.Backup.Group ? groups.Skip(1) : [];
+        if (only is not { } named) return [first, .. others.Select(Other)];
+        return [others.Contains(named) ? Other(named) : first];
+
+        VerifiedBackup Other(GroupId group)
         {
-            using var stream = File.OpenRead(file);
-            return IsOther(file, Backups.BackupFile.ReadHeader(stream, file).Group);
-        }
-        catch (Exception unreadable) when (unreadable is RaftBackupException or IOException
-            or UnauthorizedAccessException)
-        {
-            return !file[file.LastIndexOf('+')..].Contains('.', StringComparison.Ordinal);
+            var file = FileOf(path, group);
+            var backup = File.Exists(file) ? RaftBackup.Verify(file) : null;
+            if (backup?.Group == group && backup.Set?.Id == first.Backup.Set!.Id)
+                return new VerifiedBackup(file, backup);
+            throw new FormatException($"{path} is a backup of the groups {string.Join(", ", groups)}, but {file} "
+                + $"{(backup is null ? "is missing" : "is of another backup")}. Put the right file there, or name "
+                + "each group's file with its --group.");
         }
     }
 }

@@ -8,15 +8,22 @@ namespace AkkaRaft.Tool;
 /// <param name="Peer">Its address, and the id under which the command line names it.</param>
 /// <param name="Nodes">Its nodes; empty if its system has another name.</param>
 /// <param name="OtherSystem">That name.</param>
-internal sealed record FoundProcess(RaftMember Peer, IReadOnlyList<HostedNode> Nodes, string? OtherSystem = null);
+internal sealed record FoundProcess(RaftMember Peer, IReadOnlyList<HostedNode> Nodes, string? OtherSystem = null)
+{
+    /// <summary>Whether it runs release 0.6, and so may have more nodes.</summary>
+    public bool IsEarlier { get; init; }
+}
 
 /// <summary>Asks the processes of a cluster which groups they run.</summary>
 internal sealed class GroupSearch(ActorSystem system, RaftClient client)
 {
-    /// <summary>How long the expected group has to answer, and the others after the first process.</summary>
+    /// <summary>How long the expected group has to answer.</summary>
     static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     RaftClientSettings Settings => client.Settings;
+
+    /// <summary>How long the other processes have to answer after the first one.</summary>
+    public TimeSpan Grace { get; set; } = Pause;
 
     /// <summary>The client's reason for a node's silence, which may name a refused secret.</summary>
     public string? WhySilent { get; private set; }
@@ -28,7 +35,7 @@ internal sealed class GroupSearch(ActorSystem system, RaftClient client)
         var asked = Settings.ContactPoints.Select(peer => Ask(peer, timeout, ended.Token)).ToList();
         await foreach (var answered in Task.WhenEach(asked))
         {
-            if (await answered is not null) ended.CancelAfter(Pause);
+            if (await answered is not null) ended.CancelAfter(Grace);
         }
 
         return [.. (await Task.WhenAll(asked)).OfType<FoundProcess>()];
@@ -84,7 +91,8 @@ internal sealed class GroupSearch(ActorSystem system, RaftClient client)
             && !(status.Result.Release?.NewestFormat >= Consensus.Formats.SafeDefaults);
         if (!isEarlier && status.Exception?.InnerException is not AccessDeniedException) return null;
         var groups = (isEarlier ? status.Result.Bootstrap.OtherGroups : []).Prepend(Settings.GroupId);
-        return new FoundProcess(peer, [.. groups.Select(group => new HostedNode(Settings.ClusterId, group, peer.Id))]);
+        return new FoundProcess(peer, [.. groups.Select(group => new HostedNode(Settings.ClusterId, group, peer.Id))])
+            { IsEarlier = isEarlier };
     }
 
     async Task<GroupsReply?> AskForList(RaftMember peer, TimeSpan patience, CancellationToken ended)

@@ -5,9 +5,16 @@ namespace AkkaRaft.Tool;
 /// <summary>The sessions of a command that covers all groups of a cluster's processes, unless one is named.</summary>
 internal sealed class ProcessGroups : IAsyncDisposable
 {
-    readonly ClientSession _first;
+    const string JournalGroup = "persistence";
 
-    ProcessGroups(ClientSession first, IReadOnlyList<ClientSession> all) => (_first, All) = (first, all);
+    /// <summary>A slow process may be the only one that runs a group, or that can list its groups.</summary>
+    static readonly TimeSpan GraceOfChange = TimeSpan.FromSeconds(2);
+
+    readonly ClientSession _first;
+    readonly List<FoundProcess> _found;
+
+    ProcessGroups(ClientSession first, IReadOnlyList<ClientSession> all, List<FoundProcess> found) =>
+        (_first, All, _found) = (first, all, found);
 
     /// <summary>The group of the settings comes first, if it runs. Empty if no process answers.</summary>
     public IReadOnlyList<ClientSession> All { get; }
@@ -18,23 +25,21 @@ internal sealed class ProcessGroups : IAsyncDisposable
     /// <summary>Finds the groups. If there are none, it says why on stderr.</summary>
     /// <exception cref="RaftSettingsException">The settings are invalid.</exception>
     /// <exception cref="FormatException">The configuration file is unusable.</exception>
-    public static async Task<ProcessGroups> Open(OperatorProgram app, ClientOptions options)
-    {
-        var first = ClientSession.Open(app, options, checksNames: !options.CoversAllGroups);
-        if (!options.CoversAllGroups) return new ProcessGroups(first, [first]);
+    public static Task<ProcessGroups> Open(OperatorProgram app, ClientOptions options) =>
+        Open(app, options, grace: null);
 
-        var search = first.NewSearch();
-        var found = await search.Run(options.Timeout);
-        var groups = found.SelectMany(process => process.Nodes).Where(node => node.Cluster == options.Cluster)
-            .Select(node => node.Group).Distinct()
-            .OrderBy(group => group != first.Group).ThenBy(group => group.Value, StringComparer.Ordinal).ToList();
-        if (groups.Count == 0)
-            StderrLogger.Say(search.WhyWrong(found)
-                ?? $"{search.WhySilent} {StatusCommands.WhyNobodyAnswers(options)}");
-        return new ProcessGroups(first, [.. groups.Select(group => group == first.Group
-            ? first
-            : first.OfOtherGroup(group, PeersOf(group, options, found)))]);
+    /// <summary>The same for a command that must not miss a group.</summary>
+    public static async Task<ProcessGroups> OpenForChange(OperatorProgram app, ClientOptions options)
+    {
+        var groups = await Open(app, options, GraceOfChange);
+        if (groups._found is [_, ..] found && found.TrueForAll(process => process.IsEarlier))
+            StderrLogger.Say("Nodes of release 0.6 do not list their groups. If they run more than "
+                + $"{string.Join(", ", groups.All.Select(session => session.Group))}, repeat this with each --group.");
+        return groups;
     }
+
+    /// <summary>Whether the group runs in the same processes as the first one, and under the same node ids.</summary>
+    public bool IsLikeFirst(ClientSession session) => NodesOf(session).SequenceEqual(NodesOf(All[0]));
 
     /// <summary>The start of a line about a group: its name, if there are several.</summary>
     public string Label(ClientSession session) => AreSeveral ? $"group {session.Group}: " : "";
@@ -55,6 +60,34 @@ internal sealed class ProcessGroups : IAsyncDisposable
         await Task.WhenAll(All.Except([_first]).Select(other => other.Client.DisposeAsync().AsTask()));
         await _first.DisposeAsync();
     }
+
+    static async Task<ProcessGroups> Open(OperatorProgram app, ClientOptions options, TimeSpan? grace)
+    {
+        var first = ClientSession.Open(app, options, checksNames: !options.CoversAllGroups);
+        if (!options.CoversAllGroups) return new ProcessGroups(first, [first], []);
+
+        var search = first.NewSearch();
+        search.Grace = grace ?? search.Grace;
+        var found = await search.Run(options.Timeout);
+        // The journal comes last, so that its backup has the events that the other groups' projections have seen.
+        var groups = found.SelectMany(process => process.Nodes).Where(node => node.Cluster == options.Cluster)
+            .Select(node => node.Group).Distinct()
+            .OrderBy(group => (group != first.Group, group.Value == JournalGroup))
+            .ThenBy(group => group.Value, StringComparer.Ordinal).ToList();
+        if (groups.Count == 0)
+            StderrLogger.Say(search.WhyWrong(found)
+                ?? $"{search.WhySilent} {StatusCommands.WhyNobodyAnswers(options)}");
+        return new ProcessGroups(first, [.. groups.Select(group => group == first.Group
+            ? first
+            : first.OfOtherGroup(group, PeersOf(group, options, found)))], found);
+    }
+
+    // A process of release 0.6 may run the group without saying so.
+    IEnumerable<(string Address, NodeId Node)> NodesOf(ClientSession session) =>
+        from process in _found
+        from node in process.Nodes
+        where !process.IsEarlier && (node.Cluster, node.Group) == (session.Client.Settings.ClusterId, session.Group)
+        select (process.Peer.Address, node.Node);
 
     // A silent process may run the group too.
     static IEnumerable<RaftMember> PeersOf(GroupId group, ClientOptions options, List<FoundProcess> found)

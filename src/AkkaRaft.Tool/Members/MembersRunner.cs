@@ -14,10 +14,20 @@ internal sealed class MembersRunner(OperatorProgram app, ClientOptions target, b
         bool printsOneDocument = false)
     {
         // The reports come before the sessions are closed, which can take a second and may be interrupted.
-        await using var groups = await ProcessGroups.Open(app, target);
+        await using var groups = await (plan.Length == 0
+            ? ProcessGroups.Open(app, target)
+            : ProcessGroups.OpenForChange(app, target));
         var exitCode = groups.All.Count == 0 ? ExitCodes.NotApplied : ExitCodes.Done;
         foreach (var (at, session) in groups.All.Index())
         {
+            if (plan.Length > 0 && !groups.IsLikeFirst(session))
+            {
+                // The ids of the command line may mean other processes there.
+                StderrLogger.Say($"{groups.Label(session)}left as it is, because it has other nodes than group "
+                    + $"{groups.All[0].Group}. To change it, add --group {session.Group}.");
+                continue;
+            }
+
             if (plan.Length > 0) StderrLogger.Say(groups.Label(session) + plan);
             var code = await Change(session, isListing: plan.Length == 0, groups.Label(session), change,
                 members => at > 0 && asJson && printsOneDocument ? ExitCodes.Done : StandardOutput.WriteLine(

@@ -23,7 +23,7 @@ public static class RestoreCommand
         var command = new Command("restore",
             "Restores a backup into an empty data folder, for a node of a new cluster. Give the new cluster a name "
             + "that was never used before (--cluster), and start the nodes with that name."
-            + (app.ServesAnyGroup ? " Without --group, it also restores the files FILE+GROUP beside it." : "")
+            + (app.ServesAnyGroup ? " Without --group, it restores all groups of the backup, with these members." : "")
             + OfflineSystem.WithoutMachine(app)) { file };
         options.AddTo(command);
         command.Add(peers);
@@ -33,16 +33,25 @@ public static class RestoreCommand
         async Task<int> RestoreAll(ParseResult result)
         {
             var (target, first) = (options.Read(result), result.GetRequiredValue(file).FullName);
-            List<string> files = [first];
-            if (app.ServesAnyGroup && target.Group is null) files.AddRange(BackupSet.OthersOf(first));
-            if (files.Count > 1 && WhyNotOneSet(files) is { } why) return ExitCodes.Report(ExitCodes.NotApplied, why);
-            foreach (var (at, path) in files.Index())
+            List<VerifiedBackup> files;
+            try
             {
-                var code = await OfflineSystem.Run(app, target, () => GroupOf(path, target),
+                // All files are checked before the first is restored, because some of the groups are of no use.
+                files = BackupSet.Verify(first, target.Group);
+            }
+            catch (Exception wrong) when (wrong is RaftBackupException or FormatException)
+            {
+                return ExitCodes.Report(ExitCodes.NotApplied, $"{wrong.Message} Nothing was changed.");
+            }
+
+            foreach (var (at, (path, backup)) in files.Index())
+            {
+                var code = await OfflineSystem.Run(app, target, () => GroupOf(backup, target),
                     (system, settings) => Restore(result, system, settings, path, isLast: at == files.Count - 1));
                 if (code == ExitCodes.Done) continue;
                 return at == 0 ? code : ExitCodes.Report(ExitCodes.Unknown, "Only some groups are restored, so do not "
-                    + $"start the node. Fix the problem above, and restore each of: {string.Join(", ", files[at..])}");
+                    + "start the node. Fix the problem above, and restore each of: "
+                    + string.Join(", ", files[at..].Select(left => left.Path)));
             }
 
             return ExitCodes.Done;
@@ -70,28 +79,10 @@ public static class RestoreCommand
         }
 
         // Under any other name, the application would start an empty group beside the restored one.
-        GroupId? GroupOf(string path, OfflineOptions target)
-        {
-            if (!app.ServesAnyGroup) return null;
-            var own = RaftBackup.Verify(path).Group;
-            return BackupSet.IsOther(path, own) || !ApplicationFile.NamesGroup(target.ConfigFile) ? own : null;
-        }
-    }
-
-    // All files are checked before the first is restored, because a folder with some of the groups is of no use.
-    static string? WhyNotOneSet(List<string> files)
-    {
-        try
-        {
-            var all = files.ConvertAll(path => RaftBackup.Verify(path));
-            var stray = all.FindIndex(1, other => other.Cluster != all[0].Cluster || other.Group == all[0].Group);
-            return stray < 0 ? null : $"{files[stray]} is not of the same backup as {files[0]}. Nothing was changed. "
-                + "Move it away, or restore each file with --group.";
-        }
-        catch (RaftBackupException wrong)
-        {
-            return wrong.Message;
-        }
+        GroupId? GroupOf(RaftBackup backup, OfflineOptions target) =>
+            backup.Set is not null || (app.ServesAnyGroup && !ApplicationFile.NamesGroup(target.ConfigFile))
+                ? backup.Group
+                : null;
     }
 
     static string Start(OperatorProgram app, RaftSettings node) => app.ServesAnyGroup

@@ -65,7 +65,7 @@ internal sealed class PurgeCommand(OperatorProgram app)
 
     async Task<int> Run(ClientOptions target, bool isConfirmed)
     {
-        await using var groups = await ProcessGroups.Open(app, ClientSession.ForLongOperation(target));
+        await using var groups = await ProcessGroups.OpenForChange(app, ClientSession.ForLongOperation(target));
         if (groups.All.Count == 0) return ExitCodes.NotApplied;
 
         List<(ClientSession Session, PurgePlan Plan, string Label)> plans = [];

@@ -44,21 +44,28 @@ public static class StatusCommands
         ArgumentNullException.ThrowIfNull(options);
 
         await using var groups = await ProcessGroups.Open(app, options);
-        RaftDiagnosis[] all;
-        try
+        List<(int At, RaftDiagnosis Diagnosis)> allowed = [];
+        foreach (var (at, asked) in groups.All.Select(group => group.Diagnose(options.Timeout)).ToList().Index())
         {
-            all = groups.All.Count > 0
-                ? await Task.WhenAll(groups.All.Select(group => group.Diagnose(options.Timeout)))
-                : [Model.Diagnosis.Of([], options.Peers.Select(peer => new RaftSilentNode(peer.Id, peer.Address)))];
-        }
-        catch (AccessDeniedException denied)
-        {
-            return ExitCodes.Report(ExitCodes.NotApplied, denied.Message);
+            try
+            {
+                allowed.Add((at, await asked));
+            }
+            catch (AccessDeniedException denied)
+            {
+                // A token may be for some of the groups.
+                StderrLogger.Say(groups.Label(groups.All[at]) + denied.Message);
+            }
         }
 
-        var isSilent = Array.TrueForAll(all, diagnosis => diagnosis.Explanations.Count == 0);
+        var silent = options.Peers.Select(peer => new RaftSilentNode(peer.Id, peer.Address));
+        if (groups.All.Count == 0) allowed.Add((0, Model.Diagnosis.Of([], silent)));
+        if (allowed.Count == 0) return ExitCodes.NotApplied;
+
+        var all = allowed.ConvertAll(one => one.Diagnosis);
+        var isSilent = all.TrueForAll(diagnosis => diagnosis.Explanations.Count == 0);
         if (app.ServesAnyGroup && isSilent && groups.All.Count > 0) StderrLogger.Say(WhyNobodyAnswers(options));
-        var shown = all.Select((diagnosis, at) => groups.Shown(at, json?.Invoke(diagnosis), () => text(diagnosis)));
+        var shown = allowed.Select(one => groups.Shown(one.At, json?.Invoke(one.Diagnosis), () => text(one.Diagnosis)));
         return StandardOutput.WriteLine(string.Join('\n', shown),
             isSilent ? ExitCodes.NotApplied : all.All(isWell) ? ExitCodes.Done : ExitCodes.DataSaysNo);
     }

@@ -13,6 +13,9 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
     /// <summary>The leader's clock at the last entry, if the node still had that entry.</summary>
     public DateTimeOffset? LastTime { get; init; }
 
+    /// <summary>Null unless other groups were backed up with this one.</summary>
+    public BackupSetMark? Set { get; init; }
+
     public static string ThisLibrary { get; } =
         typeof(BackupHeader).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
             is { InformationalVersion: { Length: > 0 and <= MaxLibraryLength } version }
@@ -30,6 +33,8 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
             Snapshot = SnapshotFormat.Write(Snapshot),
             MadeMs = MadeAt.ToUnixTimeMilliseconds(),
             Library = CheckLibrary(Library),
+            SetId = Set?.Id ?? "",
+            SetGroups = { Set?.Groups.Select(group => group.Value) ?? [] },
         };
         if (LastTime is { } time) written.LastMs = time.ToUnixTimeMilliseconds();
         return written;
@@ -42,6 +47,8 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
             EntryFormat.Time(header.MadeMs), CheckLibrary(header.Library))
         {
             LastTime = header.HasLastMs ? EntryFormat.Time(header.LastMs) : null,
+            Set = header.SetGroups.Count == 0 ? null
+                : new BackupSetMark(header.SetId, [.. header.SetGroups.Select(WireChecks.Group)]),
         };
 
     public RaftBackup Describe(long fileBytes, string sha256) => new()
@@ -58,6 +65,7 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
         LibraryVersion = Library,
         FileBytes = fileBytes,
         Sha256 = sha256,
+        Set = Set,
     };
 
     static string CheckLibrary(string? version) =>

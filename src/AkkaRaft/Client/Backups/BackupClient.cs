@@ -169,8 +169,9 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
         var snapshot = ready.Snapshot!;
         // Truncated to milliseconds, as the file stores it.
         var takenAt = DateTimeOffset.FromUnixTimeMilliseconds(channel.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        using var writer = new BackupWriter(stream, new BackupHeader(channel.Settings.ClusterId,
-            channel.Settings.GroupId, node, snapshot, takenAt, BackupHeader.ThisLibrary) { LastTime = ready.LastTime });
+        var header = new BackupHeader(channel.Settings.ClusterId, channel.Settings.GroupId, node, snapshot, takenAt,
+            BackupHeader.ThisLibrary) { LastTime = ready.LastTime, Set = run.Options.Set };
+        using var writer = new BackupWriter(stream, header);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
         var window = new Queue<(Task<BackupChunk> Chunk, TimeSpan AskedAt)>();
         try

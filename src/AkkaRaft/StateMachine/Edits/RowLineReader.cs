@@ -75,6 +75,10 @@ internal sealed class RowLineReader
     // sql prints an enum by its name, a char as text and a duration in seconds. A boolean expression is a number.
     static string? TextOfPart(JsonElement part, Type type) => part.ValueKind switch
     {
+        // Enum.TryParse would combine the names into the number of another member.
+        JsonValueKind.String when type.IsEnum && !type.IsDefined(typeof(FlagsAttribute), inherit: false)
+            && part.GetString()!.Contains(',', StringComparison.Ordinal)
+            => throw new EditException($"\"{part}\" is not one member of {type.Name}."),
         JsonValueKind.String when type.IsEnum && Enum.TryParse(type, part.GetString(), ignoreCase: true, out var member)
             => ((Enum)member).ToString("D"),
         JsonValueKind.String when type == typeof(char) && part.GetString() is [var letter] => $"{(int)letter}",
@@ -147,6 +151,11 @@ internal sealed class RowLineReader
         {
             _json.ResetWrittenCount();
             _json.Write(JsonMarshal.GetRawUtf8Value(last.Value));
+        }
+        else if (columns > 0 && _members.Values.All(names => names.Count == 0))
+        {
+            // A dictionary would take any columns as its entries.
+            throw new EditException("The table's rows have no members. Besides the key, give only \"value\".");
         }
 
         var given = parts.Count(part => part.ValueKind != JsonValueKind.Undefined);

@@ -98,6 +98,8 @@ internal sealed class SqliteRowWriter(string path, bool creates) : IDisposable
             finally
             {
                 if (_link.IsInTransaction) _link.Execute("ROLLBACK");
+                // The rollback has brought back the rows that the statistics count as deleted.
+                if (!isCommitted) (_addedRows, _keptRows) = (1, 0);
                 // A write that has filled the disk must not keep the space that the log needs. A flush's WAL is
                 // too large to be freed at once, so the next step of the collection does that.
                 Checkpoint(truncates: (isCollecting && _isShrinking) || !isCommitted);

@@ -251,7 +251,8 @@ internal sealed class SegmentLog : IDisposable
         // Without a next segment, a full disk would fail writes that the current one has room for.
         if (_next is null && left.Contains(Current))
         {
-            if (!_isCreating) CreateNext(BytesFor(0), Current.Bytes);
+            var bytes = Math.Max(BytesFor(0), Math.Min(Current.Bytes, _options.LargestSegment));
+            if (!_isCreating) CreateNext(bytes, bytes);
             return left;
         }
 

@@ -28,13 +28,43 @@ public sealed class GroupsToolTests
         foreach (var (at, name) in Names.Index())
             (await ToolRun.In(folder, $"state whole --group {name}")).ShouldExitWith(0).ShouldBe([$"{at + 1}"]);
 
-        // A damaged file stops the restore before its first group.
-        await File.WriteAllTextAsync(cluster.FileNamed("all.backup+more"), "cut off");
-        (await ToolRun.In(folder, $"{restore} part")).ShouldExitWith(3);
-        Directory.Exists(cluster.FileNamed("part")).ShouldBeFalse();
+        (await ToolRun.In(folder, $"{restore} one --group shop.eu")).ShouldExitWith(0);
+        (await ToolRun.In(folder, "state one --group shop.eu")).ShouldExitWith(0).ShouldBe(["2"]);
+
+        // A missing file, or one of another backup, stops the restore before its first group.
+        await Tool("backup later.backup");
+        File.Delete(cluster.FileNamed("all.backup+shop.eu"));
+        await IsRefused("all.backup+shop.eu is missing");
+        File.Copy(cluster.FileNamed("later.backup+shop.eu"), cluster.FileNamed("all.backup+shop.eu"));
+        await IsRefused("all.backup+shop.eu is of another backup");
+
+        async Task IsRefused(string cause)
+        {
+            var refused = await ToolRun.In(folder, $"{restore} part");
+            refused.ShouldExitWith(3);
+            refused.Errors.ShouldContain(cause);
+            Directory.Exists(cluster.FileNamed("part")).ShouldBeFalse();
+            (await ToolRun.In(folder, "backup all.backup --verify")).ShouldExitWith(1);
+        }
 
         async Task<string[]> Tool(string words) =>
             (await ToolRun.In(folder, $"{words} {cluster.ToolOptions} --timeout 60s")).ShouldExitWith(0);
+    }
+
+    [Fact]
+    public async Task A_change_of_members_leaves_a_group_with_other_nodes_alone()
+    {
+        await using var cluster = new LocalCluster(2, more: "akka.raft.client.request-timeout = 60s");
+        ActorSystem[] systems = [cluster.NewSystem(1), cluster.NewSystem(2)];
+        foreach (var system in systems)
+            Raft.Get(system).Start(Props.Create<Tally>(), RaftSettings.Create(system, "office"));
+        Raft.Get(systems[1]).Start(Props.Create<Tally>(),
+            RaftSettings.Create(systems[1], "solo").WithMembers(RaftMember.Parse($"2={cluster.AddressOf(2)}")));
+
+        var run = await ToolRun.In(cluster.FileNamed(""), $"members demote 2 {cluster.ToolOptions} --timeout 60s");
+
+        run.ShouldExitWith(0);
+        run.Errors.ShouldContain("group solo: left as it is");
     }
 
     [Fact]

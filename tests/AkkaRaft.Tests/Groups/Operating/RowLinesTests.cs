@@ -23,11 +23,12 @@ public sealed class RowLinesTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
             var lines = isOfSql ? (await SqlShopBackup.Ask(shop.File, query, SqlFormat.Json)).Lines
                 : [.. table.Select(StoredText.JsonOf)];
             // Refused are a flag without a name, a null row from sql, and a list that state prints as an object.
-            var rowsOf = table.Zip(lines).Where(one => (table.Key, one.First.Key) is not ("shipments", "[4,17]")
-                && (table.Key != "notes" || (one.First.Value == "null") != isOfSql)).ToList();
-            string[] original = [.. rowsOf.Select(one => StoredText.JsonOf(one.First))];
+            var rowsOf = table.Zip(lines, (row, line) => (Row: row, Line: line))
+                .Where(one => (table.Key, one.Row.Key) is not ("shipments", "[4,17]")
+                && (table.Key != "notes" || (one.Row.Value == "null") != isOfSql)).ToList();
+            string[] original = [.. rowsOf.Select(one => StoredText.JsonOf(one.Row))];
 
-            (await Import(group, table.Key, [.. rowsOf.Select(one => one.Second)])).Added.ShouldBe(rowsOf.Count);
+            (await Import(group, table.Key, [.. rowsOf.Select(one => one.Line)])).Added.ShouldBe(rowsOf.Count);
 
             if (!isOfSql) (await group.Rows(table.Key).Select(StoredText.JsonOf).ToListAsync()).ShouldBe(original);
             // sql prints no offsets, and may change trailing zeros. The values are the same.
