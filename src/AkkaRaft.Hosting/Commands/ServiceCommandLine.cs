@@ -57,7 +57,7 @@ internal sealed class ServiceCommandLine : EarlyStep
         }
     }
 
-    /// <summary>Prints the error with those of its causes that it does not quote, such as a database driver's.</summary>
+    /// <summary>Prints the error with the causes that it does not quote, such as a database driver's.</summary>
     static int Report(IdleService service, Exception failed)
     {
         var (text, code) = ("", ServiceExit.Failed);

@@ -52,7 +52,7 @@ internal static class CopyCommands
     {
         var ignore = new Option<bool>("--ignore-manifests")
         {
-            Description = "Accept a target that does not store event adapters' manifests, such as Akka.Persistence.Sql.",
+            Description = "Accept a target that drops event adapters' manifests, such as Akka.Persistence.Sql.",
         };
         var command = new Command("export", $"Copies the group's events and snapshots to another journal. {Common}")
             { ignore };

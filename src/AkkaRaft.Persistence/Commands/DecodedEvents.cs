@@ -12,7 +12,7 @@ namespace AkkaRaft.Persistence.Commands;
 
 /// <summary>Reads events with the service's serializers, and shows the objects as JSON.</summary>
 /// <remarks>Newtonsoft.Json writes a member by the type of its value, so an abstract member loses nothing.</remarks>
-[SuppressMessage("Design", "CA1031", Justification = "The application's code may throw anything, and the list goes on.")]
+[SuppressMessage("Design", "CA1031", Justification = "The application's code may throw anything; the list goes on.")]
 internal sealed class DecodedEvents(ActorSystem system)
 {
     readonly JsonSerializer _json = new()

@@ -52,7 +52,8 @@ internal sealed class OtherJournalOptions
         {
             if (!service.HasPath($"{path}.class"))
                 throw new ConfigurationException($"The service's configuration has no plug-in {path}. Nothing was "
-                    + $"copied. Add its settings and its package's default configuration in AddAkka, or {alternative}.");
+                    + "copied. Add its settings and its package's default configuration in AddAkka, or "
+                    + $"{alternative}.");
         }
     }
 }

@@ -104,5 +104,6 @@ internal sealed class PurgedDataIsGone(SimulatedCluster cluster) : ISimulatedApp
         }
     }
 
-    sealed record Attempt(RaftClient Client, CheckedHistory History, string Secret, Task<IReadOnlyList<PurgedNode>> Purge);
+    sealed record Attempt(RaftClient Client, CheckedHistory History, string Secret,
+        Task<IReadOnlyList<PurgedNode>> Purge);
 }

@@ -47,7 +47,7 @@ internal sealed class MachineDriver(NodeContext context)
     /// <inheritdoc cref="ApplyEntries.ReportsKeys" />
     public bool ReportsKeys { get; set; }
 
-    /// <summary>On a leader: gives what is left of the wait after a restore. Metrics call it on other threads.</summary>
+    /// <summary>On a leader: what is left of the wait after a restore. Metrics call it on other threads.</summary>
     public Func<RaftRestoreWait?>? RestoreWait { get; set; }
 
     public RaftActionStatus ActionStatus =>
