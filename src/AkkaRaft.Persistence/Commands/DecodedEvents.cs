@@ -18,6 +18,8 @@ internal sealed class DecodedEvents(ActorSystem system)
     readonly JsonSerializer _json = new()
     {
         ReferenceLoopHandling = ReferenceLoopHandling.Ignore,
+        // By default, a wrapper that equals its content counts as a loop, and the content is left out.
+        EqualityComparer = ReferenceEqualityComparer.Instance,
         Converters = { new StringEnumConverter(), new AsText() },
     };
 

@@ -63,7 +63,7 @@ public static class BackupCommands
         await using var groups = await ProcessGroups.OpenForChange(app, ClientSession.ForLongOperation(target));
         var files = groups.All.Select((group, at) => at == 0 ? first : BackupSet.FileOf(first, group.Group)).ToList();
         if (files.Find(Exists) is { } existing) return Refuse(existing);
-        options = options with { Set = BackupSet.NewMark([.. groups.All.Select(session => session.Group)]) };
+        var set = BackupSet.NewMark([.. groups.All.Select(session => session.Group)]);
 
         // A group that fails does not keep the others from their backups.
         var exitCode = files.Count == 0 ? ExitCodes.NotApplied : ExitCodes.Done;
@@ -72,7 +72,7 @@ public static class BackupCommands
             StderrLogger.Say($"{groups.Label(session)}writing a backup of cluster {target.Cluster} to {file}"
                 + (options.From is { } node ? $", from node {node}" : "")
                 + (options.Overwrite ? ", replacing any existing file" : ""));
-            exitCode = Math.Max(exitCode, await Make(session, file, options, hasTimeout ? target.Timeout : null));
+            exitCode = Math.Max(exitCode, await Make(session, file, options, set, hasTimeout ? target.Timeout : null));
         }
 
         return exitCode;
@@ -83,11 +83,12 @@ public static class BackupCommands
             $"{Path.GetFullPath(file)} already exists. Nothing was changed. Choose another name, or add --force.");
     }
 
-    static async Task<int> Make(ClientSession session, string file, RaftBackupOptions options, TimeSpan? timeout)
+    static async Task<int> Make(ClientSession session, string file, RaftBackupOptions options,
+        Backups.BackupSetMark? set, TimeSpan? timeout)
     {
         try
         {
-            var backup = await session.Client.Backup(file, options, new Lines(), timeout);
+            var backup = await session.Client.BackupInSet(file, options, set, new Lines(), timeout);
             return StandardOutput.WriteLine(BackupText.Line(file, backup), ExitCodes.Done);
         }
         catch (RaftException failed)

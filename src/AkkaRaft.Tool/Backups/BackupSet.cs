@@ -3,7 +3,7 @@ using AkkaRaft.Backups;
 namespace AkkaRaft.Tool;
 
 /// <summary>One file of a backup, verified.</summary>
-internal sealed record VerifiedBackup(string Path, RaftBackup Backup);
+internal sealed record VerifiedBackup(string Path, RaftBackup Backup, BackupSetMark? Set);
 
 /// <summary>The files of a backup of several groups: FILE for the first, and FILE+GROUP for the others.</summary>
 /// <remarks>No group's name has a plus sign, and a script that knows only FILE keeps working.</remarks>
@@ -23,8 +23,8 @@ internal static class BackupSet
     /// <exception cref="FormatException">A file is missing, or is of another backup.</exception>
     public static List<VerifiedBackup> Verify(string path, GroupId? only)
     {
-        var first = new VerifiedBackup(path, RaftBackup.Verify(path));
-        var groups = first.Backup.Set?.Groups ?? [];
+        var first = Read(path);
+        var groups = first.Set?.Groups ?? [];
         var others = groups is [var leading, ..] && leading == first.Backup.Group ? groups.Skip(1) : [];
         if (only is not { } named) return [first, .. others.Select(Other)];
         return [others.Contains(named) ? Other(named) : first];
@@ -32,12 +32,17 @@ internal static class BackupSet
         VerifiedBackup Other(GroupId group)
         {
             var file = FileOf(path, group);
-            var backup = File.Exists(file) ? RaftBackup.Verify(file) : null;
-            if (backup?.Group == group && backup.Set?.Id == first.Backup.Set!.Id)
-                return new VerifiedBackup(file, backup);
+            var other = File.Exists(file) ? Read(file) : null;
+            if (other?.Backup.Group == group && other.Set?.Id == first.Set!.Id) return other;
             throw new FormatException($"{path} is a backup of the groups {string.Join(", ", groups)}, but {file} "
-                + $"{(backup is null ? "is missing" : "is of another backup")}. Put the right file there, or name "
+                + $"{(other is null ? "is missing" : "is of another backup")}. Put the right file there, or name "
                 + "each group's file with its --group.");
         }
+    }
+
+    static VerifiedBackup Read(string path)
+    {
+        using var file = BackupFile.Open(path, CancellationToken.None);
+        return new VerifiedBackup(path, file.Header.Describe(file.FileBytes, file.Sha256), file.Header.Set);
     }
 }

@@ -44,10 +44,10 @@ public static class RestoreCommand
                 return ExitCodes.Report(ExitCodes.NotApplied, $"{wrong.Message} Nothing was changed.");
             }
 
-            foreach (var (at, (path, backup)) in files.Index())
+            foreach (var (at, one) in files.Index())
             {
-                var code = await OfflineSystem.Run(app, target, () => GroupOf(backup, target),
-                    (system, settings) => Restore(result, system, settings, path, isLast: at == files.Count - 1));
+                var code = await OfflineSystem.Run(app, target, () => GroupOf(one, target),
+                    (system, settings) => Restore(result, system, settings, one.Path, isLast: at == files.Count - 1));
                 if (code == ExitCodes.Done) continue;
                 return at == 0 ? code : ExitCodes.Report(ExitCodes.Unknown, "Only some groups are restored, so do not "
                     + "start the node. Fix the problem above, and restore each of: "
@@ -79,9 +79,9 @@ public static class RestoreCommand
         }
 
         // Under any other name, the application would start an empty group beside the restored one.
-        GroupId? GroupOf(RaftBackup backup, OfflineOptions target) =>
-            backup.Set is not null || (app.ServesAnyGroup && !ApplicationFile.NamesGroup(target.ConfigFile))
-                ? backup.Group
+        GroupId? GroupOf(VerifiedBackup verified, OfflineOptions target) =>
+            verified.Set is not null || (app.ServesAnyGroup && !ApplicationFile.NamesGroup(target.ConfigFile))
+                ? verified.Backup.Group
                 : null;
     }
 

@@ -65,7 +65,6 @@ internal sealed record BackupHeader(ClusterId Cluster, GroupId Group, NodeId Nod
         LibraryVersion = Library,
         FileBytes = fileBytes,
         Sha256 = sha256,
-        Set = Set,
     };
 
     static string CheckLibrary(string? version) =>

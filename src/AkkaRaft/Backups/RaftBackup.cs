@@ -41,9 +41,6 @@ public sealed record RaftBackup
     /// <summary>SHA-256 of the whole file, as <c>sha256sum</c> prints it.</summary>
     public required string Sha256 { get; init; }
 
-    /// <inheritdoc cref="BackupHeader.Set"/>
-    internal BackupSetMark? Set { get; init; }
-
     /// <summary>Verifies a backup file.</summary>
     /// <param name="path">The file.</param>
     /// <param name="cancellationToken">Cancels the reading.</param>

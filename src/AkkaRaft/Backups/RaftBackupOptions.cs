@@ -13,9 +13,6 @@ public sealed record RaftBackupOptions
 
     /// <summary>Whether a complete backup may replace a file. Default: false.</summary>
     public bool Overwrite { get; init; }
-
-    /// <inheritdoc cref="Backups.BackupHeader.Set"/>
-    internal Backups.BackupSetMark? Set { get; init; }
 }
 
 /// <summary>The progress of a backup.</summary>

@@ -356,7 +356,12 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable
     public Task<RaftBackup> Backup(string path, RaftBackupOptions? options = null,
         IProgress<RaftBackupProgress>? progress = null, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
-        _backups.Backup(path, options, progress, timeout, cancellationToken);
+        _backups.Backup(path, options, set: null, progress, timeout, cancellationToken);
+
+    /// <summary>Writes one file of a backup of several groups.</summary>
+    internal Task<RaftBackup> BackupInSet(string path, RaftBackupOptions options, Backups.BackupSetMark? set,
+        IProgress<RaftBackupProgress> progress, TimeSpan? timeout) =>
+        _backups.Backup(path, options, set, progress, timeout, CancellationToken.None);
 
     /// <summary>
     /// Writes a backup of the running group to a stream, which stays open. Discard what a failed backup has written.

@@ -18,7 +18,7 @@ internal sealed class BankFolder : IDisposable
             {
               "Urls": "{{Page}}",
               "Seed": "akka.tcp://bank@{{address}}",
-              "Raft": { "ClusterId": "bank", "Members": ["1={{address}}"], "Secret": "{{new string('k', 44)}}" }
+              "Raft": { "ClusterId": "bank", "Members": ["1={{address}}"], "Secret": "raft.secret" }
             }
             """);
     }

@@ -72,7 +72,7 @@ internal static class BankService
             Command<string>(_ =>
             {
                 // The serializer of this event comes with Akka.Cluster's provider, which a command does not have.
-                Persist(new DurableProducerQueue.MessageSent<string>(1, "letter", false, "queue", 0), _ => { });
+                Persist(new DurableProducerQueue.MessageSent<Deposited>(1, new Deposited(5), false, "q", 0), _ => { });
                 Persist(new Secret("new"), _ => Sender.Tell(string.Join(' ', words)));
             });
         }

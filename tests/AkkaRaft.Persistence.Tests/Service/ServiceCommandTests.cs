@@ -14,6 +14,7 @@ public sealed class ServiceCommandTests(SqlPlugins sql)
     public async Task A_journal_is_imported_listed_and_exported_with_the_services_serializer_and_without_its_actors()
     {
         using var bank = new BankFolder { Database = NewDatabase() };
+        await bank.Succeeds("akkaraft secret new > raft.secret");
         using (var old = await Open(bank.Database))
         {
             await new Entity(old, "account-7", plugins: "sql").Write(new Secret("a"),
@@ -42,7 +43,7 @@ public sealed class ServiceCommandTests(SqlPlugins sql)
         var lines = (await bank.Succeeds($"Early=yes {Manual["events"]}")).TrimEnd().Split('\n');
         lines.Length.ShouldBe(4, string.Join('\n', lines));
         lines[1].ShouldMatch("""^2  \S+Z  \S+\.Secret  \["vip"\]  "b\\u001B\\u202E"$""");
-        lines[2].ShouldMatch("""^4  \S+Z  \S+\+MessageSent\S+  {.*"letter".*}$""");
+        lines[2].ShouldMatch("""^4  \S+Z  \S+\+MessageSent\S+  {.*"Amount":5.*}$""");
         lines[3].ShouldEndWith("\"new!\"");
         bank.Database = NewDatabase();
         var exported = await bank.Succeeds(Manual["export"]);
@@ -75,11 +76,14 @@ public sealed class ServiceCommandTests(SqlPlugins sql)
 
     static async Task<ActorSystem> Open(string database)
     {
-        var system = ActorSystem.Create("sql",
-            $"{Group.Patient}\n{SqlPlugins.Hocon(database)}\n{SecretSerializer.Bound}");
-        // The serializer of Akka.Delivery.
-        system.Settings.InjectTopLevelFallback(ConfigurationFactory.FromResource<Akka.Cluster.Cluster>(
-            "Akka.Cluster.Configuration.Cluster.conf"));
+        var system = ActorSystem.Create("sql", $$"""
+            {{Group.Patient}}
+            {{SqlPlugins.Hocon(database)}}
+            {{SecretSerializer.Bound}}
+            # For the serializer of Akka.Delivery.
+            akka.actor.provider = cluster
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+            """);
         await SqlPlugins.Open(system);
         return system;
     }

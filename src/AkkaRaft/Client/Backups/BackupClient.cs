@@ -22,10 +22,10 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
     delegate Task<RaftBackup?> Save(StoredSnapshot snapshot, Func<Stream, Task<RaftBackup?>> download,
         string lastFailure);
 
-    public async Task<RaftBackup> Backup(string path, RaftBackupOptions? options,
+    public async Task<RaftBackup> Backup(string path, RaftBackupOptions? options, BackupSetMark? set,
         IProgress<RaftBackupProgress>? progress, TimeSpan? timeout, CancellationToken cancellation)
     {
-        var run = NewRun(options, progress, timeout, cancellation);
+        var run = NewRun(options, progress, timeout, cancellation) with { Set = set };
         using var target = BackupFileTarget.Open(path, run.Options.Overwrite);
         var backup = await Backup(target, run).NoContext();
         if (DurableFolder.Warning(Path.GetDirectoryName(target.Name)!) is { } unsynced)
@@ -67,7 +67,7 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
         var leader = await status.GetLeaderStatus(channel.StepDeadline(deadline), cancellation).NoContext();
         var address = AddressOf(node, leader);
         MembershipClient.Known(leader.Configuration!, from);
-        var saved = await Backup(saveTo, new() { From = node }, null, timeout, cancellation).NoContext();
+        var saved = await Backup(saveTo, new() { From = node }, set: null, null, timeout, cancellation).NoContext();
         if (timeout is null) deadline = channel.DeadlineOf(RaftClient.DefaultBackupTimeout);
         // An unhealthy leader transfers its leadership by itself, if any node can take over.
         if (leader.Node == node && leader.Machine.Condition == RaftMachineCondition.Healthy
@@ -170,7 +170,7 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
         // Truncated to milliseconds, as the file stores it.
         var takenAt = DateTimeOffset.FromUnixTimeMilliseconds(channel.Time.GetUtcNow().ToUnixTimeMilliseconds());
         var header = new BackupHeader(channel.Settings.ClusterId, channel.Settings.GroupId, node, snapshot, takenAt,
-            BackupHeader.ThisLibrary) { LastTime = ready.LastTime, Set = run.Options.Set };
+            BackupHeader.ThisLibrary) { LastTime = ready.LastTime, Set = run.Set };
         using var writer = new BackupWriter(stream, header);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
         var window = new Queue<(Task<BackupChunk> Chunk, TimeSpan AskedAt)>();
@@ -224,5 +224,8 @@ internal sealed class BackupClient(RequestChannel channel, StatusClient status, 
     {
         /// <summary>Without a timeout, each chunk postpones it: a large state may take hours on a slow link.</summary>
         public TimeSpan Deadline { get; set; } = Deadline;
+
+        /// <inheritdoc cref="BackupHeader.Set" />
+        public BackupSetMark? Set { get; init; }
     }
 }

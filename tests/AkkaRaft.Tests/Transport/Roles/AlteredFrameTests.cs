@@ -19,7 +19,7 @@ public sealed class AlteredFrameTests
     /// <summary>Parsing makes an object of about 100 bytes from 2, and each denial formats a few sentences.</summary>
     const int MaxBytesPerByte = 1000;
 
-    static readonly string[] Allowed = ["LQ", "SQ", "XQ", "HQ", "QB", "LC", "EQ", "FQ", "FR"];
+    static readonly string[] Allowed = ["LQ", "NQ", "SQ", "XQ", "HQ", "QB", "LC", "EQ", "FQ", "FR"];
 
     static readonly Gen<RemoteMessage> Single = Gen.Select(
         OneOf([.. Messages.Wire.Values]),
