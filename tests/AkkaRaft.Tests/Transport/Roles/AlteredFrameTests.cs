@@ -145,7 +145,7 @@ public sealed class AlteredFrameTests
         Allowed.ShouldContain(manifest);
         var path = ActorPath.Parse(to);
         path.Address.ShouldBe(Address.Parse(Own));
-        path.Elements.ShouldBe(["system", manifest == "LQ" ? path.Elements[1] : "raft-default", "node"]);
+        path.Elements.ShouldBe(["system", manifest is "LQ" or "NQ" ? path.Elements[1] : "raft-default", "node"]);
         if (from is not null && ActorPath.TryParse(from, out var sender)) sender.Address.ShouldBe(peer);
         return 1;
     }
