@@ -7,7 +7,8 @@ usage="Usage:
   $0 begin                        restart all pods without the service
   $0 restore NEW_ID POD FILE...   restore all pods from backup files in POD, and start the service
   $0 end                          start the service without a restore
-With several groups, write GROUP=FILE for each, or GROUP=none for one that is to start empty.
+With several groups, give the first file of a backup of them all. Or write GROUP=FILE for each, and GROUP=none for one
+that is to start empty.
 NEW_ID is a cluster id that was never used before. It may have lowercase letters, digits and hyphens."
 
 kubectl() { command kubectl --namespace orders "$@"; }
@@ -61,8 +62,13 @@ restore() {
         kubectl exec "$pod" -- mkdir -m 700 "$data.new/$group"
         continue
       fi
-      kubectl exec "$source" -- cat "$file" | kubectl exec --stdin "$pod" -- sh -ec "
-        umask 077; trap 'rm $data.backup' EXIT; cat > $data.backup
+      # A backup of several groups has the further files FILE+GROUP.
+      for part in "" $(kubectl exec "$source" -- sh -c "ls -d '$file'+* 2> /dev/null" | sed 's/.*+/+/'); do
+        kubectl exec "$source" -- cat "$file$part" |
+          kubectl exec --stdin "$pod" -- sh -ec "umask 077; cat > $data.backup$part"
+      done
+      kubectl exec "$pod" -- sh -ec "
+        umask 077; trap 'rm $data.backup*' EXIT
         Raft__ClusterId=$cluster Raft__DataDir=$data.new akkaraft restore $data.backup ${group:+--group $group}"
     done
     missing=$(kubectl exec "$pod" -- sh -ec "for file in $data/*/journal.db; do

@@ -23,7 +23,8 @@ public static class JournalCopy
     /// <param name="system">Has both sets of plug-ins and the events' serializers, but no event adapters.</param>
     /// <param name="source">The other journal.</param>
     /// <param name="unlistedIds">Ids that the source's <c>CurrentPersistenceIds</c> may omit. Akka.Persistence.Sql
-    /// omits those whose events are all deleted, and those with only snapshots. Listed ids may be among them.</param>
+    /// omits those whose events are all deleted, and those with only snapshots. Listed ids may be among them.
+    /// An id that the source has never stored fails the import.</param>
     /// <param name="progress">Gets a report after each write and each id, and every second.</param>
     /// <param name="cancellationToken">Interrupts the copy.</param>
     /// <exception cref="JournalMismatchException">The journals differ.</exception>

@@ -41,6 +41,18 @@ public sealed class CopyTests(SqlPlugins sql) : IAsyncLifetime
     }
 
     [FactWith(Needs.PostgreSql)]
+    public async Task A_padded_id_fails_the_import_and_is_not_passed_over()
+    {
+        await new Entity(_system, "only-snapshot", plugins: "sql").Snapshot("state");
+
+        var refused = await Should.ThrowAsync<ArgumentException>(
+            JournalCopy.Import(_system, SqlPlugins.Paths, [" only-snapshot"]));
+
+        refused.Message.ShouldContain("\" only-snapshot\"");
+        (await JournalCopy.Import(_system, SqlPlugins.Paths, ["only-snapshot"])).CopiedSnapshots.ShouldBe(1);
+    }
+
+    [FactWith(Needs.PostgreSql)]
     public async Task An_export_resumes_after_an_interruption_and_keeps_everything()
     {
         await Fill("raft");

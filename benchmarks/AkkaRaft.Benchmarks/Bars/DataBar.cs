@@ -24,10 +24,8 @@ internal sealed record DataPlan
 /// <summary>Times each <see cref="DataFeature"/> at each size, on new clusters in each round.</summary>
 internal sealed class DataBar(BarRun run, DataPlan plan)
 {
-    // Not the copy beside this assembly, which ./build.sh compiles ahead of time, unlike another build's.
-    static readonly string s_service = RepositoryRoot.PathOf("benchmarks", "AkkaRaft.OrderService",
-        Path.GetRelativePath(RepositoryRoot.PathOf("benchmarks", "AkkaRaft.Benchmarks"), AppContext.BaseDirectory),
-        "AkkaRaft.OrderService.dll");
+    // ./build.sh compiles this copy ahead of time, as the tool's package and the template's published service are.
+    static readonly string s_service = Path.Combine(AppContext.BaseDirectory, "AkkaRaft.OrderService.dll");
 
     readonly List<(Case Case, DataFeature Feature, Timing Timing)> _seen = [];
 

@@ -41,6 +41,7 @@ internal sealed record DataFeature(string Name, string Title, Func<DataRun, Task
         new("sum", "a long query that adds",
             run => run.Time(() => run.Client.Query(new SumTotals(), timeout: Patience))),
         new("pages", "a tenth of the rows, in pages of 100", run => run.Time(run.ReadPages)),
+        new("restore", "a restore of all nodes, to the first write", run => run.Restore()),
         new("restart", "a restart of all nodes, to the first write", run => run.Restart()),
         new("migration", "the pause of a migration", run => run.Migrate()),
         new("index", "building an index", run => run.BuildIndex()),

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -66,6 +67,20 @@ internal sealed partial class DataRun(OrderCluster cluster, OrderTable table, do
         var timing = await Time(() => Client.Propose(table.NextWrite(), Patience));
         await started;
         return timing with { Writes = [] };
+    }
+
+    /// <summary>From the restore of all nodes of a new cluster to its first write.</summary>
+    public async Task<Timing> Restore()
+    {
+        if (!File.Exists(BackupFile)) await Backup();
+        await using var restored = cluster.Successor();
+        var began = Stopwatch.GetTimestamp();
+        await restored.Restore(BackupFile);
+        var started = restored.StartAll();
+        await restored.Client.Propose(table.NextWrite(), Patience);
+        var took = Stopwatch.GetElapsedTime(began);
+        await started;
+        return new Timing(took.TotalSeconds, []);
     }
 
     /// <summary>The longest wait of a write, from the restart that completes the majority of new nodes on.</summary>

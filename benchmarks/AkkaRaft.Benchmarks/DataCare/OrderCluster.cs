@@ -13,8 +13,9 @@ internal sealed class OrderCluster : IAsyncDisposable
 {
     public const int Nodes = 3;
 
-    const string Name = OrderService.Program.SystemName;
+    const string SystemName = OrderService.Program.SystemName;
 
+    readonly string _name;
     readonly string _service;
     readonly RaftTableStore _store;
     readonly string[] _members;
@@ -24,15 +25,17 @@ internal sealed class OrderCluster : IAsyncDisposable
     /// <param name="service">The path of the service's assembly.</param>
     /// <param name="folder">It gets the nodes' data and logs.</param>
     /// <param name="store">Where the nodes keep their tables.</param>
-    public OrderCluster(string service, string folder, RaftTableStore store)
+    /// <param name="name">The cluster id.</param>
+    public OrderCluster(string service, string folder, RaftTableStore store, string name = SystemName)
     {
+        _name = name;
         _service = service;
         _store = store;
         Folder = Directory.CreateDirectory(folder).FullName;
         var port = FreePorts.InARow(Nodes);
         _members = [.. Enumerable.Range(0, Nodes).Select(node => $"{node + 1}=127.0.0.1:{port + node}")];
-        Client = RaftClient.Create(_system, RaftClientSettings.Default.WithClusterId(ClusterId.Parse(Name))
-            .WithSystemName(Name).WithContactPoints(_members.Select(RaftMember.Parse)));
+        Client = RaftClient.Create(_system, RaftClientSettings.Default.WithClusterId(ClusterId.Parse(name))
+            .WithSystemName(SystemName).WithContactPoints(_members.Select(RaftMember.Parse)));
     }
 
     public string Folder { get; }
@@ -66,10 +69,18 @@ internal sealed class OrderCluster : IAsyncDisposable
         await Start(node);
     }
 
+    /// <summary>Another cluster of this build, without data, that has not started.</summary>
+    public OrderCluster Successor() =>
+        new(_service, Path.Combine(Folder, "restored"), _store, "restored") { Changes = Changes };
+
+    /// <summary>Fills the folders of all nodes from a backup, as three machines would at the same time.</summary>
+    public Task Restore(string backup) => Task.WhenAll(Enumerable.Range(1, Nodes).Select(node =>
+        OfflineTool(["restore", backup, $"{node}", .. _members, "--cluster", _name, "--data", $"node-{node}"])));
+
     /// <summary>Runs the tool against this cluster.</summary>
     /// <inheritdoc cref="OfflineTool" path="/returns" />
     public Task<long> Tool(params IEnumerable<string> arguments) =>
-        OfflineTool([.. arguments, "--cluster", Name, "--peers", string.Join(',', _members)]);
+        OfflineTool([.. arguments, "--cluster", _name, "--system", SystemName, "--peers", string.Join(',', _members)]);
 
     /// <returns>The number of lines that it has printed.</returns>
     public async Task<long> OfflineTool(params IEnumerable<string> arguments)
@@ -99,7 +110,7 @@ internal sealed class OrderCluster : IAsyncDisposable
     {
         var start = new ProcessStartInfo("dotnet",
         [
-            _service, $"{nameof(Changes)}={Changes}", $"Raft:ClusterId={Name}", $"Raft:NodeId={IdOf(node)}",
+            _service, $"{nameof(Changes)}={Changes}", $"Raft:ClusterId={_name}", $"Raft:NodeId={IdOf(node)}",
             $"Raft:DataDir=node-{node + 1}", $"Raft:TableStore={_store}",
             .. _members.Select((member, at) => $"Raft:Members:{at}={member}"),
         ]) { WorkingDirectory = Folder };

@@ -26,7 +26,9 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target, bool i
 
     public async Task<CopyProgress> Run(IEnumerable<string> unlistedIds)
     {
-        List<string> ids = [.. (await source.Ids().NoContext()).Union(unlistedIds)];
+        var listed = await source.Ids().NoContext();
+        List<string> unlisted = [.. unlistedIds.Except(listed)];
+        List<string> ids = [.. listed.Union(unlisted)];
         if (ids.Count == 0)
             throw new InvalidOperationException("The source has no persistence id, so there is nothing to copy. "
                 + "Check that its settings name the right database or group.");
@@ -35,6 +37,7 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target, bool i
         var reporting = KeepReporting(ended.Token);
         try
         {
+            await Each(unlisted, RequireInSource).NoContext();
             await CopyAllEvents(ids).NoContext();
             await Finish(ids).NoContext();
         }
@@ -46,6 +49,15 @@ internal sealed class CopyRun(JournalAccess source, JournalAccess target, bool i
 
         Report(now => now with { Phase = CopyPhase.Done });
         return _progress;
+    }
+
+    // A padded or quoted id would be equal on both sides, and the intended one would be left behind.
+    async Task RequireInSource(string id)
+    {
+        if (await source.Highest(id).NoContext() > 0) return;
+        if (await source.Snapshot(id, long.MaxValue).NoContext() is not null) return;
+        throw new ArgumentException($"The source has neither an event nor a snapshot of the given id \"{id}\". Nothing "
+            + "was copied. Give the ids exactly as they are stored, without padding, quotes or a heading.");
     }
 
     async Task KeepReporting(CancellationToken ended)

@@ -5,8 +5,6 @@ namespace AkkaRaft.Tool;
 /// <summary><c>backup</c>: writes a backup of a running cluster, or verifies one.</summary>
 public static class BackupCommands
 {
-    static readonly TimeSpan BetweenLines = TimeSpan.FromSeconds(1);
-
     /// <summary>Creates the command.</summary>
     public static Command Create(OperatorProgram app)
     {
@@ -63,60 +61,12 @@ public static class BackupCommands
         await using var groups = await ProcessGroups.OpenForChange(app, ClientSession.ForLongOperation(target));
         var files = groups.All.Select((group, at) => at == 0 ? first : BackupSet.FileOf(first, group.Group)).ToList();
         if (files.Find(Exists) is { } existing) return Refuse(existing);
-        var set = BackupSet.NewMark([.. groups.All.Select(session => session.Group)]);
-
-        // A group that fails does not keep the others from their backups.
-        var exitCode = files.Count == 0 ? ExitCodes.NotApplied : ExitCodes.Done;
-        foreach (var (session, file) in groups.All.Zip(files))
-        {
-            StderrLogger.Say($"{groups.Label(session)}writing a backup of cluster {target.Cluster} to {file}"
-                + (options.From is { } node ? $", from node {node}" : "")
-                + (options.Overwrite ? ", replacing any existing file" : ""));
-            exitCode = Math.Max(exitCode, await Make(session, file, options, set, hasTimeout ? target.Timeout : null));
-        }
-
-        return exitCode;
+        if (files.Count == 0) return ExitCodes.NotApplied;
+        return await new BackupRun(groups, options, hasTimeout ? target.Timeout : null).Write(files);
 
         bool Exists(string file) => !options.Overwrite && File.Exists(file);
 
         static int Refuse(string file) => ExitCodes.Report(ExitCodes.DataSaysNo,
             $"{Path.GetFullPath(file)} already exists. Nothing was changed. Choose another name, or add --force.");
-    }
-
-    static async Task<int> Make(ClientSession session, string file, RaftBackupOptions options,
-        Backups.BackupSetMark? set, TimeSpan? timeout)
-    {
-        try
-        {
-            var backup = await session.Client.BackupInSet(file, options, set, new Lines(), timeout);
-            return StandardOutput.WriteLine(BackupText.Line(file, backup), ExitCodes.Done);
-        }
-        catch (RaftException failed)
-        {
-            var exists = failed is RaftBackupException { Failure: RaftBackupFailure.FileExists };
-            return ExitCodes.Report(exists ? ExitCodes.DataSaysNo : ExitCodes.NotApplied, failed.Message);
-        }
-        catch (ArgumentException wrong)
-        {
-            return ExitCodes.Report(ExitCodes.DataSaysNo, wrong.Message.Split(" (Parameter", 2)[0]);
-        }
-    }
-
-    /// <summary>Prints progress at most once a second, and always for a new node and at the end.</summary>
-    sealed class Lines : IProgress<RaftBackupProgress>
-    {
-        readonly System.Diagnostics.Stopwatch _since = new();
-        string _last = "";
-
-        public void Report(RaftBackupProgress value)
-        {
-            var line = BackupText.Progress(value);
-            var isDue = value.TotalBytes == 0 || value.Bytes == value.TotalBytes || !_since.IsRunning
-                || _since.Elapsed >= BetweenLines;
-            if (line == _last || !isDue) return;
-            _last = line;
-            _since.Restart();
-            StderrLogger.Say(line);
-        }
     }
 }

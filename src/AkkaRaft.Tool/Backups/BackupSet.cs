@@ -17,17 +17,19 @@ internal static class BackupSet
 
     /// <summary>Verifies a file, and the further ones if it is the first of a set.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="only">Limits the result to one file: that of this group if the set has it, else the given one.
-    /// </param>
+    /// <param name="only">Selects one group of a set. A backup of a single group is taken whatever its name.</param>
     /// <exception cref="RaftBackupException">A file is damaged.</exception>
-    /// <exception cref="FormatException">A file is missing, or is of another backup.</exception>
+    /// <exception cref="FormatException">A file or the group is missing, or a file is of another backup.</exception>
     public static List<VerifiedBackup> Verify(string path, GroupId? only)
     {
         var first = Read(path);
         var groups = first.Set?.Groups ?? [];
         var others = groups is [var leading, ..] && leading == first.Backup.Group ? groups.Skip(1) : [];
         if (only is not { } named) return [first, .. others.Select(Other)];
-        return [others.Contains(named) ? Other(named) : first];
+        if (others.Contains(named)) return [Other(named)];
+        if (first.Set is null || named == first.Backup.Group) return [first];
+        throw new FormatException($"{path} has the group {first.Backup.Group}, and not {named}. The groups of its "
+            + $"backup are: {string.Join(", ", groups)}.");
 
         VerifiedBackup Other(GroupId group)
         {

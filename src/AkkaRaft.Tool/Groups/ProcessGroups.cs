@@ -32,9 +32,7 @@ internal sealed class ProcessGroups : IAsyncDisposable
     public static async Task<ProcessGroups> OpenForChange(OperatorProgram app, ClientOptions options)
     {
         var groups = await Open(app, options, GraceOfChange);
-        if (groups._found is [_, ..] found && found.TrueForAll(process => process.IsEarlier))
-            StderrLogger.Say("Nodes of release 0.6 do not list their groups. If they run more than "
-                + $"{string.Join(", ", groups.All.Select(session => session.Group))}, repeat this with each --group.");
+        if (groups is { All.Count: > 0, _found.Count: > 0 }) groups.SayWhatMayBeMissed(options);
         return groups;
     }
 
@@ -80,6 +78,18 @@ internal sealed class ProcessGroups : IAsyncDisposable
         return new ProcessGroups(first, [.. groups.Select(group => group == first.Group
             ? first
             : first.OfOtherGroup(group, PeersOf(group, options, found)))], found);
+    }
+
+    void SayWhatMayBeMissed(ClientOptions options)
+    {
+        if (_found.TrueForAll(process => process.IsEarlier))
+            StderrLogger.Say("Nodes of release 0.6 do not list their groups. If they run more than "
+                + $"{string.Join(", ", All.Select(session => session.Group))}, repeat this with each --group.");
+        foreach (var silent in options.Peers.Except(_found.Select(process => process.Peer)))
+            StderrLogger.Say($"Node {silent.Id} does not answer. A group that no other process runs is left out.");
+        var foreign = _found.SelectMany(process => process.Nodes).Where(node => node.Cluster != options.Cluster);
+        foreach (var (cluster, group) in foreign.Select(node => (node.Cluster, node.Group)).Distinct())
+            StderrLogger.Say($"Group {group} is of another cluster. For that, repeat this with --cluster {cluster}.");
     }
 
     // A process of release 0.6 may run the group without saying so.

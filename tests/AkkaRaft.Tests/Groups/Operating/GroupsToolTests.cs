@@ -31,6 +31,10 @@ public sealed class GroupsToolTests
         (await ToolRun.In(folder, $"{restore} one --group shop.eu")).ShouldExitWith(0);
         (await ToolRun.In(folder, "state one --group shop.eu")).ShouldExitWith(0).ShouldBe(["2"]);
 
+        var misspelled = await ToolRun.In(folder, $"{restore} wrong --group shop.ue");
+        misspelled.ShouldExitWith(3);
+        misspelled.Errors.ShouldContain("The groups of its backup are: office, shop.eu.");
+
         // A missing file, or one of another backup, stops the restore before its first group.
         await Tool("backup later.backup");
         File.Delete(cluster.FileNamed("all.backup+shop.eu"));
@@ -52,14 +56,25 @@ public sealed class GroupsToolTests
     }
 
     [Fact]
+    public async Task A_backup_replaces_all_of_its_files_or_none()
+    {
+        await using var cluster = StartWithSoloGroup();
+        var backup = $"backup all.backup --force {cluster.ToolOptions} --timeout 60s";
+        (await ToolRun.In(cluster.FileNamed(""), backup)).ShouldExitWith(0);
+        (await ToolRun.In(cluster.FileNamed(""), backup)).ShouldExitWith(0).Length.ShouldBe(2);
+
+        // Node 1 has only the first group.
+        var failed = await ToolRun.In(cluster.FileNamed(""), $"{backup} --node 1");
+
+        failed.Errors.ShouldContain("The earlier backup is unchanged.");
+        (await ToolRun.In(cluster.FileNamed(""), "backup all.backup --verify")).ShouldExitWith(0);
+        Directory.GetFiles(cluster.FileNamed(""), "all.backup*").Length.ShouldBe(2);
+    }
+
+    [Fact]
     public async Task A_change_of_members_leaves_a_group_with_other_nodes_alone()
     {
-        await using var cluster = new LocalCluster(2, more: "akka.raft.client.request-timeout = 60s");
-        ActorSystem[] systems = [cluster.NewSystem(1), cluster.NewSystem(2)];
-        foreach (var system in systems)
-            Raft.Get(system).Start(Props.Create<Tally>(), RaftSettings.Create(system, "office"));
-        Raft.Get(systems[1]).Start(Props.Create<Tally>(),
-            RaftSettings.Create(systems[1], "solo").WithMembers(RaftMember.Parse($"2={cluster.AddressOf(2)}")));
+        await using var cluster = StartWithSoloGroup();
 
         var run = await ToolRun.In(cluster.FileNamed(""), $"members demote 2 {cluster.ToolOptions} --timeout 60s");
 
@@ -83,6 +98,17 @@ public sealed class GroupsToolTests
             run.ShouldExitWith(3);
             return run.Errors;
         }
+    }
+
+    static LocalCluster StartWithSoloGroup()
+    {
+        var cluster = new LocalCluster(2, more: "akka.raft.client.request-timeout = 60s");
+        ActorSystem[] systems = [cluster.NewSystem(1), cluster.NewSystem(2)];
+        foreach (var system in systems)
+            Raft.Get(system).Start(Props.Create<Tally>(), RaftSettings.Create(system, "office"));
+        Raft.Get(systems[1]).Start(Props.Create<Tally>(),
+            RaftSettings.Create(systems[1], "solo").WithMembers(RaftMember.Parse($"2={cluster.AddressOf(2)}")));
+        return cluster;
     }
 
     static async Task<LocalCluster> Start(int nodes)

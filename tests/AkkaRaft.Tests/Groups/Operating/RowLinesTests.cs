@@ -67,6 +67,20 @@ public sealed class RowLinesTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
         }
     }
 
+    [Theory]
+    [InlineData("counts", """{"key":1,"x":1}""", "give only \"value\"")]
+    [InlineData("openings", """{"key":"Monday, Tuesday","value":"2027-01-04T08:00:00Z"}""", "not one member")]
+    [InlineData("openings", """{"key":"Monday","value":"2027-01-04T08:00:00"}""", "DateTimeOffset")]
+    public async Task A_line_that_could_mean_something_else_is_refused(string table, string line, string cause)
+    {
+        await using var cluster = new LocalCluster(1, more: SqlShopBackup.Patient);
+        var group = (await cluster.StartAll<Members>()).Inspector;
+
+        var refused = await Should.ThrowAsync<RequestRefusedException>(Import(group, table, line));
+
+        refused.Message.ShouldContain(cause);
+    }
+
     [Fact]
     public async Task A_typed_request_runs_its_handler_also_in_a_deterministic_group()
     {
@@ -104,6 +118,8 @@ public sealed class RowLinesTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
         {
             var members = Table("members", (Member member) => member.Id);
             members.UniqueIndex("mail", member => member.Mail);
+            Table<int, Dictionary<string, int>>("counts");
+            Table<DayOfWeek, DateTimeOffset>("openings");
             Command((Member member) => members.Add(member));
         }
     }
