@@ -82,6 +82,25 @@ public sealed class RowLinesTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
     }
 
     [Fact]
+    public async Task Neither_an_import_that_keeps_rows_nor_an_outdated_patch_overwrites_a_row()
+    {
+        await using var cluster = new LocalCluster(1, more: SqlShopBackup.Patient);
+        var group = (await cluster.StartAll<Members>()).Inspector;
+        await Import(group, "members", WithMail("first"));
+        var patch = Lines("members", Proto.LinesUse.Patch, """{"key":1,"Mail":"patched"}""");
+        patch.Fingerprints.Add((await group.Check(patch)).Previews.Single().Fingerprint);
+        await group.Run(new() { Lines = Lines("members", Proto.LinesUse.Replace, WithMail("second")) });
+
+        await group.Run(new() { Lines = Lines("members", Proto.LinesUse.Keep, WithMail("imported")) });
+        (await Should.ThrowAsync<RaftException>(group.Run(new() { Lines = patch })))
+            .Message.ShouldContain("has changed since it was shown");
+
+        (await group.Rows("members").SingleAsync()).Value.ShouldContain("second");
+
+        static string WithMail(string mail) => $$$"""{"Id":1,"Mail":"{{{mail}}}","Tags":{}}""";
+    }
+
+    [Fact]
     public async Task A_typed_request_runs_its_handler_also_in_a_deterministic_group()
     {
         await using var cluster = new LocalCluster(1, more: SqlShopBackup.Patient);
