@@ -13,8 +13,6 @@ namespace AkkaRaft.Tool;
 /// </summary>
 static class ApplicationFile
 {
-    const string Tcp = "akka.remote.dot-netty.tcp";
-
     /// <summary>Without a file or a cluster name, a command uses the appsettings.json of the working folder.</summary>
     public static FileInfo? Of(FileInfo? named, bool namesCluster) =>
         named ?? (namesCluster ? null : ServiceSettings.Here);
@@ -25,10 +23,10 @@ static class ApplicationFile
     {
         if (file is null) return ours;
         var theirs = Parts(ConfigFile.ReadAny(file), "remote", "raft");
-        // The file's transport settings are meant for the application's transport. If there are none, use AkkaRaft's,
-        // which can report why no node answers.
+        // A HOCON file's settings are meant for its application's transport. A hosted service has AkkaRaft's, which can
+        // report why no node answers.
         var transport = theirs.GetString(ConfigFile.TransportKey,
-            file.Exists || theirs.HasPath(Tcp) ? ConfigFile.AkkasTransport : ours.GetString(ConfigFile.TransportKey));
+            ServiceSettings.Is(file) ? ours.GetString(ConfigFile.TransportKey) : ConfigFile.AkkasTransport);
         return ConfigurationFactory.ParseString($"{ConfigFile.TransportKey} = \"{transport}\"")
             .WithFallback(ours).WithFallback(theirs);
     }

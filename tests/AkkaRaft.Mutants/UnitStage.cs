@@ -14,11 +14,11 @@ internal sealed class UnitStage(string library) : Stage
         new("FullyQualifiedName~Tests.Consensus&FullyQualifiedName!~Consensus.Properties", ["Consensus"],
             IsTimed: false),
         new("FullyQualifiedName~Tests.Consensus.Properties", ["Consensus"], IsTimed: false),
+        new("FullyQualifiedName~Tests.Groups.Operating.RowLines&Category!=Slow", ["Edits"], IsTimed: true),
         new("FullyQualifiedName~Tests.Client|FullyQualifiedName~Tests.StateMachine", ["Client", "StateMachine"],
             IsTimed: true),
         new("FullyQualifiedName~Tests.Collections", ["Collections"], IsTimed: false),
         new("FullyQualifiedName~Tests.Groups.Archive", ["Archive"], IsTimed: true),
-        new("FullyQualifiedName~Tests.Groups.Operating.RowLines", ["Edits"], IsTimed: true),
         new("FullyQualifiedName~Tests.Transport.Roles", ["Authorization", "Transport"], IsTimed: true),
         // The tests of whole groups wait in real time, and together exceed the usual limit.
         new("FullyQualifiedName~Tests.Node|FullyQualifiedName~Tests.Groups", ["Node"], IsTimed: true)

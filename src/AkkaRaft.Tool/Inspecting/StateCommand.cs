@@ -126,8 +126,9 @@ internal sealed class StateCommand(OperatorProgram app)
             if (count == limit && limit > 0)
             {
                 await output.FlushAsync();
-                StderrLogger.Say(result.GetValue(_table) is null ? "There are more rows."
-                    : $"There are more rows. For the next ones, use --after {ShellWord.Of(last)}");
+                StderrLogger.Say(result.GetValue(_table) is null ? "There are more rows. For all, add --limit 0."
+                    : "There are more rows. For all, add --limit 0. For the next ones, use --after "
+                    + ShellWord.Of(last));
                 break;
             }
 

@@ -47,7 +47,7 @@ public static class RestoreCommand
             foreach (var (at, one) in files.Index())
             {
                 var code = await OfflineSystem.Run(app, target, () => GroupOf(one, target),
-                    (system, settings) => Restore(result, system, settings, one.Path, isLast: at == files.Count - 1));
+                    (system, settings) => Restore(result, system, settings, one.Path, at + 1, files.Count));
                 if (code == ExitCodes.Done) continue;
                 return at == 0 ? code : ExitCodes.Report(ExitCodes.Unknown, "Only some groups are restored, so do not "
                     + "start the node. Fix the problem above, and restore each of: "
@@ -57,7 +57,8 @@ public static class RestoreCommand
             return ExitCodes.Done;
         }
 
-        async Task<int> Restore(ParseResult result, ActorSystem system, RaftSettings settings, string path, bool isLast)
+        async Task<int> Restore(ParseResult result, ActorSystem system, RaftSettings settings, string path, int number,
+            int count)
         {
             var named = result.GetValue(peers) is { Length: > 0 } given ? given : null;
             var initialMembers = named is null ? settings
@@ -65,11 +66,11 @@ public static class RestoreCommand
             StderrLogger.Say($"restoring node {settings.NodeId} of cluster {settings.ClusterId} from {path}"
                 + (settings.DataDir.Length > 0 ? $", in {Path.GetFullPath(settings.DataDir)}" : ""));
             await using var node = await RaftOfflineNode.Restore(system, initialMembers, path);
-            if (!isLast) return StandardOutput.WriteLine($"{OfflineText.Of(node.Report)}\n", ExitCodes.Done);
+            if (number < count) return StandardOutput.WriteLine($"{OfflineText.Of(node.Report)}\n", ExitCodes.Done);
             StderrLogger.Say(named is null
                 ? $"Done. Restore each of {string.Join(", ", initialMembers.Members.Select(member => member.Id))} "
-                    + $"from this file, and start the service with the cluster id {settings.ClusterId}."
-                : $"Done. When all of its nodes are restored, start each: {Start(app, initialMembers)}");
+                    + $"from this backup, and start the service with the cluster id {settings.ClusterId}."
+                : $"Done. When all of its nodes are restored, start each: {Start(app, initialMembers, count)}");
             StderrLogger.Say(
                 $"If an earlier restore has used the name {settings.ClusterId}, empty the folder and take another "
                 + "name: nodes and clients would otherwise confuse the two clusters.");
@@ -85,11 +86,11 @@ public static class RestoreCommand
                 : null;
     }
 
-    static string Start(OperatorProgram app, RaftSettings node) => app.ServesAnyGroup
+    static string Start(OperatorProgram app, RaftSettings node, int groups) => app.ServesAnyGroup
         ? "the application, with the state machine that the backup is of, and in akka.raft: "
             + $"cluster-id = {node.ClusterId}, node-id = {node.NodeId}, "
             + $"members = [{string.Join(", ", node.Members.Select(member => $"\"{member}\""))}]"
-            + (node.GroupId.Value == "default" ? "" : $", group = {node.GroupId}")
+            + (node.GroupId.Value == "default" || groups > 1 ? "" : $", group = {node.GroupId}")
             + (node.DataDir.Length > 0 ? $", data-dir = \"{node.DataDir}\"" : "")
         : $"{app.Name} server {node.NodeId} {string.Join(' ', node.Members)} --cluster {node.ClusterId} "
             + $"--data {ShellWord.Of(node.DataDir)}";

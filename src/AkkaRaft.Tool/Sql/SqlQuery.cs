@@ -44,6 +44,9 @@ internal sealed class SqlQuery : IDisposable
 
     IEnumerable<SqlColumn> Columns => _reads.Values.SelectMany(columns => columns);
 
+    bool ComputesWithDecimals => Columns.Any(column => column.Kind == SqlContent.Decimal)
+        && !Columns.Any(column => column.Kind == SqlContent.Float);
+
     /// <summary>Loads the tables, and runs the query up to its first row.</summary>
     public async Task Start(RaftStoredData data, SqlProgress progress)
     {
@@ -180,6 +183,9 @@ internal sealed class SqlQuery : IDisposable
             return new(double.IsFinite(number) ? SqlValueKind.Number : SqlValueKind.Text,
                 number.ToString(CultureInfo.InvariantCulture));
 
+        // The last two digits of arithmetic on decimals are noise, which a repair by row patch would store.
+        if (exact is null && origin is null && ComputesWithDecimals)
+            number = double.Parse(number.ToString("G15", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
         var text = (exact ?? ExactNumber.Of(number)).ToString();
         var point = text.IndexOf('.', StringComparison.Ordinal);
         var places = origin?.Scale ?? scale;

@@ -88,7 +88,8 @@ internal sealed class ShownObject<T>(TypeContract contract, FieldForm<T>[] field
         }
         catch (TypeMismatchException wrong)
         {
-            throw new SerializationException($"in the member \"{name}\", {wrong.Message}");
+            throw new SerializationException($"in the member \"{name}\", {wrong.Message}. Write a number without "
+                + "quotes, a date as \"2030-01-31\", and a time with its offset, as \"2030-01-31T08:00:00Z\"");
         }
 
         return value is not null || contract.Members[index].MayBeNull ? value

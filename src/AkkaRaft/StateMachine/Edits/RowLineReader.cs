@@ -117,7 +117,8 @@ internal sealed class RowLineReader
     {
         var (table, key) = (line.GetProperty("table"u8), line.GetProperty("key"u8));
         if (!table.ValueEquals(Table.Table.Name))
-            throw new EditException($"It is a row of \"{table}\", and not of \"{Table.Table.Name}\".");
+            throw new EditException($"It is a row of \"{table}\", and not of \"{Table.Table.Name}\". To copy it "
+                + "there, change the member \"table\" of each line.");
         _json.Write(JsonMarshal.GetRawUtf8Value(line.GetProperty("value"u8)));
         JsonElement[] parts = Table.IsCell ? []
             : _keyParts.Count > 1 && key.ValueKind == JsonValueKind.Array ? [.. key.EnumerateArray()]

@@ -24,7 +24,9 @@ public sealed class GroupsToolTests
             .ShouldBe(["all.backup", "all.backup+shop.eu"]);
 
         var restore = $"restore all.backup 1 1={cluster.AddressOf(1)} --cluster again --data";
-        (await ToolRun.In(folder, $"{restore} whole")).ShouldExitWith(0);
+        var whole = await ToolRun.In(folder, $"{restore} whole");
+        whole.ShouldExitWith(0);
+        whole.Errors.ShouldNotContain("group = ", customMessage: "that setting would rename all groups");
         foreach (var (at, name) in Names.Index())
             (await ToolRun.In(folder, $"state whole --group {name}")).ShouldExitWith(0).ShouldBe([$"{at + 1}"]);
 
@@ -91,6 +93,9 @@ public sealed class GroupsToolTests
         (await Errors($"state {right} --group ofice")).ShouldContain("no group \"ofice\". They run: office, shop.eu.");
         (await Errors($"status {right.Replace("tally", "taly")}")).ShouldContain("Give --system tally.");
         (await Errors($"members {right.Replace("test", "tets")}")).ShouldContain("Give --cluster test,");
+        await File.WriteAllTextAsync(cluster.FileNamed("appsettings.json"),
+            $$"""{ "Raft": { "ClusterId": "test", "Members": ["1={{cluster.AddressOf(1)}}"] } }""");
+        (await Errors("status --system taly")).ShouldContain("Give --system tally.");
 
         async Task<string> Errors(string words)
         {

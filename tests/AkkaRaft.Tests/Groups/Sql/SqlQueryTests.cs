@@ -13,6 +13,7 @@ public sealed class SqlQueryTests(SqlShopBackup shop) : IClassFixture<SqlShopBac
     [InlineData("select BuyerId from orders group by 1 having sum(Total) > 1 order by sum(Total)", "9|8")]
     [InlineData("select BuyerId from orders group by 1 having max(Total) < 50 order by max(Total) desc", "9|7")]
     [InlineData("select Total / 8 from orders where coalesce(Total, 0) > 50", "12.50")]
+    [InlineData("select Total * 3 from orders where Id = 1", "0.30")]
     [InlineData("select sum(Total) over (order by Id rows 1 preceding) from orders", "0.10|0.30|100.20|109.90")]
     [InlineData("select sum(l.value ->> 'Price') from orders, json_each(Lines) l where BuyerId = 7", "0.3")]
     [InlineData("select sum(Total) is null, count(*) from orders where Id > 9", "1,0")]
