@@ -145,7 +145,6 @@ internal sealed class SimulationStage(int seeds) : Stage
             ["AKKARAFT_HUNT_FAULTS"] = IsIn(Actions, tree, mutant) ? "Recoveries,All" : FaultsFor(mutant),
             ["AKKARAFT_HUNT_MACHINES"] = IsIn(Actions, tree, mutant) ? "actions"
                 : ConcernsOrder(mutant) ? "bank-actors,indexes-actors,tables-actors"
-                : mutant?.Name.Contains("-purge-", StringComparison.Ordinal) == true ? "vault-on-disk"
                 : IsIn(["Watches", "Projections"], tree, mutant) ? "market"
                 : IsIn(["Indexes", "LongQueries"], tree, mutant) ? "indexes,indexes-on-disk"
                 : IsIn(["Transactions", "Idempotency", "EvaluatedWrites.cs"], tree, mutant) ? "bank,reminders"

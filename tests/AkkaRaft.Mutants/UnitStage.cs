@@ -14,7 +14,6 @@ internal sealed class UnitStage(string library) : Stage
         new("FullyQualifiedName~Tests.Consensus&FullyQualifiedName!~Consensus.Properties", ["Consensus"],
             IsTimed: false),
         new("FullyQualifiedName~Tests.Consensus.Properties", ["Consensus"], IsTimed: false),
-        new("FullyQualifiedName~Tests.Groups.Operating.RowLines&Category!=Slow", ["Edits"], IsTimed: true),
         new("FullyQualifiedName~Tests.Client|FullyQualifiedName~Tests.StateMachine", ["Client", "StateMachine"],
             IsTimed: true),
         new("FullyQualifiedName~Tests.Collections", ["Collections"], IsTimed: false),
