@@ -107,7 +107,7 @@ public sealed class StatefulSetTests(ITestOutputHelper output) : ClusterTest(out
     {
         var removal = await Eventually.Holds("a removal that reaches the new group",
             () => pods.Tool(1, "members", "remove", "orders-9"),
-            run => run.Errors.Any(line => line.Contains("from group balcony", StringComparison.Ordinal)));
+            run => run.Errors.Any(line => line.StartsWith("group balcony: removes", StringComparison.Ordinal)));
 
         removal.ExitCode.ShouldBe(4, "3 would say that no group has changed");
         removal.Errors.ShouldContain(line => line.Contains("Still to change: balcony."));
