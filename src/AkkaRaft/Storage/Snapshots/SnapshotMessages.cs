@@ -39,7 +39,9 @@ internal sealed record SnapshotsRecovered(StoredSnapshot? Newest) : INoSerializa
 /// Node to SnapshotStore: write the snapshot in progress up to this length without the rate limit, and report each
 /// piece with <see cref="SnapshotAdvanced"/>.
 /// </summary>
-internal sealed record HurrySnapshot(long Length) : INoSerializationVerificationNeeded;
+/// <remarks>It may reach a producer that has just finished, which is not worth a line in the log.</remarks>
+internal sealed record HurrySnapshot(long Length)
+    : INoSerializationVerificationNeeded, Akka.Event.IDeadLetterSuppression;
 
 /// <summary>SnapshotStore to node: the message to send for a <see cref="SendSnapshotChunk"/>.</summary>
 internal sealed record SnapshotChunkRead(NodeId To, InstallSnapshot Message) : INoSerializationVerificationNeeded;
