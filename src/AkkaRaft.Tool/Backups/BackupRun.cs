@@ -42,7 +42,7 @@ internal sealed class BackupRun(ProcessGroups groups, RaftBackupOptions options,
                 if (exitCode != ExitCodes.Done) return ExitCodes.Report(exitCode, "The earlier backup is unchanged.");
             }
 
-            files.ForEach(file => File.Move(Staged(file), file, overwrite: true));
+            files.ForEach(file => Storage.DurableRename.Move(Staged(file), file, overwrite: true));
             Storage.DurableFolder.Sync(Path.GetDirectoryName(Path.GetFullPath(files[0]))!);
             return files.Zip(backups, Print).Max();
         }
