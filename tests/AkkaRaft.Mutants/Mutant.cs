@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace AkkaRaft.Mutants;
 
 /// <summary>
-/// A patch under tests/mutants, with its header. <c>Id</c> is a row of docs/known-bugs.md (B01), or N and a number for
-/// other bugs. <c>Hash</c> changes with the patch.
+/// A patch under tests/mutants, with its header. <c>Id</c> is a row of docs/internals/known-bugs.md (B01), or N and a
+/// number for other bugs. <c>Hash</c> changes with the patch.
 /// </summary>
 internal sealed record Mutant(
     string Name, string Id, string Broken, string Rule, IReadOnlyList<SourceChange> Changes, string Hash)

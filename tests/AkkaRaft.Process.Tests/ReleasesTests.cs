@@ -4,7 +4,7 @@ using AkkaRaft.Tool;
 
 namespace AkkaRaft.Process.Tests;
 
-/// <summary>docs/formats.md.</summary>
+/// <summary>docs/internals/formats.md.</summary>
 public sealed class ReleasesTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>At the end the group switches to the new format.</summary>

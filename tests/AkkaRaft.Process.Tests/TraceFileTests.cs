@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaRaft.Process.Tests;
 
-/// <summary>docs/trace.md.</summary>
+/// <summary>docs/internals/trace.md.</summary>
 [Slow]
 public sealed partial class TraceFileTests(ITestOutputHelper output) : ClusterTest(output)
 {

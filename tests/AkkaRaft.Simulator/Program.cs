@@ -35,7 +35,7 @@ var failures = new Option<DirectoryInfo>("--failures") { Description = "where fa
     DefaultValueFactory = _ => new DirectoryInfo("artifacts/simulation") };
 var html = new Option<FileInfo?>("--html") { Description = "with --seed: write a page that shows the run" };
 var trace = new Option<FileInfo?>("--trace")
-    { Description = "with --seed: write the protocol events of all nodes as JSON lines (docs/trace.md)" };
+    { Description = "with --seed: write the protocol events of all nodes as JSON lines (docs/internals/trace.md)" };
 
 var powerCuts = new Option<long?>("--power-cuts") { Description =
     "instead of clusters: cut the power under the log of a node so many times, and see whether it lost anything" };

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace AkkaRaft.TestSupport;
 
-/// <summary>Checks a trace by docs/trace.md and the Raft paper only.</summary>
+/// <summary>Checks a trace by docs/internals/trace.md and the Raft paper only.</summary>
 internal sealed class TraceReplay(int voters)
 {
     static readonly Dictionary<string, string[]> Fields = new()

@@ -6,7 +6,9 @@ using AkkaRaft.Benchmarks.Workloads;
 
 namespace AkkaRaft.Benchmarks.Bars;
 
-/// <summary>Workloads after TPC-B and TPC-C, beside PostgreSQL or another build (docs/workloads.md).</summary>
+/// <summary>
+/// Workloads after TPC-B and TPC-C, beside PostgreSQL or another build (docs/benchmarks/workloads.md).
+/// </summary>
 internal sealed class WorkloadsBar(BarRun run, ParseResult options)
 {
     const int Million = 1_000_000;

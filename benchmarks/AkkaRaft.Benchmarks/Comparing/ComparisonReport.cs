@@ -49,7 +49,7 @@ internal sealed class ComparisonReport
             """);
         Paragraph($"""
             The values are raw bytes, and AkkaRaft sends them with a handwritten serializer. So these figures show the
-            cost of replication; the [transaction workloads](../workloads.md) show what typed rows add to it. dotNext's
+            cost of replication; the [transaction workloads](workloads.md) show what typed rows add to it. dotNext's
             reads return a stored array without a client library, a serializer or a deadline, so read them as a floor.
             """);
         Paragraph($"""

@@ -11,7 +11,7 @@ internal sealed class NothingUncommittedIsRead : ClusterInvariant
 
     public override string Name => "Nothing Uncommitted Is Read";
 
-    public override string Section => "docs/architecture.md";
+    public override string Section => "docs/internals/architecture.md";
 
     public override void OnApplied(NodeView node, LogEntry entry, ReadOnlyMemory<byte> result, ClusterView cluster)
     {

@@ -3,7 +3,9 @@ using AkkaRaft.TestKit.Kernel;
 
 namespace AkkaRaft.TestKit.Reports;
 
-/// <summary>The protocol events of all nodes (docs/trace.md), in memory, so that no file disturbs the run.</summary>
+/// <summary>
+/// The protocol events of all nodes (docs/internals/trace.md), in memory, so that no file disturbs the run.
+/// </summary>
 internal sealed class SimulationTrace(SimulationKernel kernel) : ITraceSink
 {
     readonly MemoryStream _written = new();

@@ -1,6 +1,8 @@
 namespace AkkaRaft.Consensus;
 
-/// <summary>The format versions of what a group stores and sends, named by what each adds (docs/formats.md).</summary>
+/// <summary>
+/// The format versions of what a group stores and sends, named by what each adds (docs/internals/formats.md).
+/// </summary>
 internal static class Formats
 {
     public const int First = 1;

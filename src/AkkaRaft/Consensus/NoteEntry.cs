@@ -9,7 +9,7 @@ internal sealed record NoteEntry(EntryId Id, DateTimeOffset Time, MachineNote No
 /// <summary>A note: what a leader logs for the state machines, such as "this timer has fired".</summary>
 /// <remarks>
 /// <c>NoteFormat</c> stores a note, and <c>EntryApplier</c> or a section of <c>ReplicatedState</c> applies it. An older
-/// node cannot read a new kind, so a leader may propose that only in a format that has it (docs/formats.md).
+/// node cannot read a new kind, so a leader may propose that only in a format that has it (docs/internals/formats.md).
 /// </remarks>
 internal abstract record MachineNote
 {

@@ -10,7 +10,7 @@ namespace AkkaRaft;
 /// parameters. A generic converter must have the type parameters of <typeparamref name="T"/>; register its
 /// definition.</para>
 /// <para>Both methods must be deterministic and thread-safe. Neither is called for a null value. Groups use converters
-/// once they have switched to data format version 5 or later (docs/formats.md).</para>
+/// once they have switched to data format version 5 or later (docs/internals/formats.md).</para>
 /// </remarks>
 /// <typeparam name="T">The converted type. The converter also gets its unregistered derived types.</typeparam>
 /// <typeparam name="TStored">Any type that can be a payload.</typeparam>

@@ -21,7 +21,7 @@ namespace AkkaRaft;
 /// <para>A serializer of the application writes the types that <c>akka.actor.serialization-bindings</c> binds to it.
 /// All others are written as JSON, or by Hyperion in groups whose format is below 3, at most 100 objects deep. Members
 /// are read by name, so types may change: docs/changing-types.md.</para>
-/// <para>"Format" is the version of what a group stores and sends (docs/formats.md). Thread-safe.</para>
+/// <para>"Format" is the version of what a group stores and sends (docs/internals/formats.md). Thread-safe.</para>
 /// </remarks>
 public sealed class PayloadTypes : IExtension, IAdmittedTypes
 {

@@ -247,7 +247,7 @@ public sealed class RaftSettings
     /// <summary>Assembly-qualified names of further payload types (<see cref="PayloadTypes"/>). Default none.</summary>
     public IReadOnlyList<string> PayloadTypeNames => Get(SettingKeys.PayloadTypeNames);
 
-    /// <summary>The file for protocol events (docs/trace.md). Default empty: none.</summary>
+    /// <summary>The file for protocol events (docs/internals/trace.md). Default empty: none.</summary>
     public string TraceFile => Get(SettingKeys.TraceFile);
 
     /// <summary>The lifetime of an idle client session, in log time; at least 1 s. Default 10 minutes.</summary>

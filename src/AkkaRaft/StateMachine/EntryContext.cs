@@ -20,7 +20,7 @@ public readonly record struct EntryContext(LogIndex Index, Term Term, DateTimeOf
     /// The time that has passed under the group's leaders, by their monotonic clocks. It never decreases along the log,
     /// and is paused while there is no leader. Between two entries at least their difference has passed. A restart of
     /// all nodes loses the time since the last entry: at most a minute while a client session is open. 0 in an entry of
-    /// format 1 (docs/formats.md).
+    /// format 1 (docs/internals/formats.md).
     /// </summary>
     public TimeSpan GroupClock { get; init; }
 

@@ -24,7 +24,7 @@ public sealed partial class ModelTests
         }
 
         foreach (var bounds in ModelCase.Of(RepositoryRoot.PathOf(model)).Select(one => one.Bounds).Distinct())
-            RepositoryRoot.Read("docs/models.md").ShouldContain(bounds);
+            RepositoryRoot.Read("docs/internals/models.md").ShouldContain(bounds);
     }
 
     [Theory]

@@ -5,7 +5,7 @@ using AkkaRaft.TestKit.Scenarios;
 
 namespace AkkaRaft.Simulation.Tests.Tracing;
 
-/// <summary><see cref="TraceReplay"/> knows only docs/trace.md and the Raft paper.</summary>
+/// <summary><see cref="TraceReplay"/> knows only docs/internals/trace.md and the Raft paper.</summary>
 public sealed class WholeRunTraceTests(ITestOutputHelper output)
 {
     static readonly ulong Seeds = Simulate.Number("AKKARAFT_TRACE_SEEDS") ?? PropertyHunt.Seeds(4, 12);

@@ -1,6 +1,8 @@
 namespace AkkaRaft.TestSupport;
 
-/// <summary>Invariants of all nodes and disks: Raft figure 3, durable order in docs/architecture.md.</summary>
+/// <summary>
+/// Invariants of all nodes and disks: Raft figure 3, durable order in docs/internals/architecture.md.
+/// </summary>
 internal sealed class Oracles(CoreCluster cluster)
 {
     readonly Dictionary<Term, int> _leaders = [];

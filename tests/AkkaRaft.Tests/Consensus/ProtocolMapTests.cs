@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaRaft.Tests.Consensus;
 
-/// <summary>The names in docs/protocol.md exist.</summary>
+/// <summary>The names in docs/internals/protocol.md exist.</summary>
 public sealed class ProtocolMapTests
 {
     const BindingFlags All = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
@@ -45,5 +45,5 @@ public sealed class ProtocolMapTests
         tests.Where(name => !map.Contains($"`{name}`", StringComparison.Ordinal)).ShouldBeEmpty();
     }
 
-    static string Map() => RepositoryRoot.Read("docs", "protocol.md");
+    static string Map() => RepositoryRoot.Read("docs", "internals", "protocol.md");
 }

@@ -6,7 +6,7 @@ using static ArchUnitNET.Fluent.ArchRuleDefinition;
 
 namespace AkkaRaft.Tests.Repository;
 
-/// <summary>Enforces the layers of docs/architecture.md on the compiled library.</summary>
+/// <summary>Enforces the layers of docs/internals/architecture.md on the compiled library.</summary>
 public sealed partial class ArchitectureTests
 {
     const string Source = "src/AkkaRaft";
@@ -123,7 +123,7 @@ public sealed partial class ArchitectureTests
     [Theory, InlineData("A write"), InlineData("A linearizable read")]
     public void The_path_of_a_transactional_request_has_no_file_for_deterministic_machines(string section)
     {
-        var page = RepositoryRoot.Read("docs/architecture.md");
+        var page = RepositoryRoot.Read("docs/internals/architecture.md");
         var path = page.Split($"\n## {section}\n")[1].Split("\n#")[0];
 
         var files = Files.FindAll(file => path.Contains($" {Path.GetFileName(file.Path)}", StringComparison.Ordinal));

@@ -4,7 +4,7 @@ namespace AkkaRaft.Tests.Repository;
 
 public sealed partial class KnownBugsTests
 {
-    static readonly string Page = RepositoryRoot.Read("docs", "known-bugs.md");
+    static readonly string Page = RepositoryRoot.Read("docs", "internals", "known-bugs.md");
 
     static readonly IReadOnlyList<(string Bug, string Test)> Marks =
         [.. RepositoryRoot.Files("tests", "*.cs").SelectMany(file => MarksIn(RepositoryRoot.Read(file)))];

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace AkkaRaft.Consensus;
 
-/// <summary>One command in an <see cref="EntryRun"/>: a fixed head, and then its bytes (docs/formats.md).</summary>
+/// <summary>
+/// One command in an <see cref="EntryRun"/>: a fixed head, and then its bytes (docs/internals/formats.md).
+/// </summary>
 /// <param name="bytes">The run's records, from this one on.</param>
 internal readonly ref struct CommandRecord(ReadOnlySpan<byte> bytes)
 {

@@ -3,8 +3,8 @@ using AkkaRaft.StateMachine;
 namespace AkkaRaft.Diagnostics;
 
 /// <summary>
-/// Records a node's Raft events, such as votes, log writes and commits (docs/trace.md). It writes them before the
-/// step's messages are sent, so that no peer knows more than the trace.
+/// Records a node's Raft events, such as votes, log writes and commits (docs/internals/trace.md). It writes them before
+/// the step's messages are sent, so that no peer knows more than the trace.
 /// </summary>
 internal sealed class ProtocolTrace(ITraceSink sink) : INodeObserver
 {

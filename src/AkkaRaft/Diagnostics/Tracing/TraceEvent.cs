@@ -1,6 +1,6 @@
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>One line of the trace (docs/trace.md).</summary>
+/// <summary>One line of the trace (docs/internals/trace.md).</summary>
 internal abstract record TraceEvent;
 
 /// <summary><c>cand</c>: term, own vote and <paramref name="Last"/> are durable.</summary>

@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace AkkaRaft.Diagnostics;
 
-/// <summary>Formats trace events as JSON lines (docs/trace.md). Timestamps share a clock and never fall.</summary>
+/// <summary>
+/// Formats trace events as JSON lines (docs/internals/trace.md). Timestamps share a clock and never fall.
+/// </summary>
 internal sealed class TraceLines(TimeProvider time, long after = 0)
 {
     const long NanosecondsPerSecond = 1_000_000_000;

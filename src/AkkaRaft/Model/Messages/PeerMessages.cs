@@ -34,7 +34,7 @@ internal sealed record PeerHeader(
     /// <summary>The sender's recovery epoch (<see cref="Configuration.RecoveryEpoch"/>).</summary>
     public ulong RecoveryEpoch { get; init; }
 
-    /// <summary>The newest format that the sender reads (docs/formats.md).</summary>
+    /// <summary>The newest format that the sender reads (docs/internals/formats.md).</summary>
     public int HighestFormat { get; init; } = Formats.Newest;
 
     /// <summary>Whether the sender's log has data, which ties it to one history (recovery epoch).</summary>

@@ -4,7 +4,7 @@ namespace AkkaRaft;
 
 /// <summary>The software of a node.</summary>
 /// <param name="Number">Its release of AkkaRaft, as in "0.7.0"; null if not reported.</param>
-/// <param name="NewestFormat">The newest format that it reads (docs/formats.md).</param>
+/// <param name="NewestFormat">The newest format that it reads (docs/internals/formats.md).</param>
 /// <param name="MachineVersion">The newest version of its state machine; 0 if unknown.</param>
 internal sealed record RaftReleaseStatus(string? Number, int NewestFormat, int MachineVersion)
 {
@@ -18,7 +18,7 @@ internal sealed record RaftReleaseStatus(string? Number, int NewestFormat, int M
 }
 
 /// <summary>The versions that the group uses, and what keeps it from newer ones.</summary>
-/// <param name="Format">The format of the newest entry in the node's log (docs/formats.md).</param>
+/// <param name="Format">The format of the newest entry in the node's log (docs/internals/formats.md).</param>
 /// <param name="MachineVersion">The state machine's version, as far as the node has applied the log.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftUpgradeStatus(int Format, int MachineVersion) : IPortableData

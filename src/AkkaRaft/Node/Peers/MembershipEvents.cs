@@ -61,7 +61,7 @@ internal sealed class MembershipEvents(NodeContext context)
         var format = state.LastMoment.Format;
         if (format > _reportedFormat && _reportedFormat > 0)
             context.Log.Info("node {0}: the group now uses format {1}; releases that do not read it can no longer "
-                + "open this node's data (docs/formats.md)", context.Id, format);
+                + "open this node's data (docs/internals/formats.md)", context.Id, format);
         _reportedFormat = format;
     }
 }

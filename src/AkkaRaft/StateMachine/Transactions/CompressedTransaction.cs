@@ -6,7 +6,8 @@ using K4os.Compression.LZ4;
 namespace AkkaRaft.StateMachine;
 
 /// <summary>
-/// A transaction as an LZ4 block, from format 7 on (docs/formats.md). Its rows repeat the names of types and members.
+/// A transaction as an LZ4 block, from format 7 on (docs/internals/formats.md). Its rows repeat the names of types and
+/// members.
 /// </summary>
 internal static class CompressedTransaction
 {

@@ -5,7 +5,9 @@ using static SQLitePCL.raw;
 
 namespace AkkaRaft.Storage;
 
-/// <summary>The schema and encoding of rows in a SQLite file (docs/formats.md). Each row has a checksum.</summary>
+/// <summary>
+/// The schema and encoding of rows in a SQLite file (docs/internals/formats.md). Each row has a checksum.
+/// </summary>
 internal static class SqliteRows
 {
     // The values are in rowid tables: a table that is ordered by key would read a large value for each comparison.

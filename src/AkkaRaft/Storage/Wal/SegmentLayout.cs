@@ -4,8 +4,8 @@ using System.IO.Hashing;
 namespace AkkaRaft.Storage;
 
 /// <summary>
-/// The layout of the WAL's files (docs/formats.md). A segment is a head followed by batches. Each batch begins at a
-/// block boundary, so that no write touches a block that is already synced.
+/// The layout of the WAL's files (docs/internals/formats.md). A segment is a head followed by batches. Each batch
+/// begins at a block boundary, so that no write touches a block that is already synced.
 /// </summary>
 internal static class SegmentLayout
 {

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tests.Consensus.Paper;
 
-/// <summary>docs/formats.md.</summary>
+/// <summary>docs/internals/formats.md.</summary>
 public sealed class FormatRules
 {
     const int Next = Formats.Oldest + 1;

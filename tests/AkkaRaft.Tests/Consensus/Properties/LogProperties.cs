@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tests.Consensus.Properties;
 
-/// <summary>Raft 5.3; durable order: docs/architecture.md.</summary>
+/// <summary>Raft 5.3; durable order: docs/internals/architecture.md.</summary>
 public sealed class LogProperties
 {
     static readonly Gen<(int Kind, int A, int B)> Operation = Gen.Select(Gen.Int[0, 9], Gen.Int[0, 1000], Gen.Int[0, 1000]);

@@ -3,7 +3,7 @@ using AkkaRaft.Tests.Consensus;
 
 namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
-/// <summary>docs/trace.md, clause by clause.</summary>
+/// <summary>docs/internals/trace.md, clause by clause.</summary>
 public sealed class ProtocolTraceTests
 {
     const string FirstStart = "\"e\":\"crash\",\"term\":0,\"vote\":\"\",\"base\":[0,0],\"last\":[0,0],\"runs\":[]";

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Tests.Diagnostics.Tracing;
 
-/// <summary>The example of docs/trace.md is a run.</summary>
+/// <summary>The example of docs/internals/trace.md is a run.</summary>
 public sealed class TraceExampleTests
 {
     [Fact]
@@ -23,7 +23,7 @@ public sealed class TraceExampleTests
         cluster.Tick(cluster[1], CoreCluster.TickInterval * 2);
         cluster.Stabilize(cluster.Nodes);
 
-        new ManualPage("docs/trace.md")["three nodes"].ShouldBe($"{string.Join('\n', trace.Lines)}\n");
+        new ManualPage("docs/internals/trace.md")["three nodes"].ShouldBe($"{string.Join('\n', trace.Lines)}\n");
     }
 
     /// <summary>The virtual clock of node 1, which the others follow.</summary>

@@ -23,7 +23,7 @@ public sealed class KeyTests
             string.CompareOrdinal(one.Item1, other.Item1) is var order and not 0 ? order : one.Item2 - other.Item2));
     }
 
-    /// <summary>Stored tables depend on these bytes (docs/formats.md).</summary>
+    /// <summary>Stored tables depend on these bytes (docs/internals/formats.md).</summary>
     [Fact]
     public void The_bytes_stay_the_same()
     {

@@ -6,7 +6,8 @@ namespace AkkaRaft.StateMachine;
 
 /// <summary>
 /// Encodes the parts of a key as bytes that sort as the values do, in any culture. Each part starts with a type code,
-/// so that a key can be read without its type. The scheme follows FoundationDB's tuple layer (docs/formats.md).
+/// so that a key can be read without its type. The scheme follows FoundationDB's tuple layer
+/// (docs/internals/formats.md).
 /// </summary>
 internal static class KeyEncoding
 {
