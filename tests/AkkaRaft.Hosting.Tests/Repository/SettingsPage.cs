@@ -120,7 +120,7 @@ internal static partial class SettingsPage
     [GeneratedRegex(@"[|<*$@]")]
     private static partial Regex Markup();
 
-    [GeneratedRegex(@"docs/([\w-]+\.md)")]
+    [GeneratedRegex(@"docs/([\w/-]+\.md)")]
     private static partial Regex Page();
 
     /// <summary>A setting. Without a key it exists only in a host, and its options are its names there.</summary>
