@@ -1,6 +1,6 @@
 namespace AkkaRaft.Process.Tests;
 
-/// <summary>docs/performance.md has the real figures; none is judged here.</summary>
+/// <summary>docs/benchmarks has the real figures; none is judged here.</summary>
 [Slow]
 public sealed class MeasuringTests(ITestOutputHelper output) : ClusterTest(output)
 {

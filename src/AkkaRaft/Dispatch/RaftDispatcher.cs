@@ -7,7 +7,7 @@ namespace AkkaRaft.Dispatch;
 /// <summary>
 /// An Akka dispatcher that runs on a <see cref="WorkerPool"/>. Akka's own dispatchers wake a thread for each message to
 /// an empty mailbox, and their idle threads spin; on few cores that costs more than the work itself
-/// (docs/performance.md).
+/// (docs/internals/speed.md).
 /// </summary>
 /// <remarks>In HOCON: <c>type</c>, <c>throughput</c>, <c>threads</c> (16), <c>patience</c> (1ms).</remarks>
 internal sealed class RaftDispatcher : MessageDispatcherConfigurator
