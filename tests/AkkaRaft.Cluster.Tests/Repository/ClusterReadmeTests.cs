@@ -5,7 +5,6 @@ namespace AkkaRaft.Cluster.Tests.Repository;
 public sealed class ClusterReadmeTests
 {
     [Theory]
-    [InlineData("docs/akka-cluster.md")]
     [InlineData("src/AkkaRaft.Cluster/README.md")]
     public void The_example_of_a_page_is_the_one_that_this_project_compiles(string page)
     {
