@@ -185,7 +185,7 @@ internal static class SettingKeys
     {
         < Formats.Oldest => $"{SettingText.Number(format)}: it must be at least {Formats.Oldest}. Finish the upgrade "
             + "to release 0.6 first, or stop all nodes of the older release. Then remove the setting, or set it to "
-            + $"{Formats.Oldest} to keep a rollback to 0.6 possible (docs/rolling-upgrades.md).",
+            + $"{Formats.Oldest} to keep a rollback to 0.6 possible (docs/upgrades.md).",
         > Formats.Newest => $"{SettingText.Number(format)}: it must be at most {Formats.Newest}, the newest that this "
             + "release knows.",
         _ => null,

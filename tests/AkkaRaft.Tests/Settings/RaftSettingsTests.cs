@@ -194,7 +194,7 @@ public sealed class RaftSettingsTests
     [InlineData("max-format = 9", "it must be at most 8, the newest that this release knows.")]
     [InlineData("max-format = 6", "it must be at least 7. Finish the upgrade to release 0.6 first, or stop all nodes "
         + "of the older release. Then remove the setting, or set it to 7 to keep a rollback to 0.6 possible "
-        + "(docs/rolling-upgrades.md).")]
+        + "(docs/upgrades.md).")]
     [InlineData("heartbeat-interval = 19ms",
         "it must be at least 20ms, because Akka's scheduler cannot keep a shorter one.")]
     [InlineData("max-payload-size = 17MiB", "it must be from 0 to 16MiB.")]
