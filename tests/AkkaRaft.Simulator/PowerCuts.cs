@@ -160,7 +160,8 @@ public sealed class PowerCuts
     /// <summary>
     /// Cuts the power, but never so that a file loses exactly one bit. That happens if the only lost sector had a
     /// single bit set. The file then has the same bytes as after a flipped bit in an acknowledged write, so the log
-    /// must report corruption (docs/repair.md, "Limits"), while this run treats any such report as a failure.
+    /// must report corruption (docs/troubleshooting.md, "Limits of self-repair"), while this run treats any such
+    /// report as a failure.
     /// </summary>
     void CutPower()
     {

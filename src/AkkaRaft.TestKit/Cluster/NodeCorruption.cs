@@ -4,8 +4,8 @@ using AkkaRaft.TestKit.Storage;
 namespace AkkaRaft.TestKit.Cluster;
 
 /// <summary>
-/// Corrupts the files of one disk, within the limits that docs/repair.md states: beyond them a node may refuse to
-/// start, or lose a write, and no run could tell a bug from bad luck.
+/// Corrupts the files of one disk, within the limits that docs/troubleshooting.md states: beyond them a node may
+/// refuse to start, or lose a write, and no run could tell a bug from bad luck.
 /// </summary>
 internal sealed class NodeCorruption(SimulatedNode node, GroupId group, SimulationRandom random)
 {

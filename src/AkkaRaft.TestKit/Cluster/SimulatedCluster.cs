@@ -423,9 +423,9 @@ public sealed class SimulatedCluster : IDisposable
 
     /// <summary>
     /// Corrupts a node's data permanently; the node should repair itself when it detects this. No effect where it could
-    /// not (docs/repair.md): without a data folder, before storage format 5, on an only voter, on both copies of the
-    /// vote, or with zeros, a truncation or a deletion that looks like a crash during a write. Those three need a node
-    /// that is down.
+    /// not (docs/troubleshooting.md): without a data folder, before storage format 5, on an only voter, on both copies
+    /// of the vote, or with zeros, a truncation or a deletion that looks like a crash during a write. Those three need
+    /// a node that is down.
     /// </summary>
     /// <param name="node">Its number.</param>
     /// <param name="file">Where.</param>

@@ -15,7 +15,7 @@ internal sealed class HeldAfterRecovery(CommittedLog committed) : ClusterInvaria
 
     public override string Name => "Held After Recovery";
 
-    public override string Section => "docs/recovery.md";
+    public override string Section => "docs/restore.md";
 
     public override void OnAttempt(NodeView node, string id, object message, ClusterView cluster)
     {

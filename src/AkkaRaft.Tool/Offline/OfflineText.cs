@@ -4,7 +4,7 @@ namespace AkkaRaft.Tool;
 public static class OfflineText
 {
     internal const string HeldActions = "Timers, outbox messages and row expiry in this data are held by default. "
-        + "After the start, resume or drop them (docs/recovery.md).";
+        + "After the start, resume or drop them (docs/restore.md, \"After a restore or recovery\").";
 
     /// <summary>The stored state.</summary>
     public static string Of(RaftOfflineReport report)

@@ -163,7 +163,7 @@ public sealed class RaftClient : IRaftClient, IAsyncDisposable
         CancellationToken cancellationToken = default) =>
         _membership.TransferLeadership(to, timeout, cancellationToken);
 
-    /// <summary>Has all members compare their states at one index (docs/divergence.md). Writes continue.</summary>
+    /// <summary>Has all members compare their states at one index (docs/troubleshooting.md). Writes continue.</summary>
     /// <param name="timeout">Default 10 minutes: each member reads its whole state.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>

@@ -113,8 +113,8 @@ public sealed class RaftOfflineNode : IAsyncDisposable
     /// <summary>
     /// Makes this survivor the only voter, irreversibly. Use it only when a majority is lost. Acknowledged entries that
     /// this node lacks are lost; all its own are kept, committed or not. The new configuration has a new recovery
-    /// epoch, so a lost node that comes back is refused (docs/recovery.md). The started node leads at once. Start the
-    /// other survivors with empty folders and <see cref="RaftSettings.Join" />.
+    /// epoch, so a lost node that comes back is refused (docs/troubleshooting.md). The started node leads at once.
+    /// Start the other survivors with empty folders and <see cref="RaftSettings.Join" />.
     /// </summary>
     /// <param name="survivors">The remaining members, this node included. All others are removed.</param>
     /// <returns>What is stored afterwards.</returns>

@@ -4,7 +4,7 @@ namespace AkkaRaft.Process.Tests.Manual;
 [Slow]
 public sealed class OperatorPagesTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    static readonly ManualPage Recovery = new("docs/recovery.md");
+    static readonly ManualPage Recovery = new("docs/troubleshooting.md");
 
     [FactWith(Needs.Shell)]
     public Task Membership_and_a_lost_disk() => WithOrders(async cluster =>
@@ -37,16 +37,17 @@ public sealed class OperatorPagesTests(ITestOutputHelper output) : ClusterTest(o
     {
         var tool = new ManualPage("docs/tool.md");
         (await cluster.Type(tool.Commands("online"))).ShouldContain("Leader");
-        await cluster.Type(Recovery.Commands("backup"));
+        await cluster.Type(new ManualPage("docs/backups.md").Commands("backup"));
         await cluster.Book(1, "A2");
         await cluster.Stop(1, 2, 3);
 
         foreach (var command in tool.Commands("offline"))
             (await cluster.Type(command)).ShouldContain(command.Contains(" check ") ? "orders" : "A1");
 
+        var restore = new ManualPage("docs/restore.md").Commands("restore")[0];
         for (var node = 1; node <= 2; node++)
         {
-            await cluster.Type(Recovery.Commands("restore")[0].Replace(".backup 1 ", $".backup {node} "), node);
+            await cluster.Type(restore.Replace(".backup 1 ", $".backup {node} "), node);
             cluster.Start(node, more: "cluster-id = orders-2, data-dir = \"/var/lib/orders/restored\"");
         }
 

@@ -1,6 +1,6 @@
 namespace AkkaRaft.Process.Tests.Members;
 
-/// <summary>docs/recovery.md, when all else fails.</summary>
+/// <summary>docs/troubleshooting.md, when all else fails.</summary>
 [Slow]
 public sealed class LastResortTests(ITestOutputHelper output) : ClusterTest(output)
 {

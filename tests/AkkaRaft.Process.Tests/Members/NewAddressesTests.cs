@@ -2,7 +2,7 @@ using AkkaRaft.Samples.ClusterLauncher.Traffic;
 
 namespace AkkaRaft.Process.Tests.Members;
 
-/// <summary>docs/recovery.md: all nodes return with their disks at new IP addresses, as pods do.</summary>
+/// <summary>docs/troubleshooting.md: all nodes return with their disks at new IP addresses, as pods do.</summary>
 [Slow]
 public sealed class NewAddressesTests(ITestOutputHelper output) : ClusterTest(output)
 {

@@ -315,7 +315,7 @@ public sealed class ActionTests : IDisposable
             """);
 
         var output = await Bash.Succeeds(cluster.FileNamed(""), new ManualPage("docs/timers.md")["tool"]
-            + new ManualPage("docs/outbox.md")["tool"] + new ManualPage("docs/recovery.md")["held"]);
+            + new ManualPage("docs/outbox.md")["tool"] + new ManualPage("docs/restore.md")["held"]);
 
         output.ShouldContain("expire A1  pending  due in 00:5");
         output.ShouldContain("drop: 1 timer");

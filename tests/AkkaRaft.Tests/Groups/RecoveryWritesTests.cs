@@ -18,7 +18,7 @@ public sealed class RecoveryWritesTests : JournalTestKit
         _disk.Dispose();
     }
 
-    /// <summary>No node starts with a log that is ahead of its term journal (docs/recovery.md).</summary>
+    /// <summary>No node starts with a log that is ahead of its term journal.</summary>
     [Fact, Trait("RaftBug", "B08")]
     public async Task The_term_is_durable_before_the_entry_of_it_is_written()
     {

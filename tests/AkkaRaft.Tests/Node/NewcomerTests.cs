@@ -2,7 +2,7 @@ namespace AkkaRaft.Tests.Node;
 
 public sealed class NewcomerTests(ITestOutputHelper output) : NodeTestKit(output)
 {
-    /// <summary>Node 1 came back with an empty disk; node 2 only knows the old one (docs/recovery.md).</summary>
+    /// <summary>Node 1 came back with an empty disk; node 2 only knows the old one (docs/troubleshooting.md).</summary>
     [Fact, Trait("RaftBug", "B71")]
     public void A_newcomer_with_a_leader_ignores_the_refusal_of_a_lagging_member()
     {

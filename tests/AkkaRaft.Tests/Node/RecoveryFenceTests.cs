@@ -204,7 +204,7 @@ public sealed class RecoveryFenceTests(ITestOutputHelper output) : NodeTestKit(o
         TermOf(node).ShouldBe(new Term(4));
     }
 
-    /// <summary>docs/recovery.md: the handshake arrives just when the live majority has no leader.</summary>
+    /// <summary>docs/troubleshooting.md: the handshake arrives just when the live majority has no leader.</summary>
     [Fact]
     public void A_recovery_by_mistake_does_not_stop_a_node_in_the_middle_of_an_ordinary_election()
     {

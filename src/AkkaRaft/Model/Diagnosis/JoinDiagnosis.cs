@@ -38,8 +38,8 @@ internal static class JoinDiagnosis
                 $"Of {latest.Quorum.Voters.Length} voters, {Phrase.Nodes(lost.Select(node => node.Node))} no longer "
                 + $"{(lost.Count == 1 ? "has its" : "have their")} data, and the others are not a majority.",
                 $"Bring back the old storage, or stop node {latest.Status.Node} and run recover there "
-                + "(docs/recovery.md): the empty nodes then join by themselves. Writes that only the lost storage had "
-                + "are lost."
+                + "(docs/troubleshooting.md, \"A lost majority\"): the empty nodes then join by themselves. "
+                + "Writes that only the lost storage had are lost."
                 + (lost.TrueForAll(node => members.Find(node.Node)!.Storage is null)
                     ? $" If node {latest.Status.Node} was restored from a backup, restore the others from the same "
                         + "file instead."

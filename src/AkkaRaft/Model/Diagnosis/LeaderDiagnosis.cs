@@ -95,7 +95,8 @@ internal static class LeaderDiagnosis
         return new RaftFinding(RaftCause.NoMajority,
             $"No node that takes part has data, and the first election needs all {group.Voters.Count} initial members.",
             $"{ToDo(group, missing)} If the group has run before, these nodes have lost their data folders: bring "
-            + "those back, or run recover on a node with data (docs/recovery.md).", AbsenceOf(group, missing));
+            + "those back, or run recover on a node with data (docs/troubleshooting.md, \"A lost majority\").",
+            AbsenceOf(group, missing));
     }
 
     static List<RaftEvidence> AbsenceOf(GroupEvidence group, List<NodeId> missing) =>

@@ -3,7 +3,7 @@ using Newtonsoft.Json;
 
 namespace AkkaRaft;
 
-/// <summary>Replicas that have different states after the same entries (docs/divergence.md).</summary>
+/// <summary>Replicas that have different states after the same entries (docs/troubleshooting.md).</summary>
 /// <param name="After">The last index at which all members were found equal; zero if none.</param>
 /// <param name="Index">The index at which the difference was first found. Its cause lies between the two.</param>
 /// <param name="Replicas">The nodes, in sets with equal states, the largest set first.</param>
@@ -22,8 +22,8 @@ public sealed record RaftDivergence(LogIndex After, LogIndex Index,
 
     /// <summary>What an operator can do.</summary>
     public string Advice => $"Find the cause in entries {After.Next} to {Index}, such as a handler that is not "
-        + "deterministic or faulty hardware (docs/divergence.md), and fix it. Then decide which state is right, and "
-        + "copy it, as in: akkaraft resync "
+        + "deterministic or faulty hardware (docs/troubleshooting.md, \"Replicas differ\"), and fix it. Then decide "
+        + "which state is right, and copy it, as in: akkaraft resync "
         + $"{Replicas[1][0]} --from {Replicas[0][0]}. But if akkaraft explain says that a command threw on one node, "
         + "first remove that cause: the node then repairs itself."
         + (Table is not null ? "" : " With state in fields, a snapshot that lists a hash collection differs by node "

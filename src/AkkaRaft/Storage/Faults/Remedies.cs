@@ -5,8 +5,8 @@ internal static class Remedies
 {
     public const string OfLostEnd =
         "If other nodes of the group have a leader, remove this node from it, empty its folder, and add it again. "
-        + "If they cannot elect one, recover an intact node (docs/recovery.md). Otherwise restore a backup, or a copy "
-        + "of the entire data-dir that was made after the process last stopped.";
+        + "If they cannot elect one, recover an intact node (docs/troubleshooting.md, \"A lost majority\"). Otherwise "
+        + "restore a backup, or a copy of the entire data-dir that was made after the process last stopped.";
 
     public const string OfReadError = "The data may be intact: check the disk and its mount, and start again.";
 

@@ -25,7 +25,7 @@ public sealed class WhoIsWhoStories
         Passes(cluster, 10_000, () => cluster.Leader is not null).ShouldBeFalse("what 1 and 2 acknowledged is on the disk of node 1 only");
     }
 
-    /// <summary>The log that it gets has its own removal in the middle (docs/recovery.md).</summary>
+    /// <summary>The log that it gets has its own removal in the middle (docs/troubleshooting.md).</summary>
     [Fact, Trait("RaftBug", "B71")]
     public void A_newcomer_whose_leader_falls_silent_in_the_middle_of_the_log_was_not_removed()
     {
