@@ -1,4 +1,4 @@
-# kubectl apply -f kubernetes.yaml. docs/deployment.md explains it, and how to create the two secrets.
+# kubectl apply -f kubernetes.yaml. docs/deployment.md explains it, and docs/backups.md the secret for backups.
 apiVersion: v1
 kind: Namespace
 metadata:
