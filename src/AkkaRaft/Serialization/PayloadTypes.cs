@@ -16,7 +16,7 @@ namespace AkkaRaft;
 /// <para>A later registration does not change which commands a running node accepts, or what it stores.</para>
 /// <para>Always admitted are the primitives, string, decimal, Guid, dates and times, Half, Int128, UInt128, BigInteger,
 /// Version; and arrays, nullables, tuples, key-value pairs and the usual generic and immutable collections of admitted
-/// types. docs/serializers.md lists those that format 5 adds. For any other type register an
+/// types. docs/serializers.md lists them all. For any other type register an
 /// <see cref="IPayloadConverter{T, TStored}"/>.</para>
 /// <para>A serializer of the application writes the types that <c>akka.actor.serialization-bindings</c> binds to it.
 /// All others are written as JSON, or by Hyperion in groups whose format is below 3, at most 100 objects deep. Members

@@ -8,7 +8,9 @@ using Proto = AkkaRaft.Serialization.Proto;
 
 namespace AkkaRaft.Client;
 
-/// <summary>Renders a stored transaction as JSON (docs/tool.md). It needs none of the application's types.</summary>
+/// <summary>
+/// Renders a stored transaction as JSON (docs/internals/formats.md). It needs none of the application's types.
+/// </summary>
 internal sealed class TransactionText(Utf8JsonWriter json, TimeSpan clock, bool raw)
 {
     /// <param name="entry">What the log says about the entry without its payload.</param>
