@@ -163,6 +163,7 @@ internal static class ClientErrors
         + "command was definitely not applied: it was never sent. Try again.",
         view.LastKnown);
 
+    // Whole milliseconds, because a timeout is often what was left of a deadline.
     public static string In(TimeSpan time) =>
-        string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.###} ms");
+        string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0} ms");
 }
