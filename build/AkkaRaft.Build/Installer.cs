@@ -28,6 +28,7 @@ internal sealed class Installer(Shell shell)
                 Needs.Wine => Debian(["wine", "wine64"]),
                 Needs.Etcd => Debian(["etcd-server"], service: "etcd"),
                 Needs.Nats => Debian(["nats-server"], service: "nats-server"),
+                Needs.Nginx => Debian(["nginx"], service: "nginx"),
                 Needs.NpmValidators =>
                     Npm(Machine.Tools, "kubernetes-models@5.1.0", "dockerfile-utils@0.16.3", "yaml@2.9.1"),
                 Needs.Azurite => Npm(Machine.AzuriteFolder, "azurite@3.37.0"),

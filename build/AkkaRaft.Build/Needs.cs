@@ -93,4 +93,7 @@ public enum Needs
 
     /// <summary>The command <c>aspire</c>, which contains Aspire's orchestrator.</summary>
     Aspire = 1 << 28,
+
+    /// <summary>nginx, as a reverse proxy.</summary>
+    Nginx = 1 << 29,
 }

@@ -85,6 +85,7 @@ public sealed class Prerequisites(string root)
             "micromamba, to install Kubernetes"),
         Needs.DocFx => Program("docfx"),
         Needs.Nats => Program("nats-server"),
+        Needs.Nginx => (!OperatingSystem.IsWindows() && Has("nginx"), "nginx on a Unix system"),
         _ => throw new ArgumentOutOfRangeException(nameof(need), need, null),
     };
 

@@ -25,7 +25,7 @@ internal sealed partial record TestSelection(List<string> Projects, Needs Needs,
     const string AnalyzerTests = "tests/AkkaRaft.Analyzers.Tests/AkkaRaft.Analyzers.Tests.csproj";
 
     const Needs ForUnitTests = Needs.Promtool | Needs.OpenSsl;
-    const Needs ForIntegrationTests = Needs.PostgreSql | Needs.Chromium | Needs.DocFx;
+    const Needs ForIntegrationTests = Needs.PostgreSql | Needs.Chromium | Needs.DocFx | Needs.Nginx;
 
     // A quick test that needs more is skipped on a fresh machine, which fails CI.
     const Needs ForQuickTests = Needs.OpenSsl | Needs.Curl | Needs.History;
