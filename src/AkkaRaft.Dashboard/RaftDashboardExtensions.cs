@@ -43,6 +43,7 @@ public static class RaftDashboardExtensions
         foreach (var name in PageFiles.Names) page.MapGet(name, Guarded(context => PageFiles.File(context, name)));
         page.MapGet("data", ForScripts(state.Now)).DisableCookieRedirect();
         page.MapGet("live", ForScripts(state.Live)).DisableCookieRedirect();
+        page.MapGet("rights", ForScripts(state.Rights)).DisableCookieRedirect();
         page.MapGet("rows", ForScripts(new RowAnswers(groups, access, services).Get)).DisableCookieRedirect();
         page.MapGet("token", ForScripts(acts.Token)).DisableCookieRedirect();
         page.MapPost("transfer", ForScripts(acts.Transfer)).DisableCookieRedirect();

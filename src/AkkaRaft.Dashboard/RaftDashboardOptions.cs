@@ -12,7 +12,7 @@ public sealed class RaftDashboardOptions
     public string? ActPolicy { get; set; }
 
     /// <summary>The authorization policy that viewers must meet to read the rows of any table. Null: nobody
-    /// may.</summary>
+    /// may, unless <see cref="LocalBrowsersMayReadRows"/> is set.</summary>
     public string? DataPolicy { get; set; }
 
     /// <summary>Whether browsers on this machine may act where there is no <see cref="ActPolicy"/>.</summary>
@@ -20,6 +20,12 @@ public sealed class RaftDashboardOptions
     /// could anyone whose requests arrive through a proxy that does not identify itself. They must also be
     /// allowed to see the page: see <see cref="ReadPolicy"/>.</remarks>
     public bool LocalBrowsersMayAct { get; set; }
+
+    /// <summary>Whether browsers on this machine may read the rows of any table where there is no
+    /// <see cref="DataPolicy"/>. Default: false.</summary>
+    /// <remarks>It has an effect only in the Development environment, because a proxy in front of a deployed service
+    /// can look like a local browser.</remarks>
+    public bool LocalBrowsersMayReadRows { get; set; }
 
     /// <summary>Whether the nodes are polled every ten seconds while there is no viewer, so that the charts have the
     /// last five minutes when the page opens. Default: true.</summary>

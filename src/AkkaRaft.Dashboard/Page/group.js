@@ -1,26 +1,37 @@
 // The state of a group at a glance, and what is wrong with it.
 
 import { byId, each, el, mark, say, set } from './dom.js';
-import { figure, hasVersions, plain, state, time } from './words.js';
+import { figure, hasVersions, plain, state, time, unknown } from './words.js';
 
 const level = mark('good');
 const levelWord = el('span');
 
 export function showHead(data, group) {
-  const now = state(group);
+  showHeadline(state(group), plain(group.id), plain(group.verdict));
+  each(byId('facts'), facts(data, group), fact => fact.name, makeFact);
+  byId('facts').hidden = false;
+  byId('upgrade').hidden = group.heldUp.length === 0;
+  say(byId('upgrade'), upgradeOf(group));
+}
+
+/** The head of a page that gets no updates. The group is null if the page has none. */
+export function showUnknownHead(group, verdict) {
+  showHeadline(unknown, plain(group?.id), verdict);
+  byId('facts').hidden = true;
+  byId('upgrade').hidden = true;
+}
+
+function showHeadline(now, name, verdict) {
   if (!level.root.isConnected) byId('level').append(level.root, levelWord);
   level.show(now.level);
   say(levelWord, now.word);
   set(byId('head'), 'data-level', now.level);
-  say(byId('name'), plain(group.id));
+  say(byId('name'), name);
 
-  const [first, rest] = sentences(plain(group.verdict));
+  const [first, rest] = sentences(verdict);
   say(byId('verdict'), first);
   say(byId('more'), rest);
   byId('more').hidden = rest === '';
-  each(byId('facts'), facts(data, group), fact => fact.name, makeFact);
-  byId('upgrade').hidden = group.heldUp.length === 0;
-  say(byId('upgrade'), upgradeOf(group));
 }
 
 /** What an upgrade waits for; empty if nothing. */

@@ -1,7 +1,7 @@
 // The list of groups, when there are several: those that need attention first.
 
 import { byId, each, el, mark, say, set } from './dom.js';
-import { leaderOf, plain, state } from './words.js';
+import { leaderOf, plain, state, unknown } from './words.js';
 
 const order = { bad: 0, warn: 1, good: 2 };
 
@@ -14,6 +14,12 @@ export function choose(groups, hash, before) {
     ?? sorted(groups)[0];
 }
 
+/** Puts the shown group into the address, so that Back, a reload and a shared link return to it. */
+export function remember(group) {
+  // The address may name a group that has not started yet. A group's id has a slash, unlike the skip link's target.
+  if (!location.hash.includes('%2F')) history.replaceState(null, '', hashOf(group.id));
+}
+
 const sorted = groups => groups.map(group => ({ group, level: state(group).level }))
   .sort((a, b) => order[a.level] - order[b.level] || a.group.id.localeCompare(b.group.id, 'en', { numeric: true }))
   .map(({ group }) => group);
@@ -21,8 +27,9 @@ const sorted = groups => groups.map(group => ({ group, level: state(group).level
 export function showGroups(groups, chosen) {
   byId('groups').hidden = groups.length < 2;
   const trouble = groups.filter(group => state(group).level !== 'good').length;
-  say(byId('groups-sum'),
-    trouble === 0 ? `All ${groups.length} healthy` : `${trouble} of ${groups.length} need attention`);
+  const needs = trouble === 1 ? 'needs' : 'need';
+  const sum = trouble === 0 ? `All ${groups.length} healthy` : `${trouble} of ${groups.length} ${needs} attention`;
+  say(byId('groups-sum'), chosen?.isOutdated ? unknown.word : sum);
   const oneCluster = new Set(groups.map(group => group.cluster)).size === 1;
   const items = sorted(groups).map(group =>
     ({ group, isChosen: group === chosen, name: oneCluster ? group.group : group.id }));

@@ -1,7 +1,7 @@
 // A group's state as plain text, for a chat or a ticket. Its times are UTC, as in the nodes' logs.
 
 import { clientsNow, upgradeOf } from './group.js';
-import { diskTimes, figure, hasVersions, number, oddities, plain, role, state, time, utc } from './words.js';
+import { diskTimes, figure, hasVersions, number, oddities, plain, role, state, time, unknown, utc } from './words.js';
 
 const lastEvents = 20;
 
@@ -15,10 +15,22 @@ export function reportOf(data, group) {
     ...part('Commands received by a leader', commandLines(data, group)),
     ...part('Other unhealthy groups', data.groups.filter(other => other !== group && state(other).level !== 'good')
       .map(other => `${plain(other.id)}: ${state(other).word}. ${plain(other.verdict)}`)),
-    ...part('Events (UTC), newest last', group.events.slice(-lastEvents)
-      .map(event => `${utc(event.at)}  node ${plain(event.node)}: ${plain(event.text)}`)),
+    ...part('Events (UTC), newest last', eventLines(group)),
   ].join('\n') + '\n';
 }
+
+/** The report of a page that gets no updates. Of its last state only the events are still true. */
+export function unknownReportOf(data, group, verdict) {
+  return [
+    `${plain(group.id)}, ${utc(Date.now())} UTC: ${unknown.word}`,
+    verdict,
+    `The last update was at ${utc(data.at)} UTC.`,
+    ...part('Events until then (UTC), newest last', eventLines(group)),
+  ].join('\n') + '\n';
+}
+
+const eventLines = group => group.events.slice(-lastEvents)
+  .map(event => `${utc(event.at)}  node ${plain(event.node)}: ${plain(event.text)}`);
 
 const part = (title, lines) => lines.length === 0 ? [] : ['', title, ...lines.map(line => `  ${line}`)];
 

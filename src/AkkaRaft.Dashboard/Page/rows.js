@@ -1,75 +1,148 @@
-// The rows of any table, for viewers who meet the data policy. They are read only when the viewer asks.
+// The rows of any table, for viewers who may read them. They are read only when the viewer asks.
 
-import { byId, el, say } from './dom.js';
-import { plain } from './words.js';
+import { byId, each, el, say } from './dom.js';
+import { request } from './server.js';
+import { storedJson } from './stored.js';
+import { clock, counted, number, plain } from './words.js';
 
-const base = document.documentElement.dataset.base;
+const filters = ['key', 'prefix', 'from', 'to'];
+const timeout = 60_000;
+const retryAfter = 3000;
 
+// The id of the group whose rows the viewer may read, or null.
 let group = null;
-let next = null;
-let latest = 0;
+
+// A search is {query, before}: the request's parameters, and the number of rows on its earlier pages.
+let nextPage = null;
+let failed = null;
+let reading = null;
 
 export function showRows(data, chosen) {
-  byId('data').hidden = !data.mayBrowse;
-  if (group === chosen.id) return;
-  group = chosen.id;
-  latest++;
-  byId('data').open = false;
-  byId('data-table').replaceChildren();
-  showPage(null, '');
-}
+  say(byId('data-off'), plain(data.whyNoRows));
+  byId('data-off').hidden = !data.whyNoRows;
+  byId('data-on').hidden = Boolean(data.whyNoRows);
 
-export function wireRows() {
-  byId('data').addEventListener('toggle', () => byId('data').open && listTables());
-  byId('data-show').addEventListener('click', () => readRows(chosenRows()));
-  byId('data-next').addEventListener('click', () => readRows(next));
-  for (const name of ['key', 'prefix', 'from', 'to']) {
-    byId(`data-${name}`).addEventListener('keydown', event => event.key === 'Enter' && readRows(chosenRows()));
+  const readable = data.whyNoRows ? null : chosen.id;
+  if (readable !== group) {
+    forgetRows();
+    group = readable;
+    if (group !== null && byId('data').open) read(search());
+  } else if (failed !== null && byId('data').open && Date.now() - failed.at > retryAfter) {
+    read(failed.search);
   }
 }
 
-// Unlike plain(), it keeps spaces: they are part of the data.
-const exact = json => json.replace(/[\p{Cc}\p{Cf}]/gu, '\ufffd');
-
-const chosenRows = () =>
-  Object.fromEntries(['table', 'key', 'prefix', 'from', 'to'].map(name => [name, byId(`data-${name}`).value]));
-
-async function listTables() {
-  const found = await read({});
-  if (found === null) return;
-  byId('data-table').replaceChildren(...found.tables.map(table => el('option', { value: table.name },
-    `${plain(table.name)}: ${table.rows} rows, ${table.bytes} bytes, keys ${plain(table.keyShape)}`)));
-  byId('data-show').disabled = found.tables.length === 0;
-  showPage(null, found.tables.length === 0 ? 'This state machine has no tables.' : '');
+/** Removes all of a group's data from the page. */
+export function forgetRows() {
+  group = null;
+  clear('');
+  showTables([]);
+  for (const name of filters) byId(`data-${name}`).value = '';
 }
 
-async function readRows(wanted) {
-  if (!wanted.table) return;
-  const page = await read(wanted);
-  if (page === null) return;
-  next = page.hasMore ? { ...wanted, after: page.rows.at(-1).key } : null;
-  showPage(page, page.rows.length === 0 ? 'No row matches.'
-    : `${page.rows.length} rows${page.hasMore ? '; there are more' : ''}.`);
+export function wireRows() {
+  byId('data').addEventListener('toggle', () => {
+    if (!byId('data').open || group === null) return;
+    clear('');
+    read({ query: {}, before: 0 });
+  });
+  byId('data-table').addEventListener('change', searchAgain);
+  byId('data-show').addEventListener('click', searchAgain);
+  byId('data-next').addEventListener('click', () => read(nextPage));
+  for (const name of filters) {
+    byId(`data-${name}`).addEventListener('input', dropResults);
+    byId(`data-${name}`).addEventListener('keydown', event => event.key === 'Enter' && searchAgain());
+  }
 }
 
-/** Returns null after an error, which it shows, and if the viewer has asked for something else meanwhile. */
-async function read(query) {
-  const asked = ++latest;
-  const answer = await fetch(`${base}/rows?${new URLSearchParams({ ...query, group })}`).catch(() => null);
-  const told = await answer?.json().catch(() => null);
-  if (asked !== latest) return null;
-  if (answer?.ok && told) return told;
-  showPage(null, plain(told?.detail ?? 'The dashboard server is not responding.'));
-  return null;
+/** What the form asks for. Without a table, the server only lists the tables. */
+function search() {
+  const query = Object.fromEntries(['table', ...filters].map(name => [name, byId(`data-${name}`).value]));
+  return { query, before: 0 };
 }
 
-function showPage(page, note) {
+function searchAgain() {
+  clear('');
+  read(search());
+}
+
+// Results must never stand below a search that they do not answer. The list of tables is still wanted.
+function dropResults() {
+  if (byId('data-table').value !== '') clear('Press Enter to search.');
+}
+
+function cancel() {
+  reading?.abort();
+  failed = null;
+}
+
+function clear(note) {
+  cancel();
+  showPage([], null, note);
+}
+
+async function read(wanted) {
+  cancel();
+  reading = new AbortController();
+  const { signal } = reading;
+  // During a retry, the error stays readable.
+  if (byId('data-note').textContent === '') say(byId('data-note'), 'Reading …');
+  try {
+    const answer = await request(`rows?${new URLSearchParams({ ...wanted.query, group })}`, timeout, { signal });
+    if (!signal.aborted) showAnswer(wanted, answer);
+  } catch (failure) {
+    if (signal.aborted) return;
+    failed = failure.isTransient ? { search: wanted, at: Date.now() } : null;
+    showPage([], null, failure.isTransient ? `${failure.message} Retrying.` : failure.message);
+  }
+}
+
+function showAnswer({ query, before }, { tables, rows, hasMore }) {
+  showTables(tables);
+  if (rows === undefined) {
+    showPage([], null, tables.length === 0 ? 'This state machine has no tables.' : '');
+    return;
+  }
+
+  const next = hasMore ? { query: { ...query, after: rows.at(-1).key }, before: before + rows.length } : null;
+  showPage(rows, next, `${rangeOf(before, rows.length, hasMore)} Read at ${clock(Date.now())}.`);
+  if (before > 0) byId('data-note').scrollIntoView({ block: 'nearest' });
+}
+
+function rangeOf(before, count, hasMore) {
+  if (count === 0) return before === 0 ? 'No row matches.' : 'There are no more rows.';
+  if (before === 0 && !hasMore) return `${counted(count, 'row')}.`;
+  const range = count === 1 ? `Row ${number(before + 1)}` : `Rows ${number(before + 1)} to ${number(before + count)}`;
+  return hasMore ? `${range}; there are more.` : `${range}.`;
+}
+
+// The options stay the same elements, so the chosen table stays chosen.
+function showTables(tables) {
+  each(byId('data-table'), tables, table => table.name, ({ name }) => {
+    const root = el('option', { value: name });
+    return {
+      root,
+      show({ rows, bytes, keyShape }) {
+        say(root, `${plain(name)}: ${counted(rows, 'row')}, ${counted(bytes, 'byte')}, keys ${plain(keyShape)}`);
+      },
+    };
+  });
+}
+
+function showPage(rows, next, note) {
+  nextPage = next;
   say(byId('data-note'), note);
-  byId('data-region').hidden = !page?.rows.length;
+  byId('data-rows').replaceChildren(...rows.map(makeRow));
+  byId('data-region').hidden = rows.length === 0;
+  byId('data-region').scrollTo(0, 0);
   // The focused button is about to disappear.
-  if (!page?.hasMore && document.activeElement === byId('data-next')) byId('data-show').focus();
-  byId('data-next').hidden = !page?.hasMore;
-  byId('data-rows').replaceChildren(...(page?.rows ?? []).map(row => el('tr', {},
-    el('th', { scope: 'row' }, exact(row.key)),
-    el('td', {}, exact(row.value) + (row.length > row.value.length ? `… (${row.length} characters)` : '')))));
+  if (next === null && document.activeElement === byId('data-next')) byId('data-show').focus({ preventScroll: true });
+  byId('data-next').hidden = next === null;
+}
+
+function makeRow({ key, value, length }) {
+  const cut = length > value.length ? [el('span', { class: 'quiet' }, `… (${counted(length, 'character')})`)] : [];
+  return el('tr', {},
+    el('th', { scope: 'row' }, el('div', { class: 'stored' }, ...storedJson(key))),
+    el('td', { class: 'stored' }, ...storedJson(value), ...cut));
 }

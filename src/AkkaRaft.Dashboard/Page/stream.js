@@ -1,55 +1,83 @@
 // Receives the state each second, and reports why when it does not arrive.
 
+import { base, request } from './server.js';
+
 const patience = 3000;
 const lostAfter = 5000;
+const reopenAfter = 10_000;
+const checkRightsEvery = 3000;
 const kept = 300_000;
 
-/** Calls hear(data) for each state, and tick(lost) each second: null, or {why} when the page is out of date. */
-export function follow(base, hear, tick) {
+/**
+ * Calls hear(data) for each state, and tick(lost) each second: null, or {why, needsSignIn} when the page is out of
+ * date.
+ */
+export function follow(hear, tick) {
   let source;
   let data = null;
-  let last = 0;
-  const began = Date.now();
-  let why = '';
-  let asking = false;
+  let heardAt = Date.now();
+  let streamedAt = Date.now();
+  let openedAt;
+  let failure = null;
+  let isAsking = false;
 
   function open() {
     source?.close();
+    openedAt = Date.now();
     source = new EventSource(`${base}/live`);
-    source.onmessage = event => take(event.data);
+    source.onmessage = event => {
+      streamedAt = Date.now();
+      take(JSON.parse(event.data));
+    };
   }
 
-  function take(text) {
-    data = whole(JSON.parse(text), data);
-    last = Date.now();
-    why = '';
+  function take(next) {
+    data = whole(next, data);
+    heardAt = Date.now();
+    failure = null;
     hear(data);
+  }
+
+  function fail(cause) {
+    // Only a new state ends a sign-out, or the old one would be shown again.
+    if (failure?.needsSignIn && !cause.needsSignIn) return;
+    failure = cause;
+    if (!cause.needsSignIn) return;
+    // An open stream still has the credentials that it began with.
+    source.close();
+    report();
+  }
+
+  function report() {
+    const needsSignIn = failure?.needsSignIn ?? false;
+    const isLost = needsSignIn || Date.now() - heardAt > lostAfter;
+    tick(isLost ? { why: failure?.message ?? 'The dashboard server has sent nothing.', needsSignIn } : null);
   }
 
   // A plain request reveals why the stream fails, and replaces it behind a proxy that buffers streams.
   async function ask() {
-    asking = true;
-    try {
-      const answer = await fetch(`${base}/data`, { redirect: 'manual', signal: AbortSignal.timeout(patience) });
-      if (answer.ok) {
-        take(await answer.text());
-        // The browser does not reconnect after a response that is not an event stream.
-        if (source.readyState === EventSource.CLOSED) open();
-      } else {
-        why = refusal(answer);
-      }
-    } catch {
-      why = 'The dashboard server is not responding.';
-    }
-    asking = false;
+    isAsking = true;
+    const next = await request('data', patience).catch(fail);
+    isAsking = false;
+    if (next === undefined) return;
+    // The browser does not reconnect after a response that is not an event stream, nor does it notice a dead one.
+    const isDead = Date.now() - Math.max(streamedAt, openedAt) > reopenAfter;
+    if (isDead || source.readyState === EventSource.CLOSED) open();
+    take(next);
+  }
+
+  // The viewer may have signed out in another tab, or signed in as someone else.
+  async function checkRights() {
+    if (data === null || failure !== null) return;
+    const rights = await request('rights', patience).catch(cause => cause.needsSignIn ? fail(cause) : undefined);
+    if (rights !== undefined && (rights.mayAct !== data.mayAct || rights.whyNoRows !== data.whyNoRows)) open();
   }
 
   open();
+  setInterval(checkRights, checkRightsEvery);
   setInterval(() => {
-    const now = Date.now();
-    const silence = now - Math.max(last, began);
-    if (silence > patience && !asking) ask();
-    tick(silence > lostAfter ? { why } : null);
+    if (Date.now() - streamedAt > patience && !isAsking) ask();
+    report();
   }, 1000);
 }
 
@@ -66,11 +94,4 @@ function whole(next, before) {
     return { ...group, events: group.events ?? old.events, traffic };
   });
   return { ...next, groups };
-}
-
-function refusal(answer) {
-  if (answer.type === 'opaqueredirect' || answer.status === 401 || answer.status === 403) {
-    return 'You are no longer authorized. Reload the page and sign in.';
-  }
-  return `The dashboard server returned status ${answer.status}.`;
 }

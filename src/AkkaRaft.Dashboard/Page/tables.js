@@ -2,6 +2,7 @@
 // table of its indexes.
 
 import { byId, each, el, say, set } from './dom.js';
+import { storedText } from './stored.js';
 import { clock, plain } from './words.js';
 
 /** Shows a list whose items have no key but their position. */
@@ -29,7 +30,7 @@ function makeTable() {
       set(note, 'class', table.trouble ? null : 'quiet');
       set(region, 'aria-label', plain(table.title));
       region.hidden = table.rows.length === 0;
-      inOrder(heads, table.columns, () => makeCell('th', { scope: 'col' }));
+      inOrder(heads, table.columns, makeHead);
       inOrder(rows, table.rows, makeRow);
     },
   };
@@ -43,10 +44,20 @@ function noteOf({ rows, hasMore, readAt, trouble }) {
 
 function makeRow() {
   const root = el('tr');
-  return { root, show: cells => inOrder(root, cells, () => makeCell('td')) };
+  return { root, show: cells => inOrder(root, cells, makeCell) };
 }
 
-function makeCell(name, attributes) {
-  const root = el(name, attributes);
+function makeHead() {
+  const root = el('th', { scope: 'col' });
   return { root, show: text => say(root, plain(text)) };
+}
+
+function makeCell() {
+  const root = el('td', { class: 'stored' });
+  return {
+    root,
+    show(text) {
+      if (root.textContent !== text) root.replaceChildren(...storedText(text));
+    },
+  };
 }

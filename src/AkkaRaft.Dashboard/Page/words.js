@@ -10,6 +10,9 @@ export const number = value => value === null || value === undefined ? '' : whol
 /** Two significant digits: 1.2, 12, 120. */
 export const figure = value => value < 10 ? short.format(value) : whole.format(Math.round(value));
 
+/** As in "1 row" and "1,200 rows". */
+export const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
+
 export function time(ms) {
   if (ms === null || ms === undefined) return '';
   if (ms < 1000) return `${figure(ms)} ms`;
@@ -145,15 +148,18 @@ export const hasVersions = group => group.machineVersion > 1 || group.nodes.some
 
 /** Who leads, in a few words that begin a sentence. */
 export function leaderOf(group) {
+  if (group.isOutdated) return 'Leader unknown';
   if (group.leader !== null) return `Leader: node ${plain(group.leader)}`;
   return isKnown(group) ? 'No leader' : 'All nodes unreachable';
 }
 
 const verdicts = { good: 'Healthy', warn: 'Needs attention', bad: 'Unavailable for writes' };
 
+export const unknown = { level: 'bad', word: 'Status unknown' };
+
 /** A group's health: {level, word}. */
 export function state(group) {
-  if (!isKnown(group)) return { level: 'bad', word: 'Status unknown' };
+  if (group.isOutdated || !isKnown(group)) return unknown;
   if (group.hasDiverged) {
     return { level: 'bad', word: group.canWrite === false ? 'Diverged, and unavailable for writes' : 'Diverged' };
   }

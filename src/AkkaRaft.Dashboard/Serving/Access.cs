@@ -62,15 +62,28 @@ internal sealed class Access
     }
 
     /// <summary>Why the viewer may not read rows; null if it may.</summary>
-    public async Task<string?> WhyNotBrowse(HttpContext context) =>
-        _options.DataPolicy is null ? "This dashboard shows no rows. To enable that, set the authorization policy that "
-            + $"users must meet: {LocalBrowser.HowToAllow(nameof(_options.DataPolicy))}."
-        : (await Evaluate(context, _options.DataPolicy).NoContext()).Result.Succeeded ? null
-        : $"Reading rows requires the authorization policy \"{_options.DataPolicy}\".";
+    public async Task<string?> WhyNotBrowse(HttpContext context)
+    {
+        if (_options.DataPolicy is null)
+        {
+            const string option = nameof(_options.DataPolicy);
+            return _options.LocalBrowsersMayReadRows && IsDevelopment
+                ? LocalBrowser.WhyNot(context, option)
+                : "Rows are off, because they show your users' data. To see them, run \"akkaraft dashboard --rows\". "
+                + $"Or set an option of the service's dashboard: {option}, or in the Development environment "
+                + $"{nameof(_options.LocalBrowsersMayReadRows)}.";
+        }
+
+        return (await Evaluate(context, _options.DataPolicy).NoContext()).Result.Succeeded
+            ? null
+            : $"Reading rows requires the authorization policy \"{_options.DataPolicy}\".";
+    }
+
+    bool IsDevelopment => _services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
 
     // A proxy on this machine can look exactly like a local browser, so that test protects no deployed service.
     string? WhyNotWithoutPolicy(HttpContext context) =>
-        _services.GetService<IHostEnvironment>()?.IsDevelopment() == true
+        IsDevelopment
             ? LocalBrowser.WhyNot(context, nameof(_options.ReadPolicy))
             : "Outside the Development environment, the dashboard needs an authorization policy. Set the one that "
                 + $"viewers must meet: {LocalBrowser.HowToAllow(nameof(_options.ReadPolicy))}. Or run akkaraft "

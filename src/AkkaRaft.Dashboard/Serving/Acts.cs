@@ -46,7 +46,8 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
                 throw new InvalidOperationException($"The leader has changed: it is node {now.Node}, in term "
                     + $"{now.Term}. Nothing was done. Check the group's current state before you retry.");
             var leader = await client.TransferLeadership(to, cancellationToken: ended).NoContext();
-            return $"Node {leader.Node} is the leader in term {leader.Term}.";
+            return new Outcome($"Node {leader.Node} is the leader in term {leader.Term}.", leader.Node.Value,
+                leader.Term.Value);
         }).NoContext();
     }
 
@@ -61,8 +62,8 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
             is var (_, target))
         {
             var node = target.Node is { } one ? $"node {one} of " : "";
-            await Do(context, $"run \"{command.Name}\" for {node}{order.Group}", ended => command.Run(target, ended))
-                .NoContext();
+            await Do(context, $"run \"{command.Name}\" for {node}{order.Group}",
+                async ended => new Outcome(await command.Run(target, ended).NoContext())).NoContext();
         }
     }
 
@@ -121,7 +122,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "A command is the application's, and may fail in any way.")]
-    async Task Do(HttpContext context, string what, Func<CancellationToken, Task<string>> act)
+    async Task Do(HttpContext context, string what, Func<CancellationToken, Task<Outcome>> act)
     {
         var user = ActTokens.UserOf(context.User) is { Length: > 0 } name
             ? string.Concat(name.Select(letter => char.IsControl(letter) ? ' ' : letter))
@@ -130,27 +131,27 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
         // A browser that disconnects does not cancel the action, whose outcome is logged.
         using var limit = new CancellationTokenSource(LongestAct, time);
         int? refusal = null;
-        string text;
+        Outcome outcome;
         try
         {
-            text = await act(limit.Token).NoContext();
-            Done(_log, user, what, text);
+            outcome = await act(limit.Token).NoContext();
+            Done(_log, user, what, outcome.Text);
         }
         catch (Exception cause)
         {
             var isLate = cause is OperationCanceledException && limit.IsCancellationRequested;
-            text = isLate
+            outcome = new Outcome(isLate
                 ? $"The action did not finish within {Phrase.Time(LongestAct)}, and may still complete."
-                : cause.Message;
+                : cause.Message);
             refusal = isLate || cause is IRaftFailure { IsSurelyNotApplied: false }
                 ? StatusCodes.Status504GatewayTimeout
                 : StatusCodes.Status409Conflict;
-            Failed(_log, user, what, text);
+            Failed(_log, user, what, outcome.Text);
         }
 
         if (context.RequestAborted.IsCancellationRequested) return;
-        if (refusal is { } status) await Answers.Refuse(context, status, text).NoContext();
-        else await Answers.Json(context, new { done = true, text }).NoContext();
+        if (refusal is { } status) await Answers.Refuse(context, status, outcome.Text).NoContext();
+        else await Answers.Json(context, new { done = true, outcome.Text, outcome.Leader, outcome.Term }).NoContext();
     }
 
     static Task Refuse(HttpContext context, string why) =>
@@ -169,4 +170,7 @@ internal sealed partial class Acts(GroupClients groups, Access access, RaftDashb
     sealed record TransferOrder(string Group, string Leader, long? Term = null, string? To = null);
 
     sealed record CommandOrder(string Command, string Group, string? Node = null);
+
+    // After a transfer, the page shows the text only as long as this leader and this term last.
+    sealed record Outcome(string Text, string? Leader = null, long? Term = null);
 }

@@ -8,9 +8,10 @@ namespace AkkaRaft.Dashboard.Serving;
 /// <summary>Writes the dashboard's HTTP responses.</summary>
 internal static class Answers
 {
-    // Allows only the page's own files, and no inline script or style, so injected markup is inert.
+    // Allows only the page's own files, and no inline script or style, so injected markup is inert. An image may
+    // be inline, because the page changes its icon when it has lost its server.
     const string ContentPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
-        + "img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+        + "img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     public static void AddHeaders(HttpResponse response)
     {

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AkkaRaft.Dashboard.Serving;
 
-/// <summary>Serves a group's list of tables, or a page of one table's rows. Keys and values are texts.</summary>
+/// <summary>Serves a group's list of tables, and a page of one table's rows. Keys and values are texts.</summary>
 internal sealed partial class RowAnswers(GroupClients groups, Access access, IServiceProvider services)
 {
     const int PageRows = 50;
@@ -41,8 +41,9 @@ internal sealed partial class RowAnswers(GroupClients groups, Access access, ISe
     {
         var group = Given("group") ?? "";
         var inspector = groups.Find(group)?.Inspector ?? throw new ArgumentException("There is no such group.");
-        if (Given("table") is not { } table)
-            return new { tables = await inspector.ListTables(null, context.RequestAborted).NoContext() };
+        // Also with each page, so that the tables' sizes are as recent as the rows beside them.
+        var tables = await inspector.ListTables(null, context.RequestAborted).NoContext();
+        if (Given("table") is not { } table) return new { tables };
 
         var (user, shown) = (Printable(ActTokens.UserOf(context.User)), Printable(table));
         var address = context.Connection.RemoteIpAddress?.ToString();
@@ -55,7 +56,7 @@ internal sealed partial class RowAnswers(GroupClients groups, Access access, ISe
         var rows = await inspector.Rows(table, filter, cancellationToken: context.RequestAborted).Take(PageRows + 1)
             .Select(row => new { row.Key, row.Type, Value = Truncated(row.Value), row.Value.Length })
             .ToListAsync(context.RequestAborted).NoContext();
-        return new { rows = rows.Take(PageRows), hasMore = rows.Count > PageRows };
+        return new { tables, rows = rows.Take(PageRows), hasMore = rows.Count > PageRows };
 
         string? Given(string name) => context.Request.Query[name] is [{ Length: > 0 } text] ? text : null;
     }

@@ -13,8 +13,9 @@ namespace AkkaRaft.Dashboard.Serving;
 internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOptions options,
     IServiceProvider services)
 {
-    // The page then reconnects, so a viewer's authorization is checked again.
-    static readonly TimeSpan LongestStream = TimeSpan.FromMinutes(10);
+    // A stream keeps the credentials that it began with. The page notices a sign-out sooner, by asking for its rights,
+    // but any other reader is checked again only when it reconnects.
+    static readonly TimeSpan LongestStream = TimeSpan.FromMinutes(1);
 
     // Ends the streams at shutdown if the web server does not signal when it is about to close connections.
     readonly CancellationToken _stopping =
@@ -26,6 +27,10 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
         var view = await poller.GetView(null, context.RequestAborted).NoContext();
         await Answers.Write(context, MediaTypeNames.Application.Json, Json(view, rights)).NoContext();
     }
+
+    /// <summary>What the viewer may do now. The answer is small, so an open page asks every few seconds.</summary>
+    public async Task Rights(HttpContext context) =>
+        await Answers.Json(context, await RightsOf(context).NoContext()).NoContext();
 
     public async Task Live(HttpContext context)
     {
@@ -57,10 +62,10 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
         }
     }
 
-    async Task<(bool MayAct, bool MayBrowse)> RightsOf(HttpContext context) =>
-        (await access.WhyNotAct(context).NoContext() is null, await access.WhyNotBrowse(context).NoContext() is null);
+    async Task<ViewerRights> RightsOf(HttpContext context) =>
+        new(await access.WhyNotAct(context).NoContext() is null, await access.WhyNotBrowse(context).NoContext());
 
-    byte[] Json(View view, (bool MayAct, bool MayBrowse) rights, bool isDelta = false)
+    byte[] Json(View view, ViewerRights rights, bool isDelta = false)
     {
         var groups = isDelta ? view.Delta : view.Full;
         using var stream = new MemoryStream(groups.Length + 256);
@@ -70,7 +75,7 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
             json.WriteString("at", view.At.UtcDateTime);
             json.WriteBoolean("isNews", isDelta);
             json.WriteBoolean("mayAct", rights.MayAct);
-            json.WriteBoolean("mayBrowse", rights.MayBrowse);
+            json.WriteString("whyNoRows", rights.WhyNoRows);
             json.WritePropertyName("commands");
             JsonSerializer.Serialize(json, rights.MayAct ? options.Commands : [], JsonSerializerOptions.Web);
             json.WritePropertyName("groups");
@@ -80,4 +85,6 @@ internal sealed class StateAnswers(Poller poller, Access access, RaftDashboardOp
 
         return stream.ToArray();
     }
+
+    sealed record ViewerRights(bool MayAct, string? WhyNoRows);
 }

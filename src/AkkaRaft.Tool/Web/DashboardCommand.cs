@@ -17,23 +17,28 @@ public static class DashboardCommand
             if (result.GetValueOrDefault<int>() is < 0 or > IPEndPoint.MaxPort)
                 result.AddError($"--port must be 1 to {IPEndPoint.MaxPort}.");
         });
+        var rows = new Option<bool>("--rows")
+            { Description = "Shows the rows of the group's tables too. Anyone with the URL can then read all data." };
         var command = new Command("dashboard",
             "Serves a dashboard on this machine until Ctrl-C: leader, unhealthy nodes, recent events, write rate and "
             + "latency. It works without a leader. Anyone with its URL can transfer leadership.")
-            { port };
+            { port, rows };
         options.AddTo(command);
-        command.SetAction((result, _) => Run(app, options.Read(result), result.GetValue(port)));
+        command.SetAction((result, _) => Run(app, options.Read(result), result.GetValue(port), result.GetValue(rows)));
         return command;
     }
 
-    static async Task<int> Run(OperatorProgram app, ClientOptions target, int port)
+    static async Task<int> Run(OperatorProgram app, ClientOptions target, int port, bool showsRows)
     {
         using var signal = new EndSignal();
         await using var session = ClientSession.Open(app, target);
         try
         {
-            await using var page =
-                await LocalPage.Start(session.Client, port, shown => shown.Tables.Add(CoordinationGroup.Holders));
+            await using var page = await LocalPage.Start(session.Client, port, shown =>
+            {
+                shown.Tables.Add(CoordinationGroup.Holders);
+                shown.LocalBrowsersMayReadRows = showsRows;
+            });
             var code = StandardOutput.WriteLine(page.Address, ExitCodes.Done);
             if (code == ExitCodes.Done) await signal.Came;
             return code;

@@ -102,6 +102,35 @@ public sealed class PageTests(Chromium chromium)
     }
 
     [FactWith(Needs.Chromium)]
+    public async Task Back_returns_to_the_group_that_was_shown_first()
+    {
+        await using var served = await ServedPage.Start();
+        await using var window = await chromium.Open(served, page =>
+            MadeUpState.Show(page, MadeUpState.Group("first"), MadeUpState.Group("second")));
+        var name = window.Page.Locator("#name");
+        await Expect(name).ToHaveTextAsync("orders/first");
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = "second" }).ClickAsync();
+        await Expect(name).ToHaveTextAsync("orders/second");
+
+        await window.Page.GoBackAsync();
+
+        await Expect(name).ToHaveTextAsync("orders/first");
+        window.Page.Url.ShouldEndWith("#orders%2Ffirst");
+    }
+
+    [FactWith(Needs.Chromium)]
+    public async Task An_application_table_shows_its_text_as_stored()
+    {
+        const string Name = "two  spaces\u202e";
+        await using var served = await ServedPage.Start();
+        var group = MadeUpState.Group() with { Tables = [new TableData("Locks", ["Name"]) { Rows = [[Name]] }] };
+        await using var window = await chromium.Open(served, page => MadeUpState.Show(page, group));
+
+        (await window.Page.Locator("#tables td").InnerTextAsync()).ShouldBe(Name);
+        await Expect(window.Page.Locator("#tables .invisible")).ToHaveAttributeAsync("data-code", "U+202E");
+    }
+
+    [FactWith(Needs.Chromium)]
     public async Task Divergence_is_the_headline_and_is_red_although_writes_commit()
     {
         await using var served = await ServedPage.Start();
@@ -233,6 +262,7 @@ public sealed class PageTests(Chromium chromium)
         var broken = window.Page.Locator("#broken");
         await Expect(broken).ToHaveTextAsync(new Regex("status 502. Last update at [0-9:]{8}, [0-9]+ s ago."));
         await Expect(window.Page.GetByRole(AriaRole.Status).First).ToContainTextAsync("Not receiving updates.");
+        (await window.Page.RunAxe()).Violations.Select(rule => rule.Id).ShouldBeEmpty();
 
         await MadeUpState.Show(window.Page, MadeUpState.Group() with
             { Verdict = "There is a leader: node 1, of term 8." });

@@ -89,7 +89,8 @@ public sealed class AccessTests
         await using var page = await ServedPage.Mapped(null,
             app => app.MapRaftDashboard("/raft", options => options.LocalBrowsersMayAct = mayAct), environment);
 
-        foreach (var path in (string[])["/raft", "/raft/page.js", "/raft/data", "/raft/live", "/raft/token"])
+        foreach (var path in (string[])
+            ["/raft", "/raft/page.js", "/raft/data", "/raft/live", "/raft/rights", "/raft/token"])
         {
             using var answer = await page.Get(path);
             answer.StatusCode.ShouldBe(HttpStatusCode.Forbidden, path);
@@ -173,7 +174,7 @@ public sealed class AccessTests
 
     static readonly string[] s_headers =
     [
-        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
+        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; "
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
         "nosniff", "no-referrer", "no-store",
     ];

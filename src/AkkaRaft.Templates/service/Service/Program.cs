@@ -12,7 +12,7 @@ builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("Akk
 var app = builder.Build();
 app.MapRaft();
 // Outside Development, the dashboard needs a ReadPolicy: see AkkaRaft's docs/dashboard.md.
-app.MapRaftDashboard("/raft");
+app.MapRaftDashboard("/raft", options => app.Configuration.Bind("Dashboard", options));
 
 // Metrics are not for the service's callers, so they have a port of their own. Kestrel must listen there too.
 var metricsPort = app.Configuration.GetValue<int?>("MetricsPort");
