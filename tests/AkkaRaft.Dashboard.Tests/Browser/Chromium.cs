@@ -36,6 +36,17 @@ public sealed class Chromium : IAsyncLifetime
         await page.GotoAsync(new Uri(served.Browser.BaseAddress!, path).ToString());
         return window;
     }
+
+    /// <summary>Opens a page that another process serves.</summary>
+    internal async Task<Window> OpenAddress(string address, Func<IPage, Task>? prepare = null)
+    {
+        var page = await _browser!.NewPageAsync();
+        page.SetDefaultTimeout(Patience);
+        var window = new Window(page);
+        if (prepare is not null) await prepare(page);
+        await page.GotoAsync(address);
+        return window;
+    }
 }
 
 /// <summary>A page, and what the browser complains of: errors in scripts, and what the policy forbids.</summary>
