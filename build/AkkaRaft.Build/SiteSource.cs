@@ -9,6 +9,8 @@ namespace AkkaRaft.Build;
 /// </summary>
 internal sealed partial class SiteSource(string target)
 {
+    const string ReleaseNotes = "RELEASE_NOTES.md";
+
     /// <summary>A browser shows these as they are. Any other file gets the suffix .txt.</summary>
     static readonly string[] Viewable = [".txt", ".json", ".png", ".svg"];
 
@@ -50,9 +52,17 @@ internal sealed partial class SiteSource(string target)
         if (!Path.Exists(path) || !_copied.Add(path)) return copy;
 
         if (isFolder) Save(copy, WithSiteLinks(copy, ListOf(path)));
-        else if (extension == ".md") Save(copy, WithSiteLinks(path, File.ReadAllText(path)));
+        else if (extension == ".md") Save(copy, WithSiteLinks(path, TextOf(path)));
         else File.Copy(path, PlaceFor(copy));
         return copy;
+    }
+
+    /// <summary>The release notes begin with a version, as is usual for Akka.NET, but a page needs a title.</summary>
+    static string TextOf(string page)
+    {
+        var text = File.ReadAllText(page);
+        var needsTitle = page == ReleaseNotes && !text.StartsWith("# ", StringComparison.Ordinal);
+        return needsTitle ? $"# Release notes\n\n{text}" : text;
     }
 
     string WithSiteLinks(string page, string text)

@@ -53,8 +53,8 @@ internal static class Usage
           models [--quick] [NAME...]
                                  check the models of tests/models with Spin, and their negative controls;
                                  --quick: only at the smallest bounds
-          docs [--serve]         build the manual and the API reference as a site in artifacts/site;
-                                 --serve: then serve it at http://localhost:8080
+          docs [--serve [PORT]]  build the manual and the API reference as a site in artifacts/site;
+                                 --serve: then serve it at http://localhost:PORT (default: 8080)
           pack [--all-platforms | --portable]
                                  build the NuGet packages into artifacts/packages, and drop their versions from NuGet's
                                  cache. The tool is compiled ahead of time for this platform, and portable for others;

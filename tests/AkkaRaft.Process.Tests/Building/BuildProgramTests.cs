@@ -39,12 +39,31 @@ public sealed partial class BuildProgramTests(ITestOutputHelper output) : Cluste
     });
 
     [TheoryWith(Needs.Shell)]
+    [InlineData("docs --serve", 8080), InlineData("docs --serve 9090", 9090)]
+    public Task The_site_is_served_on_loopback_at_the_given_port(string line, int port) =>
+        WithCheckout(async checkout =>
+    {
+        Directory.CreateDirectory(Path.Combine(checkout.Folder, "docs"));
+        File.WriteAllText(Path.Combine(checkout.Folder, "docs", "README.md"), "");
+        checkout.Stub("docfx", """
+            mkdir -p artifacts/site/api artifacts/site/public
+            echo {} >artifacts/site/index.json
+            touch artifacts/site/public/search-worker.js
+            """);
+
+        (await checkout.Run(line)).ExitCode.ShouldBe(0);
+
+        checkout.Calls[^1].ShouldBe($"docfx [serve][artifacts/site][--hostname][localhost][--port][{port}]");
+    });
+
+    [TheoryWith(Needs.Shell)]
     [InlineData("help", 0), InlineData("clean --help", 0), InlineData("test -h", 0)]
     [InlineData("soak process --help", 0), InlineData("nonsense", 2), InlineData("test units", 2)]
     [InlineData("clean all", 2), InlineData("soak process --rounds", 2), InlineData("soak properties --times x", 2)]
     [InlineData("test unit A B", 2), InlineData("test Name~A", 2)]
     [InlineData("soak persistence --help", 0), InlineData("soak persistence --faults 0", 2)]
     [InlineData("docs --help", 0), InlineData("docs all", 2), InlineData("pack linux", 2)]
+    [InlineData("docs --serve 0", 2), InlineData("docs --serve 65536", 2), InlineData("docs 8080", 2)]
     public Task Help_and_mistakes_change_nothing(string line, int exitCode) => WithCheckout(async checkout =>
     {
         var built = Directory.CreateDirectory(Path.Combine(checkout.Folder, "src", "A", "bin")).FullName;
