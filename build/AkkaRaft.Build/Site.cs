@@ -53,7 +53,7 @@ internal sealed class Site(Shell shell, Installer installer)
         if (!await DocFx("metadata", Settings, "--logLevel", "error")) return false;
         if (!await DocFx("build", Settings, "--logLevel", "warning", "--warningsAsErrors")) return false;
         SiteIndex.Complete(Output);
-        return true;
+        return SiteCitations.Link(Output);
     }
 
     async Task<bool> DocFx(params string[] arguments) =>
