@@ -94,7 +94,8 @@ function excerptOf(text, { words, option }) {
     .map(pattern => text.search(new RegExp(pattern, 'i')))
     .find(index => index >= 0) ?? 0;
   const start = place < 80 ? 0 : text.lastIndexOf(' ', place - 80) + 1;
-  return (start > 0 ? '...' : '') + text.slice(start, place + 200);
+  const end = text.indexOf(' ', place + 200);
+  return (start > 0 ? '...' : '') + text.slice(start, end < 0 ? undefined : end);
 }
 
 /** A stem matches the start of a word, so "upgrades" finds "upgrading", and half a word finds the whole. */
