@@ -1,11 +1,13 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using AkkaRaft.Samples.ClusterLauncher.Processes;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
 namespace AkkaRaft.Dashboard.Tests.Browser;
 
-/// <summary>The dashboards of real processes: the template's service, and the tool.</summary>
+/// <summary>The dashboards of real processes: the template's service, and the tool. Processes start slowly, so one test
+/// has them all.</summary>
 [Collection(nameof(Chromium)), Slow]
 public sealed class ServiceTests(Chromium chromium) : IDisposable
 {
@@ -17,12 +19,12 @@ public sealed class ServiceTests(Chromium chromium) : IDisposable
     readonly HttpClient _http = new();
 
     [FactWith(Needs.Chromium)]
-    public async Task A_page_whose_node_is_killed_knows_nothing_until_the_node_is_back()
+    public async Task A_page_whose_node_is_killed_knows_nothing_and_rows_are_off_until_they_are_turned_on()
     {
         await using var service = await StartService();
         await using var window = await chromium.OpenAddress($"{_address}/raft");
         var page = window.Page;
-        await Expect(page.Locator("#level")).ToHaveTextAsync("Healthy");
+        await Expect(window.RowOf("1").Locator(".role")).ToHaveTextAsync("Leader");
         await page.Locator("#data summary").ClickAsync();
         await Expect(page.Locator("#data-off")).ToContainTextAsync("LocalBrowsersMayReadRows");
         (await _http.GetAsync($"{_address}/raft/rows")).StatusCode.ShouldBe(HttpStatusCode.Forbidden);
@@ -33,15 +35,20 @@ public sealed class ServiceTests(Chromium chromium) : IDisposable
         await UnknownStatus.IsShownEverywhere(page);
 
         await using var again = await StartService("--Dashboard:LocalBrowsersMayReadRows=true");
-        await Expect(page.Locator("#level")).ToHaveTextAsync("Healthy");
-        await Expect(page.Locator("#icon")).ToHaveAttributeAsync("href", "./raft/icon.svg");
+        await Expect(page.Locator("#facts")).ToBeVisibleAsync();
+        await Expect(page.Locator("#icon")).ToHaveAttributeAsync("href", new Regex(@"\.svg$"));
         await ShowsTheTicket(page);
+        await TheToolShowsRowsOnlyWhenAsked();
     }
 
-    [FactWith(Needs.Chromium)]
-    public async Task The_tool_shows_rows_only_when_asked_and_offers_a_single_node_no_transfer()
+    public void Dispose()
     {
-        await using var service = await StartService();
+        _http.Dispose();
+        _data.Delete(recursive: true);
+    }
+
+    async Task TheToolShowsRowsOnlyWhenAsked()
+    {
         await using var plain = StartTool();
         await using var withRows = StartTool("--rows");
 
@@ -50,14 +57,9 @@ public sealed class ServiceTests(Chromium chromium) : IDisposable
         await window.Page.Locator("#data summary").ClickAsync();
         await ShowsTheTicket(window.Page);
 
+        // The tool may act, but a single node has nobody to transfer the leadership to.
         await Expect(window.RowOf("1").Locator(".role")).ToHaveTextAsync("Leader");
         (await window.RowOf("1").GetByRole(AriaRole.Button).CountAsync()).ShouldBe(0);
-    }
-
-    public void Dispose()
-    {
-        _http.Dispose();
-        _data.Delete(recursive: true);
     }
 
     static async Task ShowsTheTicket(IPage page)

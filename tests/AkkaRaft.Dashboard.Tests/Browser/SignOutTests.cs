@@ -48,7 +48,7 @@ public sealed class SignOutTests(Chromium chromium)
         await Eventually.Holds("the stream has ended", () => Volatile.Read(ref streams) == 0);
 
         await page.GetByRole(AriaRole.Button, new() { Name = "Sign in again" }).ClickAsync();
-        await Expect(page.Locator("#level")).ToHaveTextAsync("Healthy");
+        await Expect(window.RowOf("1").Locator(".role")).ToHaveTextAsync("Leader");
     }
 
     static void AddCookies(WebApplicationBuilder builder)
