@@ -29,7 +29,8 @@ internal sealed class PurgedDataIsGone(SimulatedCluster cluster) : ISimulatedApp
 
     SimulatedClient Operator => cluster.World.Clients[^1];
 
-    public static void Define(Scenario scenario) => scenario.StateMachine(() => new Vault())
+    public static void Define(Scenario scenario) => scenario
+        .StateMachine(() => new Vault()).NextStateMachine(() => new Vault())
         .Clients(3, Vault.Input, operationsPerSecond: 25).Application = cluster => new PurgedDataIsGone(cluster);
 
     public bool Proposes(string manifest) => !manifest.Contains(nameof(Visit), StringComparison.Ordinal);
