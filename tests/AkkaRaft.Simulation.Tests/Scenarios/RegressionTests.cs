@@ -1,5 +1,7 @@
+using AkkaRaft.Client;
 using AkkaRaft.Coordination;
 using AkkaRaft.Simulator;
+using AkkaRaft.Simulator.Purging;
 using AkkaRaft.TestKit.Reports;
 using static AkkaRaft.TestKit.Conditions;
 
@@ -193,6 +195,50 @@ public sealed class RegressionTests
         cluster.Restart(3);
         cluster.RunUntil(LeaderElected);
         return cluster;
+    }
+
+    /// <summary>
+    /// The leader crashes while the plan's last request is on its way. The next leader does not know what is committed
+    /// until its slow disk has stored its first entry.
+    /// </summary>
+    [Fact]
+    public void The_plan_of_a_purge_covers_every_acknowledged_deletion_across_a_failover()
+    {
+        using var cluster = Started(new ClusterOptions { Nodes = 1, StateMachine = () => new Vault() });
+        cluster.SendUntilDone(new Deposit(1, "secret"));
+        cluster.SendUntilDone(new Erase(1));
+        var erasure = LeadersCommands(cluster).Last().Index;
+        var (delay, latency) = (10.Milliseconds(), 300.Milliseconds());
+        cluster.NetworkFaults = new NetworkFaults { DelayMin = delay, DelayMax = delay };
+        cluster.SetDiskFaults(1, new DiskFaults { LatencyMin = latency, LatencyMax = latency });
+        // The first plan may take longer, while the client finds the leader.
+        Finish(BeginPlan());
+        var start = cluster.Now;
+        Finish(BeginPlan());
+        var duration = cluster.Now - start;
+
+        var planning = BeginPlan();
+        cluster.RunFor(duration - (1.5 * delay));
+        planning.IsCompleted.ShouldBeFalse();
+        cluster.Crash(1);
+        cluster.Start();
+        var plan = Finish(planning);
+
+        plan.Through.ShouldBeGreaterThanOrEqualTo(erasure);
+        plan.Leader.Actions.Changes.ShouldBe(1, "the operator must be asked before a change is discarded");
+
+        Task<PurgePlan> BeginPlan()
+        {
+            Task<PurgePlan>? begun = null;
+            cluster.World.Clients[0].Run(client => begun = client.Purges.Plan());
+            return begun!;
+        }
+
+        PurgePlan Finish(Task<PurgePlan> begun)
+        {
+            cluster.World.RunUntil("the plan is made", () => begun.IsCompleted);
+            return begun.GetAwaiter().GetResult();
+        }
     }
 
     static SimulatedCluster Started(ClusterOptions options)

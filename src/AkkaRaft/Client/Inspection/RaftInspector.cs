@@ -31,12 +31,18 @@ public sealed class RaftInspector
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="RaftException">The group is unavailable, or access is denied.</exception>
     public async Task<IReadOnlyList<RaftTableInfo>> ListTables(TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) =>
+        (await ReadTables(timeout, cancellationToken).NoContext()).Tables;
+
+    /// <summary>The tables, and the index at which they were read. No acknowledged write is beyond it.</summary>
+    internal async Task<(IReadOnlyList<RaftTableInfo> Tables, LogIndex Index)> ReadTables(TimeSpan? timeout,
+        CancellationToken cancellation)
     {
-        await RequireRelease(timeout, cancellationToken).NoContext();
-        var page = await Read(new() { Tables = true }, timeout, cancellationToken).NoContext();
-        return [.. page.Tables.Select(one =>
-            new RaftTableInfo(one.Saved.Name, one.Saved.KeyShape, one.Saved.Rows, one.Bytes))];
+        await RequireRelease(timeout, cancellation).NoContext();
+        var answer = await Ask(new() { Tables = true }, timeout, cancellation).NoContext();
+        var tables = PageIn(answer).Tables.Select(one =>
+            new RaftTableInfo(one.Saved.Name, one.Saved.KeyShape, one.Saved.Rows, one.Bytes));
+        return ([.. tables], answer.Index);
     }
 
     /// <summary>Rows of a table, in the order of their keys.</summary>
@@ -198,9 +204,12 @@ public sealed class RaftInspector
     RequestBody Sendable(Payload payload, bool isCommand) =>
         RequestEncoder.Sendable(payload, isCommand, typeof(RaftStoredRow), Limits);
 
-    async Task<Proto.InspectedPage> Read(Proto.Inspection request, TimeSpan? timeout, CancellationToken cancellation)
+    async Task<Proto.InspectedPage> Read(Proto.Inspection request, TimeSpan? timeout, CancellationToken cancellation) =>
+        PageIn(await Ask(request, timeout, cancellation).NoContext());
+
+    static Proto.InspectedPage PageIn(StateAnswer answer)
     {
-        var page = InspectionFormat.ReadPage((await Ask(request, timeout, cancellation).NoContext()).Value!);
+        var page = InspectionFormat.ReadPage(answer.Value!);
         return page.HasRefusal ? throw new RequestRefusedException(page.Refusal) : page;
     }
 

@@ -24,12 +24,22 @@ internal sealed class PurgeClient(RequestChannel channel, StatusClient status, R
     /// <exception cref="RaftException">The group has no leader, or an older release.</exception>
     public async Task<PurgePlan> Plan()
     {
-        // This read is linearizable, so the status that follows includes every acknowledged deletion.
-        var tables = await inspector.ListTables().NoContext();
-        var leader = await Leader().NoContext();
-        if (leader.Upgrade is not { } upgrade || !new ReplayRules(upgrade.Format).HasPurges) throw TooOld();
-        var keys = tables.FirstOrDefault(table => table.Name == IdempotencyTables.Keys)?.Rows ?? 0;
-        return new PurgePlan(leader, leader.CommitIndex, keys);
+        while (true)
+        {
+            var (tables, readAt) = await inspector.ReadTables(null, default).NoContext();
+            var leader = await Leader().NoContext();
+            if (leader.Upgrade is not { } upgrade || !new ReplayRules(upgrade.Format).HasPurges) throw TooOld();
+
+            // Only the read is linearizable. The status may be that of a leader that has just been elected, which does
+            // not know yet what is committed, and so would leave the latest deletions out.
+            if (leader.AppliedIndex >= readAt)
+            {
+                var keys = tables.FirstOrDefault(table => table.Name == IdempotencyTables.Keys)?.Rows ?? 0;
+                return new PurgePlan(leader, leader.CommitIndex, keys);
+            }
+
+            await channel.Pause(default).NoContext();
+        }
     }
 
     /// <param name="plan">What the operator has accepted.</param>
