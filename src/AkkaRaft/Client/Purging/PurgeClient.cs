@@ -31,11 +31,11 @@ internal sealed class PurgeClient(RequestChannel channel, StatusClient status, R
             if (leader.Upgrade is not { } upgrade || !new ReplayRules(upgrade.Format).HasPurges) throw TooOld();
 
             // Only the read is linearizable. The status may be that of a leader that has just been elected, which does
-            // not know yet what is committed, and so would leave the latest deletions out.
+            // not know yet what is committed, and so does not count the latest changes of the feeds.
             if (leader.AppliedIndex >= readAt)
             {
                 var keys = tables.FirstOrDefault(table => table.Name == IdempotencyTables.Keys)?.Rows ?? 0;
-                return new PurgePlan(leader, leader.CommitIndex, keys);
+                return new PurgePlan(leader, readAt, keys);
             }
 
             await channel.Pause(default).NoContext();
