@@ -32,9 +32,8 @@ internal sealed class Installer(Shell shell)
                 Needs.NpmValidators =>
                     Npm(Machine.Tools, "kubernetes-models@5.1.0", "dockerfile-utils@0.16.3", "yaml@2.9.1"),
                 Needs.Azurite => Npm(Machine.AzuriteFolder, "azurite@3.37.0"),
-                // This version is built for .NET 10, which the machine need not have.
-                Needs.PowerShell => IntoTools("PowerShell", "dotnet", "tool", "install", "PowerShell",
-                    "--version", "7.6.10", "--allow-roll-forward", "--tool-path", Machine.Tools),
+                Needs.PowerShell => IntoTools("PowerShell", "dotnet",
+                    "tool", "install", "PowerShell", "--version", "7.6.10", "--tool-path", Machine.Tools),
                 Needs.DocFx => IntoTools("DocFX", "dotnet",
                     "tool", "install", "docfx", "--version", "2.81.0", "--tool-path", Machine.Tools),
                 Needs.Aspire => IntoTools("the Aspire CLI", "dotnet",

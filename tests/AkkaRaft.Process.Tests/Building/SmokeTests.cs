@@ -197,6 +197,8 @@ public sealed class SmokeTests(ITestOutputHelper output) : ClusterTest(output)
                 ["WINEDLLOVERRIDES"] = arguments is ["winecfg", ..] ? "mscoree=;mshtml=" : "winedbg.exe=",
                 // With W^X the runtime can crash under wine 8.
                 ["DOTNET_EnableWriteXorExecute"] = "0",
+                // PowerShell is built for .NET 10, and its settings conflict with installing it to roll forward.
+                ["DOTNET_ROLL_FORWARD"] = "Major",
             },
         });
 
