@@ -7,11 +7,12 @@ namespace AkkaRaft.Storage;
 /// </summary>
 internal sealed class SegmentMover(List<WalSegment> segments, WalContents contents, SegmentLogOptions options)
 {
+    readonly Queue<(EventStream Stream, EventLocation Location)> _left = [];
+
     WalSegment? _from;
-    int _at;
 
     /// <summary>Whether a segment has events that must move.</summary>
-    public bool HasWork => _from is { Live: > 0 } && _at < _from.End;
+    public bool HasWork => _from is { Live: > 0 } && _left.Count > 0;
 
     /// <summary>Picks the segment to empty next. Call it after each batch, and when segments have gone.</summary>
     public void ChooseSegment()
@@ -19,7 +20,7 @@ internal sealed class SegmentMover(List<WalSegment> segments, WalContents conten
         if (HasWork) return;
         // The remaining events are unreadable. Keep the segment for the scan at the next start.
         if (_from is { Live: > 0 } && segments.Contains(_from)) _from.IsKept = true;
-        _from = null;
+        Reset();
         long bytes = 0, live = 0;
         WalSegment? emptiest = null;
         for (var i = 0; i < segments.Count - 1; i++)
@@ -30,7 +31,7 @@ internal sealed class SegmentMover(List<WalSegment> segments, WalContents conten
             if (segment.IsKept || segment.Live == 0) continue;
             if (segment.MustBeLeft)
             {
-                (_from, _at) = (segment, SegmentLayout.Block);
+                Begin(segment);
                 return;
             }
 
@@ -39,13 +40,15 @@ internal sealed class SegmentMover(List<WalSegment> segments, WalContents conten
         }
 
         // The current segment, the next one and the copies in flight come on top of this limit.
-        if (emptiest is null || bytes <= (2 * live) + options.LargestSegment) return;
-        _from = emptiest;
-        _at = SegmentLayout.Block;
+        if (emptiest is not null && bytes > (2 * live) + options.LargestSegment) Begin(emptiest);
     }
 
     /// <summary>Forgets its progress, after its copies were dropped for lack of a new segment.</summary>
-    public void Reset() => _from = null;
+    public void Reset()
+    {
+        _from = null;
+        _left.Clear();
+    }
 
     /// <summary>Copies some live events of the chosen segment into the next batch.</summary>
     public void Move(PendingBatch target)
@@ -57,40 +60,38 @@ internal sealed class SegmentMover(List<WalSegment> segments, WalContents conten
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             // No reader needs these events now, so writes continue and the file is kept. A purge needs the file gone,
-            // and the unreadable block may have no live event.
-            _at = _from!.IsRetired ? _at + SegmentLayout.Block : _from.End;
+            // and the unreadable event may be deleted before the others have moved.
+            if (!_from!.IsRetired) _left.Clear();
         }
+    }
+
+    // From the index and not from the file, where a corrupt record would hide the intact ones behind it.
+    void Begin(WalSegment segment)
+    {
+        List<(EventStream Stream, EventLocation Location)> events = [];
+        foreach (var stream in contents.Streams)
+        {
+            foreach (var location in stream.Events)
+            {
+                if (location.Segment == segment) events.Add((stream, location));
+            }
+        }
+
+        _from = segment;
+        foreach (var found in events.OrderBy(found => found.Location.Offset)) _left.Enqueue(found);
     }
 
     void MoveSome(PendingBatch target)
     {
         var before = target.Batch.Length;
-        Span<byte> head = stackalloc byte[WalBatch.HeadBytes];
         while (HasWork && target.Batch.Length - before < options.MovedAtOnce)
         {
-            _from!.File.Read(head, _at);
-            if (WalBatch.ReadHead(head) is not var (length, _, _))
-            {
-                _at += SegmentLayout.Block;
-                continue;
-            }
-
-            MoveBatch(_from, _at, length, target);
-            _at += SegmentLayout.Blocks(length);
-        }
-    }
-
-    /// <summary>Adds those events of a batch that are not deleted.</summary>
-    void MoveBatch(WalSegment from, int at, int length, PendingBatch target)
-    {
-        var bytes = new byte[length];
-        from.File.Read(bytes, at);
-        for (var next = WalBatch.HeadBytes; WalRecord.TryRead(bytes.AsSpan(next), out var record);
-            next += record.Bytes.Length)
-        {
-            if (record.Kind != WalRecordKind.Event || contents.Find(record) is not { } stream) continue;
-            var location = new EventLocation(EventRecord.SequenceOf(record), from, at + next, record.Bytes.Length);
-            if (stream.Has(location)) target.AddCopy(stream, location, record.Bytes);
+            var (stream, location) = _left.Dequeue();
+            if (!stream.Has(location) || !location.TryRead(out var record)) continue;
+            // A misdirected write could have put another intact record there.
+            if (record.Kind == WalRecordKind.Event && contents.Find(record) == stream
+                && EventRecord.SequenceOf(record) == location.Sequence)
+                target.AddCopy(stream, location, record.Bytes);
         }
     }
 }

@@ -42,6 +42,8 @@ internal sealed class DrivenLog : IDisposable
 
     public void Delete(ulong group, string name, long to) => _log.Delete(this[group, name], to);
 
+    public void Retire(WalSegment last) => _log.Retire(last.Number);
+
     public void Write() => TryWrite().ShouldBeNull();
 
     /// <summary>Returns why it failed.</summary>

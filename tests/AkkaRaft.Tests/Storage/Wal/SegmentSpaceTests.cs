@@ -17,9 +17,8 @@ public sealed class SegmentSpaceTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>Its live events may all be at its beginning.</summary>
     [Fact]
-    public void A_file_may_be_deleted_before_the_mover_has_read_all_of_it()
+    public void The_few_live_events_of_many_files_move_so_that_the_files_are_deleted()
     {
         using var log = new DrivenLog(_disk);
         FillFiles(log);
@@ -28,6 +27,28 @@ public sealed class SegmentSpaceTests : IDisposable
         log.WriteAll();
 
         Settled(log);
+    }
+
+    [Fact]
+    public void A_purge_moves_an_intact_event_that_lies_behind_a_corrupt_deleted_one()
+    {
+        using var log = new DrivenLog(_disk);
+        log.Add(Busy, "log", "deleted");
+        log.Write(1, "term", "needed");
+        var deleted = log[Busy, "log"].Events[0];
+        do log.Write(Busy, "log", s_large);
+        while (log[Busy, "log"].Events[^1].Segment == deleted.Segment);
+        log.Delete(Busy, "log", log[Busy, "log"].Highest);
+        log.Write();
+        var path = Path.Combine(_folder.Path, deleted.Segment.Name);
+        using (var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+            RandomAccess.Write(file, "noise"u8, deleted.Offset + deleted.Length - "noise".Length);
+
+        log.Retire(deleted.Segment);
+        log.WriteAll();
+
+        File.Exists(path).ShouldBeFalse();
+        log.Read(1, "term").ShouldBe(["needed"]);
     }
 
     [Fact]
