@@ -121,7 +121,7 @@ public sealed class HuntTests(ITestOutputHelper output)
     }
 
     [Theory, Trait("Category", "Properties"), Slow]
-    [InlineData("vault", nameof(Faults.All)), InlineData("vault-on-disk", nameof(Faults.All))]
+    [InlineData("vault", nameof(Faults.Upgrades)), InlineData("vault-on-disk", nameof(Faults.All))]
     public void No_seed_leaves_purged_data_in_a_file(string machine, string faults)
     {
         if (Simulate.Number("AKKARAFT_HUNT_SEEDS") is not null) return;

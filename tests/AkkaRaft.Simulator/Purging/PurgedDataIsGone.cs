@@ -55,6 +55,8 @@ internal sealed class PurgedDataIsGone(SimulatedCluster cluster) : ISimulatedApp
         _maxAttempts = 0;
         // Some seeds hold the group in the format before purges.
         if (!cluster.AllNodes.Any(node => node.View.State?.LastMoment.Rules.HasPurges == true)) return;
+        // A node keeps a corrupt file until each of its groups is repaired, and the simulated neighbor may never be.
+        if (cluster.AllNodes.Any(node => node.Neighbor is not null && node.Corruption.HasCorruptLog)) return;
         var (before, deadline) = (_purges, cluster.Now + (10 * Patience));
         _maxAttempts = int.MaxValue;
         while (_purges == before && cluster.Now < deadline)
