@@ -90,7 +90,7 @@ internal sealed class SegmentMover(List<WalSegment> segments, WalContents conten
             if (!stream.Has(location) || !location.TryRead(out var record)) continue;
             // A misdirected write could have put another intact record there.
             if (record.Kind == WalRecordKind.Event && contents.Find(record) == stream
-                && EventRecord.SequenceOf(record) == location.Sequence)
+                && EventRecord.SequenceOf(record) == location.Sequence && record.Bytes.Length == location.Length)
                 target.AddCopy(stream, location, record.Bytes);
         }
     }
