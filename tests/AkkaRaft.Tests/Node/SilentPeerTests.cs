@@ -49,6 +49,30 @@ public sealed class SilentPeerTests(ITestOutputHelper output) : NodeTestKit(outp
         Reconnected.ShouldBe([Address(2)], "node 3 asks as often, but its actor system answers");
     }
 
+    /// <summary>Behind a burst of the application's messages, a probe waits as long as they do.</summary>
+    [Fact]
+    public void A_peer_that_asks_for_votes_keeps_a_connection_whose_messages_the_application_values()
+    {
+        ReconnectAfter = TimeSpan.FromSeconds(40);
+        var node = StartNode(Settings(3), address => address == Address(2) ? new Unread() : Peers[address].Ref);
+        OpenChildren();
+        Recover(Settings(3));
+
+        Campaign(seconds: 19);
+        Reconnected.ShouldBeEmpty();
+        Campaign(seconds: 3);
+        Reconnected.ShouldBe([Address(2)]);
+
+        void Campaign(int seconds)
+        {
+            for (var election = 0; election < seconds; election++)
+            {
+                node.Tell(PreVoteOf(2));
+                Pass(seconds: 1);
+            }
+        }
+    }
+
     [Fact]
     public void Requests_that_arrive_together_after_a_pause_replace_no_connection()
     {

@@ -323,8 +323,12 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     /// <summary>
     /// A peer campaigns while this node has no leader either. If the two have dialed each other at the same time,
     /// Akka.Remote may have left their connection one-way. A peer that keeps sending is not paused, so its connection
-    /// is replaced after a few probes without an answer, long before <see cref="ReconnectAfter"/>.
+    /// is replaced after a few probes without an answer.
     /// </summary>
+    /// <remarks>
+    /// A backlog of the application's messages looks the same, and would be dropped. So whatever the application has
+    /// added to <see cref="ReconnectAfter"/> is added here too.
+    /// </remarks>
     public void OnCampaign(NodeId id, TimeSpan now, IActorRef self)
     {
         if (!_peers.TryGetValue(id, out var peer)) return;
@@ -333,7 +337,9 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         if (interval < settings.ElectionTimeoutMin / 2) return;
         peer.CampaignedAt = now;
         peer.Campaigns = interval < ProbeInterval ? peer.Campaigns + 1 : 1;
-        if (peer.Campaigns == CampaignsBeforeReconnect)
+        if (peer.Campaigns == 1) peer.CampaignsSince = now;
+        if (peer.Campaigns >= CampaignsBeforeReconnect
+            && now - peer.CampaignsSince >= ReconnectAfter - (2 * ProbeInterval))
         {
             peer.Campaigns = 0;
             log.Info("peer {0} campaigns, but its ActorSystem answers nothing: the connection to {1} is replaced", id,
@@ -463,6 +469,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
 
         /// <summary>Its campaigns in a row since it last answered a probe.</summary>
         public int Campaigns { get; set; }
+
+        public TimeSpan CampaignsSince { get; set; }
 
         public bool EverHeard { get; set; }
 
