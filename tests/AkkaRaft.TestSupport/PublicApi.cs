@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using PublicApiGenerator;
 
@@ -32,7 +33,12 @@ internal static partial class PublicApi
     // The generator leaves out what the compiler writes, but callers use the deconstruction of records.
     static string TextOf(Assembly package)
     {
-        var options = new ApiGeneratorOptions { IncludeAssemblyAttributes = false };
+        var options = new ApiGeneratorOptions
+        {
+            IncludeAssemblyAttributes = false,
+            // It names a type of the compiler, whose number changes with each private member.
+            ExcludeAttributes = [typeof(AsyncIteratorStateMachineAttribute).FullName!],
+        };
         var text = package.GeneratePublicApi(options).ReplaceLineEndings("\n");
         var deconstructions = package.GetExportedTypes().OrderBy(type => type.FullName, StringComparer.Ordinal)
             .SelectMany(type => type.GetMethods().Where(method => method.DeclaringType == type))
