@@ -85,6 +85,21 @@ public sealed class OperatorTests
         ];
     }
 
+    [FactWith(Needs.Shell), Slow]
+    public async Task A_purge_fails_while_a_process_that_may_run_another_group_is_silent()
+    {
+        await using var group = new Group(1);
+        await new Entity(group.Node(1)).Write("kept");
+        var peers = $"{group.Members.Trim('"')},2=127.0.0.1:{FreePort.Next()}";
+
+        var (exitCode, output) =
+            await Bash.Run(group.Folder.FullName, $"akkaraft purge --yes --cluster test --peers {peers}");
+
+        exitCode.ShouldBe(1, output);
+        output.ShouldContain("node 1 is purged");
+        output.ShouldContain("node 2 is NOT purged");
+    }
+
     [FactWith(Needs.Shell)]
     public async Task The_tool_folds_a_journal_without_the_application()
     {

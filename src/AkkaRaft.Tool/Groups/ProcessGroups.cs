@@ -36,6 +36,10 @@ internal sealed class ProcessGroups : IAsyncDisposable
         return groups;
     }
 
+    /// <summary>The peers that did not say which groups they run. Empty if the command names its group.</summary>
+    public IEnumerable<RaftMember> Silent(ClientOptions options) =>
+        options.CoversAllGroups ? options.Peers.Except(_found.Select(process => process.Peer)) : [];
+
     /// <summary>Whether the group runs in the same processes as the first one, and under the same node ids.</summary>
     public bool IsLikeFirst(ClientSession session) => NodesOf(session).SequenceEqual(NodesOf(All[0]));
 
@@ -85,7 +89,7 @@ internal sealed class ProcessGroups : IAsyncDisposable
         if (_found.TrueForAll(process => process.IsEarlier))
             StderrLogger.Say("Nodes of release 0.6 do not list their groups. If they run more than "
                 + $"{string.Join(", ", All.Select(session => session.Group))}, repeat this with each --group.");
-        foreach (var silent in options.Peers.Except(_found.Select(process => process.Peer)))
+        foreach (var silent in Silent(options))
             StderrLogger.Say($"Node {silent.Id} does not answer. A group that no other process runs is left out.");
         var foreign = _found.SelectMany(process => process.Nodes).Where(node => node.Cluster != options.Cluster);
         foreach (var (cluster, group) in foreign.Select(node => (node.Cluster, node.Group)).Distinct())

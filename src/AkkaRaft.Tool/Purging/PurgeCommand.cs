@@ -89,6 +89,11 @@ internal sealed class PurgeCommand(OperatorProgram app)
 
         var exitCode = (await Task.WhenAll(
             plans.Select(group => Purge(group.Session, group.Plan, group.Label, target.Timeout)))).Max();
+        // A silent member has failed the purge of its group. Any other silent process may run a group that is down.
+        var members = plans.SelectMany(group => group.Plan.Leader.Configuration!.Members);
+        foreach (var silent in groups.Silent(target).ExceptBy(members.Select(one => one.Address), one => one.Address))
+            exitCode = StandardOutput.WriteLine($"node {silent.Id} is NOT purged. It does not answer, and may run "
+                + "other groups. Start it, or remove it from the tool's members.", ExitCodes.DataSaysNo);
         exitCode = StandardOutput.WriteLine("not reached: earlier backups and the log archive, the folders of removed "
             + "nodes, and the processes' text logs", exitCode);
         return exitCode == ExitCodes.Done ? exitCode

@@ -14,6 +14,8 @@ public abstract class MembersTestKit(ITestOutputHelper output) : ClientTestKit(o
 
     protected RaftConfiguration Goes { get; set; } = Configuration(5, [1, 2, 3]);
 
+    protected LogIndex Committed { get; set; }
+
     protected IReadOnlyList<RaftPeerStatus> KnownPeers { get; set; } = [];
 
     /// <summary>The results of the next changes; without one a change succeeds.</summary>
@@ -111,7 +113,7 @@ public abstract class MembersTestKit(ITestOutputHelper output) : ClientTestKit(o
         return any;
     }
 
-    void Answer(int n, object message)
+    private protected virtual void Answer(int n, object message)
     {
         switch (message)
         {
@@ -121,7 +123,7 @@ public abstract class MembersTestKit(ITestOutputHelper output) : ClientTestKit(o
             case StatusRequest when n == Leader:
                 OnLook?.Invoke();
                 Tell(new StatusReply(new RaftStatus(Id(n), RaftRole.Leader, new Term(LeadersTerm), Id(n), default,
-                    default, default, default) { Configuration = Goes, Peers = KnownPeers }), n);
+                    default, Committed, default) { Configuration = Goes, Peers = KnownPeers }), n);
                 break;
             case MembershipRequest asked when n == Leader:
                 Asked.Add(asked);

@@ -65,7 +65,7 @@ internal sealed class PurgeClient(RequestChannel channel, StatusClient status, R
         // A member may join meanwhile, so the list is read again after each node.
         async Task<List<PurgedNode>> Round(List<PurgedNode> ended)
         {
-            while (NextMember(await Leader().NoContext(), ended) is { } member)
+            while (NextMember(await SettledLeader(note).NoContext(), ended) is { } member)
                 ended.Add(await Purge(member, note, timeout, onProgress).NoContext());
             return ended;
         }
@@ -81,6 +81,21 @@ internal sealed class PurgeClient(RequestChannel channel, StatusClient status, R
         + "changed. Finish the upgrade; akkaraft status shows what it waits for.");
 
     Task<RaftStatus> Leader() => status.GetLeaderStatus(channel.DeadlineOf(null), default);
+
+    // An uncommitted removal may be undone, and a leader that was deposed before the note may not know all members.
+    async Task<RaftStatus> SettledLeader(LogIndex note)
+    {
+        var deadline = channel.DeadlineOf(null);
+        while (true)
+        {
+            var leader = await Leader().NoContext();
+            if (leader.CommitIndex >= note && leader.Configuration!.IsCommitted) return leader;
+            if (channel.Now >= deadline)
+                throw new QueryFailedException("It is not settled which nodes are members, because the leader does "
+                    + "not commit. Start the nodes that are down, and purge again.");
+            await channel.Pause(default).NoContext();
+        }
+    }
 
     async Task DropResults(LogIndex through)
     {
