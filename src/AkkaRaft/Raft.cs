@@ -254,6 +254,7 @@ public sealed class Raft : IExtension
                 Services = services,
                 NodeAt = address => NodePath.Resolve(_system, address, settings.GroupId),
                 Reconnect = address => NodePath.Reconnect(_system, address),
+                TrafficWith = PeerConnections.Of(_system).TrafficWith,
                 ReconnectAfter = SocketSettings.StalledAfterOf(_system.Settings.Config),
                 Time = _setup.TimeProvider,
                 Entropy = _setup.Entropy,

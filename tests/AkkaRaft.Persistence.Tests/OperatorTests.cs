@@ -97,7 +97,7 @@ public sealed class OperatorTests
 
         exitCode.ShouldBe(1, output);
         output.ShouldContain("node 1 is purged");
-        output.ShouldContain("node 2 is NOT purged");
+        output.ShouldContain("NOT purged: any group that only node 2 runs");
     }
 
     [FactWith(Needs.Shell)]

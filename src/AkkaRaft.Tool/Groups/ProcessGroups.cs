@@ -29,9 +29,10 @@ internal sealed class ProcessGroups : IAsyncDisposable
         Open(app, options, grace: null);
 
     /// <summary>The same for a command that must not miss a group.</summary>
-    public static async Task<ProcessGroups> OpenForChange(OperatorProgram app, ClientOptions options)
+    public static async Task<ProcessGroups> OpenForChange(OperatorProgram app, ClientOptions options,
+        TimeSpan? grace = null)
     {
-        var groups = await Open(app, options, GraceOfChange);
+        var groups = await Open(app, options, grace ?? GraceOfChange);
         if (groups is { All.Count: > 0, _found.Count: > 0 }) groups.SayWhatMayBeMissed(options);
         return groups;
     }

@@ -6,6 +6,9 @@ namespace AkkaRaft.Tool;
 /// <summary><c>purge</c>: makes deleted data leave the files of every node, while the groups serve.</summary>
 internal sealed class PurgeCommand(OperatorProgram app)
 {
+    /// <summary>A process that does not name its groups in this time fails the purge.</summary>
+    static readonly TimeSpan GraceOfProcess = TimeSpan.FromSeconds(10);
+
     readonly ClientOptionSet _client = ClientOptionSet.ForAllGroups(app, TimeSpan.FromMinutes(10));
     readonly Option<bool> _yes = new("--yes")
         { Description = "Do not ask before it discards the changes of feeds and the results of idempotency keys." };
@@ -65,7 +68,8 @@ internal sealed class PurgeCommand(OperatorProgram app)
 
     async Task<int> Run(ClientOptions target, bool isConfirmed)
     {
-        await using var groups = await ProcessGroups.OpenForChange(app, ClientSession.ForLongOperation(target));
+        await using var groups =
+            await ProcessGroups.OpenForChange(app, ClientSession.ForLongOperation(target), GraceOfProcess);
         if (groups.All.Count == 0) return ExitCodes.NotApplied;
 
         List<(ClientSession Session, PurgePlan Plan, string Label)> plans = [];
@@ -89,11 +93,9 @@ internal sealed class PurgeCommand(OperatorProgram app)
 
         var exitCode = (await Task.WhenAll(
             plans.Select(group => Purge(group.Session, group.Plan, group.Label, target.Timeout)))).Max();
-        // A silent member has failed the purge of its group. Any other silent process may run a group that is down.
-        var members = plans.SelectMany(group => group.Plan.Leader.Configuration!.Members);
-        foreach (var silent in groups.Silent(target).ExceptBy(members.Select(one => one.Address), one => one.Address))
-            exitCode = StandardOutput.WriteLine($"node {silent.Id} is NOT purged. It does not answer, and may run "
-                + "other groups. Start it, or remove it from the tool's members.", ExitCodes.DataSaysNo);
+        foreach (var silent in groups.Silent(target))
+            exitCode = StandardOutput.WriteLine($"NOT purged: any group that only node {silent.Id} runs, because it "
+                + "did not answer. If that node was removed, leave it out of the tool's peers.", ExitCodes.DataSaysNo);
         exitCode = StandardOutput.WriteLine("not reached: earlier backups and the log archive, the folders of removed "
             + "nodes, and the processes' text logs", exitCode);
         return exitCode == ExitCodes.Done ? exitCode

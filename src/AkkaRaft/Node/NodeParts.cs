@@ -353,6 +353,7 @@ internal sealed class NodeParts
             HighestFormat = context.Options.HighestFormat,
             IsFirstNotice = Notices.Of(context.System).IsNew,
             Reconnect = context.Options.Reconnect,
+            TrafficWith = context.Options.TrafficWith,
             ReconnectAfter = context.Options.ReconnectAfter,
         };
 }

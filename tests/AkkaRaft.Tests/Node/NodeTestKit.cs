@@ -84,6 +84,7 @@ public abstract class NodeTestKit : TestKit
             NodeAt = nodeAt ?? (address => Peers[address].Ref),
             Reconnect = Reconnected.Add,
             ReconnectAfter = ReconnectAfter,
+            TrafficWith = _ => Traffic(),
             Time = new SchedulerTime((TestScheduler)Sys.Scheduler, () => _stoodStill),
             Entropy = () => ++_entropy,
             Observer = Observer,
@@ -146,6 +147,8 @@ public abstract class NodeTestKit : TestKit
     protected List<string> Reconnected { get; } = [];
 
     protected TimeSpan ReconnectAfter { get; set; }
+
+    protected Func<long?> Traffic { get; set; } = () => 0;
 
     /// <summary>The process pauses: the clock goes on, and no timer fires.</summary>
     protected void StandsStill(int milliseconds) => _stoodStill += TimeSpan.FromMilliseconds(milliseconds);

@@ -36,6 +36,7 @@ public sealed class SilentPeerTests(ITestOutputHelper output) : NodeTestKit(outp
     [Fact]
     public void A_peer_that_asks_for_votes_and_reads_nothing_gets_another_connection_within_a_few_elections()
     {
+        ReconnectAfter = TimeSpan.FromMinutes(2);
         var node = StartNode(Settings(3), address => address == Address(2) ? new Unread() : Peers[address].Ref);
         OpenChildren();
         Recover(Settings(3));
@@ -50,10 +51,12 @@ public sealed class SilentPeerTests(ITestOutputHelper output) : NodeTestKit(outp
     }
 
     /// <summary>Behind a burst of the application's messages, a probe waits as long as they do.</summary>
-    [Fact]
-    public void A_peer_that_asks_for_votes_keeps_a_connection_whose_messages_the_application_values()
+    /// <param name="growth">Of the traffic at each campaign. Null while bytes wait to be sent.</param>
+    [Theory, InlineData(100_000), InlineData(-1), InlineData(null)]
+    public void A_peer_that_asks_for_votes_keeps_a_connection_that_may_have_a_backlog(int? growth)
     {
-        ReconnectAfter = TimeSpan.FromSeconds(40);
+        long? bytes = 1_000_000;
+        (ReconnectAfter, Traffic) = (TimeSpan.FromSeconds(20), () => bytes += growth);
         var node = StartNode(Settings(3), address => address == Address(2) ? new Unread() : Peers[address].Ref);
         OpenChildren();
         Recover(Settings(3));
@@ -97,6 +100,22 @@ public sealed class SilentPeerTests(ITestOutputHelper output) : NodeTestKit(outp
 
         Pass(seconds: 25);
 
+        Reconnected.ShouldBe([Address(2)]);
+    }
+
+    [Fact]
+    public void The_probe_of_an_earlier_outage_does_not_count_against_the_connection()
+    {
+        var node = StartNode(Settings(3), address => address == Address(2) ? new Unread() : Peers[address].Ref);
+        OpenChildren();
+        Recover(Settings(3), term: 1);
+        node.Tell(PreVoteOf(2));
+        Pass(seconds: 15);
+        node.Tell(FromPeer(3, new AppendEntries(Node(3), new Term(1), 1, EntryId.Zero, [], default)));
+
+        Pass(seconds: 15);
+        Reconnected.ShouldBeEmpty();
+        Pass(seconds: 10);
         Reconnected.ShouldBe([Address(2)]);
     }
 

@@ -43,6 +43,9 @@ internal sealed record RaftNodeOptions
     /// <summary>Closes the connection to an address; the next message opens another one.</summary>
     public Action<string> Reconnect { get; init; } = _ => { };
 
+    /// <inheritdoc cref="Transport.PeerConnections.TrafficWith" />
+    public Func<string, long?> TrafficWith { get; init; } = _ => null;
+
     /// <inheritdoc cref="PeerLinks.ReconnectAfter" />
     public TimeSpan ReconnectAfter { get; init; }
 

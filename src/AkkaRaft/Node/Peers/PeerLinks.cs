@@ -17,6 +17,9 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     /// <summary>See <see cref="OnCampaign"/>. Two probes go unanswered in that time.</summary>
     const int CampaignsBeforeReconnect = 4;
 
+    /// <summary>More than heartbeats and gossip between two campaigns, and less than a slow link carries.</summary>
+    const int MaxIdleTraffic = 32 * 1024;
+
     /// <summary>The longest that a learner waits for its leader after the network has healed.</summary>
     static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
 
@@ -58,6 +61,9 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     /// Values below twice <see cref="ProbeInterval"/> have no effect.
     /// </summary>
     public TimeSpan ReconnectAfter { get; init; }
+
+    /// <inheritdoc cref="PeerConnections.TrafficWith" />
+    public Func<string, long?> TrafficWith { get; init; } = _ => null;
 
     public Func<string, bool> IsFirstNotice { get; init; } = _ => true;
 
@@ -267,6 +273,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
                 if (!peer.IsLost) peer.SilentSince = now;
                 if (campaigningFor >= ProbeInterval && now - peer.HeardAt >= ProbeInterval)
                     ProbeConnection(id, peer, now, self);
+                // The probe of an earlier outage says nothing about the connection of a later one.
+                else peer.IsProbePending = false;
                 continue;
             }
 
@@ -326,8 +334,8 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
     /// is replaced after a few probes without an answer.
     /// </summary>
     /// <remarks>
-    /// A backlog of the application's messages looks the same, and would be dropped. So whatever the application has
-    /// added to <see cref="ReconnectAfter"/> is added here too.
+    /// A probe also goes unanswered behind a backlog of the application's messages, which would be dropped. So only a
+    /// connection that is nearly idle is replaced before <see cref="ReconnectAfter"/>.
     /// </remarks>
     public void OnCampaign(NodeId id, TimeSpan now, IActorRef self)
     {
@@ -338,8 +346,12 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         peer.CampaignedAt = now;
         peer.Campaigns = interval < ProbeInterval ? peer.Campaigns + 1 : 1;
         if (peer.Campaigns == 1) peer.CampaignsSince = now;
-        if (peer.Campaigns >= CampaignsBeforeReconnect
-            && now - peer.CampaignsSince >= ReconnectAfter - (2 * ProbeInterval))
+        var traffic = TrafficWith(RouteTo(id, peer));
+        // The count falls when one of two connections closes.
+        peer.IdleIntervals = traffic - peer.TrafficAtCampaign is >= 0 and < MaxIdleTraffic ? peer.IdleIntervals + 1 : 0;
+        peer.TrafficAtCampaign = traffic;
+        var isIdle = peer.IdleIntervals >= CampaignsBeforeReconnect - 1;
+        if (peer.Campaigns >= CampaignsBeforeReconnect && (isIdle || now - peer.CampaignsSince >= ReconnectAfter))
         {
             peer.Campaigns = 0;
             log.Info("peer {0} campaigns, but its ActorSystem answers nothing: the connection to {1} is replaced", id,
@@ -471,6 +483,11 @@ internal sealed class PeerLinks(NodeIdentity me, PeerAdmission admission, string
         public int Campaigns { get; set; }
 
         public TimeSpan CampaignsSince { get; set; }
+
+        public long? TrafficAtCampaign { get; set; }
+
+        /// <summary>For how many intervals between campaigns its connection has been nearly idle.</summary>
+        public int IdleIntervals { get; set; }
 
         public bool EverHeard { get; set; }
 

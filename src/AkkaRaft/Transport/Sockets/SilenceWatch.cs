@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using AkkaRaft.Sockets;
-using Google.Protobuf;
 
 namespace AkkaRaft.Transport;
 
@@ -38,13 +37,7 @@ internal sealed class SilenceWatch(SocketTransport transport, SocketHandle handl
         Math.Clamp(transport.Settings.StalledAfter.Ticks / 20, ShortestGrace.Ticks, LongestGrace.Ticks));
 
     /// <summary>Watches a connection from Akka.Remote's handshake on. Before it, there are no heartbeats.</summary>
-    public static void Start(SocketTransport transport, SocketHandle handle, ByteString handshake)
-    {
-        if (AkkaFrames.TryRead<Pdu.Frame>(handshake)?.Control?.Greeting?.Origin is { } origin)
-            new SilenceWatch(transport, handle, origin.Host, (int)origin.Port).Check();
-    }
-
-    void Check()
+    public void Check()
     {
         if (handle.Closed.Task.IsCompleted) return;
         var heardAt = handle.ReceivedAt;

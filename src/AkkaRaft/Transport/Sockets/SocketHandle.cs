@@ -31,6 +31,8 @@ internal sealed class SocketHandle : AssociationHandle
     readonly ShutdownNotice _shutdownNotice;
     long _lastProgress;
     long _receivedAt;
+    long _receivedBytes;
+    long _writtenBytes;
     bool _isWatched;
     volatile bool _hasReceived;
     volatile bool _hasWritten;
@@ -90,6 +92,15 @@ internal sealed class SocketHandle : AssociationHandle
         }
     }
 
+    /// <summary>The bytes that it has carried in both directions; null while some wait to be sent.</summary>
+    public long? Traffic
+    {
+        get
+        {
+            lock (_gate) return _unsent.Length > 0 ? null : _writtenBytes + Volatile.Read(ref _receivedBytes);
+        }
+    }
+
     /// <summary>Completes when the socket is closed.</summary>
     public TaskCompletionSource Closed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -122,6 +133,7 @@ internal sealed class SocketHandle : AssociationHandle
             if (!_batch.Fits(payload.Length)) SendBatch();
             var isFirst = _batch.Frames.IsEmpty;
             _batch.Add(payload);
+            _writtenBytes += payload.Length;
             if (WorkerPool.Backlog < BatchingBacklog) SendBatch();
             else if (isFirst) WorkerPool.RunLast(new ActionRunnable(SendBatch));
         }
@@ -206,6 +218,7 @@ internal sealed class SocketHandle : AssociationHandle
 
             _hasReceived = true;
             Volatile.Write(ref _receivedAt, _transport.Now);
+            Volatile.Write(ref _receivedBytes, _receivedBytes + count);
             if (!Deliver(buffer.AsSpan(0, count))) return false;
             if (!untilEmpty && count < buffer.Length) return false;
         }
@@ -244,7 +257,12 @@ internal sealed class SocketHandle : AssociationHandle
 
     /// <summary>Reports Akka.Remote's handshake, which says who the peer is.</summary>
     /// <remarks>A first frame of TLS is none, and is ignored. <see cref="TlsHandle"/> reports the real one.</remarks>
-    public void OnHandshake(ByteString handshake) => SilenceWatch.Start(_transport, this, handshake);
+    public void OnHandshake(ByteString handshake)
+    {
+        if (AkkaFrames.TryRead<Pdu.Frame>(handshake)?.Control?.Greeting?.Origin is not { } origin) return;
+        PeerConnections.Of(_transport.System).Add(this, $"{origin.Host}:{origin.Port}");
+        new SilenceWatch(_transport, this, origin.Host, (int)origin.Port).Check();
+    }
 
     /// <summary>Whether the connection is open, and nothing has come since then, read or unread.</summary>
     public bool IsSilentSince(long receivedAt)
