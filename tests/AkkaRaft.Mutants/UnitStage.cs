@@ -19,9 +19,9 @@ internal sealed class UnitStage(string library) : Stage
         new("FullyQualifiedName~Tests.Collections", ["Collections"], IsTimed: false),
         new("FullyQualifiedName~Tests.Groups.Archive", ["Archive"], IsTimed: true),
         new("FullyQualifiedName~Tests.Transport.Roles", ["Authorization", "Transport"], IsTimed: true),
+        new("FullyQualifiedName~Tests.Node", ["Node"], IsTimed: true),
         // The tests of whole groups wait in real time, and together exceed the usual limit.
-        new("FullyQualifiedName~Tests.Node|FullyQualifiedName~Tests.Groups", ["Node"], IsTimed: true)
-            { Longest = TimeSpan.FromMinutes(25) },
+        new("FullyQualifiedName~Tests.Groups", ["Node"], IsTimed: true) { Longest = TimeSpan.FromMinutes(25) },
         new("FullyQualifiedName~Tests.Serialization|FullyQualifiedName~Tests.Settings", ["Serialization", "Settings"],
             IsTimed: true),
         new("(FullyQualifiedName~Tests.Journals|FullyQualifiedName~Tests.Storage)&FullyQualifiedName!~Postgres",
