@@ -277,7 +277,13 @@ public sealed class ActionTests : IDisposable
 
         await Task.WhenAll(Enumerable.Range(0, 300).Select(to => group.Propose(new Mail($"{to}", "deaf"))));
 
-        (await Log(group, 300)).ShouldContain(line => line.Contains("ignore their cancellation"));
+        // On a busy machine, the timeout of an attempt may be logged before its refusal. So more mail follows.
+        await foreach (var change in group.Changes<string>("log").WithCancellation(_limit.Token))
+        {
+            if (change.Value.Contains("ignore their cancellation", StringComparison.Ordinal)) break;
+            await group.Propose(new Mail("another", "deaf"));
+        }
+
         _postman.Calls.Count.ShouldBeLessThanOrEqualTo(256);
     }
 
