@@ -17,23 +17,25 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
             .Select(folder => folder.Name),
     ];
 
-    /// <summary>The data of each format as it was published.</summary>
-    public static TheoryData<string> Formats => [.. Folders.Where(folder => !IsPreview(folder))];
+    static readonly string[] FirstAndLastFolders =
+        ["format-1", $"format-{LastRelease.Format}-{LastRelease.Commit[..8]}"];
 
-    /// <summary>Data of the commits that introduced a format, which their release has written again.</summary>
-    public static TheoryData<string> Previews => [.. Folders.Where(IsPreview)];
+    /// <summary>The data of the first format, which needs every migration, and that of the last release.</summary>
+    public static TheoryData<string> FirstAndLast => [.. FirstAndLastFolders];
+
+    public static TheoryData<string> Others => [.. Folders.Except(FirstAndLastFolders)];
 
     public static TheoryData<string> All => [.. Folders];
 
-    [TheoryWith(Needs.Shell), MemberData(nameof(Previews)), Slow]
-    public async Task Data_from_before_a_release_opens_intact_too(string format)
+    [TheoryWith(Needs.Shell), MemberData(nameof(Others)), Slow]
+    public async Task Data_of_all_other_formats_opens_intact_too(string format)
     {
-        await Data_folders_of_each_format_open_intact(format);
-        await A_backup_of_each_format_is_restored_intact(format);
+        await Released_data_folders_open_intact(format);
+        await A_released_backup_is_restored_intact(format);
     }
 
-    [TheoryWith(Needs.Shell), MemberData(nameof(Formats))]
-    public Task Data_folders_of_each_format_open_intact(string format) => WithFolder(async folder =>
+    [TheoryWith(Needs.Shell), MemberData(nameof(FirstAndLast))]
+    public Task Released_data_folders_open_intact(string format) => WithFolder(async folder =>
     {
         await Succeeds("tar", "-xzf", Released(format, "nodes.tar.gz"), "-C", folder);
         // The group switches to the newest format; at the next start its data migrates to the WAL.
@@ -91,8 +93,8 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
         }
     });
 
-    [Theory, MemberData(nameof(Formats))]
-    public Task A_backup_of_each_format_is_restored_intact(string format) => WithFolder(async folder =>
+    [Theory, MemberData(nameof(FirstAndLast))]
+    public Task A_released_backup_is_restored_intact(string format) => WithFolder(async folder =>
     {
         var data = Path.Combine(folder, "node1");
         var restored = await Hashmap.Run(
@@ -103,9 +105,6 @@ public sealed class ReleasedDataTests(ITestOutputHelper output) : ClusterTest(ou
 
         await HoldsAll(format, client);
     });
-
-    static bool IsPreview(string folder) =>
-        Folders.Any(other => other.StartsWith($"{folder}-", StringComparison.Ordinal));
 
     static ChildProcess Serve(string folder, int node, string cluster, params string[] members) => ChildProcess.Start(
         HashmapProgram.WithArguments(

@@ -60,7 +60,7 @@ public sealed class ScriptTextTests
         script.ShouldBe(run.TraceHash);
     }
 
-    [Theory, InlineData(2), InlineData(3)]
+    [Theory, InlineData(2), InlineData(3), Slow]
     public void The_script_of_a_run_with_upgrades_does_the_same_step_by_step(ulong seed)
     {
         var scenario = Simulate.Defined(cluster => cluster

@@ -40,7 +40,7 @@ public sealed class ShrinkerTests(ITestOutputHelper output)
         result.Run!.Verdict!.Failure.ShouldNotBeNull();
     }
 
-    [Fact]
+    [Fact, Slow]
     public void Faults_that_the_bug_needs_are_kept()
     {
         var (_, plan) = Shrink("no answer");

@@ -125,7 +125,7 @@ public sealed class DiskTableTests
         (await old.Rows().CountAsync()).ShouldBe(3000);
     }
 
-    [Theory, InlineData(true), InlineData(false)]
+    [Theory, InlineData(true), InlineData(false), Slow]
     public async Task A_version_step_renames_or_drops_a_table_in_the_file(bool renames)
     {
         await using var cluster = new LocalCluster(1, more: OnDisk);

@@ -19,7 +19,7 @@ public sealed class OfflineCheckTests
         ("the directory", data => Flip(data, "default/snapshots", "snapshots", _ => 5)),
     ];
 
-    [Theory, InlineData(1), InlineData(2)]
+    [Theory, InlineData(1), InlineData(2), Slow]
     public async Task A_check_finds_each_fault_changes_nothing_and_predicts_the_next_start(int voters)
     {
         await using var cluster = await Stopped(voters);
