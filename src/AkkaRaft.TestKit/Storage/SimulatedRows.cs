@@ -140,9 +140,10 @@ internal sealed class SimulatedRows(SimulatedFolder folder, SimulationRandom ran
 
         public bool TryRewrite(long version)
         {
-            // It has no unused parts. A later read of an earlier version fails the run.
-            File.Tidy(File._versions.Where(known => known.Rows is not null && known.Version >= version)
-                .Select(known => known.Version).ToHashSet(), tables: null);
+            // It has no unused parts. A later read of an earlier version fails the run. The rows of this version may
+            // have been written under an earlier one, as those of an installed snapshot are.
+            File.Tidy(File._versions.Select(known => known.Version).Where(known => known > version)
+                .Append(version).ToHashSet(), tables: null);
             return true;
         }
 

@@ -50,6 +50,24 @@ public sealed class TableRowsTests : IDisposable
         }
     }
 
+    /// <summary>The rows of an installed snapshot are written under version 0.</summary>
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_purge_keeps_the_rows_of_its_version_although_a_later_flush_has_replaced_them(bool isReal)
+    {
+        IDiskFolder folder = isReal
+            ? new DiskFolder(_temp.FullName)
+            : new SimulatedFolder(new SimulationRandom(1, "rows"), run => run());
+        using var file = folder.OpenRows(SnapshotNames.OfTables(1), RowFileMode.Create);
+        foreach (var version in (int[])[0, 90])
+            file.Write(version, [(1, RowOf(7, version))], () => null, failure => failure.ShouldBeNull());
+
+        file.TryRewrite(73).ShouldBeTrue();
+
+        List<Row> page = [];
+        file.Read(1, KeyRange.All, version: 73, most: 10, page);
+        ValueIn(page.ShouldHaveSingleItem()).ShouldBe(0);
+    }
+
     [Fact]
     public void A_queue_does_not_skip_its_removed_rows_again_at_each_read()
     {
