@@ -62,6 +62,28 @@ public sealed class LongQueryTests
         node.Host.ShouldBeSameAs(process);
     }
 
+    /// <summary>The install takes less than a tick, and closes the file that the query reads.</summary>
+    [Fact]
+    public void A_long_query_that_a_snapshot_overtakes_is_told_to_ask_again()
+    {
+        using var group = new PeopleCluster(WithMail, rows: 1, settings: all =>
+            all.WithTableStore(RaftTableStore.Disk).WithSnapshotEntries(5).WithSnapshotTrailingEntries(0));
+        group.Settle();
+        group.Lead(1);
+        var (cluster, read) = (group.Cluster, new SimulatedRead(ReadConsistency.Local, Node: 3));
+        cluster.PartitionNodes([1, 2], [3]);
+        var lagging = cluster.AllNodes[2].View.State!.Log.Last.Index;
+        while (group.Leader.View.State!.Log.Base.Index <= lagging) group.Do(people => people.Counter.Value++);
+        var report = new Report(group.Script(people => people.Rows.Sum(row => row.Key)));
+
+        cluster.Heal();
+        Operation last;
+        do last = group.End(cluster.Query(report, client: 2, read: read));
+        while (cluster.Counters.SnapshotsInstalled == 0);
+
+        last.Error.ShouldNotBeNull().ShouldContain("the node has replaced its state by a snapshot");
+    }
+
     [Fact]
     public void A_slow_ordinary_query_gets_one_warning()
     {

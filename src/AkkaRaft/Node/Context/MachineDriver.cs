@@ -19,6 +19,9 @@ internal sealed class MachineDriver(NodeContext context)
     /// <summary>What the current machine actor is doing.</summary>
     public MachineActivity Activity { get; private set; } = new();
 
+    /// <summary>Rises whenever the state is replaced: by a snapshot, or with the whole machine.</summary>
+    public int Generation { get; private set; }
+
     public bool IsBusy => Activity.Work != MachineWork.None || Activity.Taken != _sent;
 
     /// <summary>Whether it has yet to answer an <see cref="EvaluateMigration"/>, even of a past leadership.</summary>
@@ -62,6 +65,7 @@ internal sealed class MachineDriver(NodeContext context)
         // A replay may produce a different state, so readers must not get the old one.
         Actions = ActionView.Empty;
         (Activity, _sent) = (new MachineActivity(context.Options.Marker), 0);
+        Generation++;
         var machine = context.Children.OpenMachine();
         context.Options.Observer?.MachineOpened(machine);
         machine.Tell(new StartMachine(context.Options.Codec)
@@ -153,6 +157,7 @@ internal sealed class MachineDriver(NodeContext context)
     public void Restore(StoredSnapshot snapshot, TransferId? transfer = null, bool isFromLeader = true)
     {
         ResourceWatch.WarnIfTooLarge(context, snapshot);
+        Generation++;
         Store.Tell(new BeginReading(snapshot, Machine, transfer) { IsAtStart = !isFromLeader });
         Machine.Tell(new RestoreSnapshot(snapshot, Store, context.Options.SnapshotPath)
             { IsFromLeader = isFromLeader });

@@ -12,7 +12,7 @@ internal sealed class LongQueryScheduler(NodeContext context, ActiveNode node, M
     const int Threads = 2;
 
     readonly Queue<RunQuery> _waiting = [];
-    readonly List<(LongRun Run, MachineActivity Machine)> _running = [];
+    readonly List<(LongRun Run, int Generation)> _running = [];
 
     // These have had their reply. Each keeps its place until its handler returns, which bounds the threads.
     readonly List<(LongRun Run, TimeSpan At)> _canceled = [];
@@ -41,24 +41,24 @@ internal sealed class LongQueryScheduler(NodeContext context, ActiveNode node, M
             && _waiting.TryDequeue(out var next))
         {
             if (next.Claim?.TryBegin(now) == false) continue;
-            _running.Add((new LongRun(next), context.Machine.Activity));
+            _running.Add((new LongRun(next), context.Machine.Generation));
             context.Children.Machine.Tell(_running[^1].Run, context.Self);
         }
     }
 
     public void OnAnswered(long readId) => _running.RemoveAll(each => each.Run.Query.ReadId == readId);
 
-    /// <summary>Cancels a run whose caller has left, or whose state is being replaced.</summary>
+    /// <summary>Cancels a run whose caller has left, or whose state has been replaced.</summary>
     /// <returns>Its failure; null if there is no such run.</returns>
     public QueryAnswered? CancelNext(TimeSpan now)
     {
         if (_waiting.Count > 0) _waiting.RemoveAll(query => query.Claim is { IsWithdrawn: true });
-        foreach (var (run, activity) in _running)
+        foreach (var (run, generation) in _running)
         {
             var isLate = now > run.Query.Claim?.ExpiresAt || run.Query.Claim?.IsCanceled == true;
             var why = isLate
                 ? "it did not end within its caller's timeout. Nothing was changed. Pass a longer timeout"
-                : node.State.IsMachineRestoring || activity != context.Machine.Activity
+                : generation != context.Machine.Generation
                 ? "the node has replaced its state by a snapshot. Nothing was changed. Ask again"
                 : null;
             if (why is null) continue;

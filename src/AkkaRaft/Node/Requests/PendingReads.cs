@@ -110,8 +110,14 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     public void OnAnswered(QueriesAnswered batch)
     {
         var now = context.Monotonic;
-        if (batch.IsLong) longQueries.OnAnswered(batch.Answers[0].ReadId);
+        if (batch.IsLong)
+        {
+            // The run may have failed only because a snapshot has closed its file since the last tick.
+            CancelLongQueries(now);
+            longQueries.OnAnswered(batch.Answers[0].ReadId);
+        }
         else scheduler.OnAnswered(batch, now);
+
         if (batch.Warning is { } warning) context.Log.Warning("node {0}: {1}", context.Id, warning);
         if (batch.Answers is [var first, ..] && _pending.Find(first.ReadId) is { } query)
             query.Cost?.OnAnswered(query.BeganAt, now);
@@ -179,7 +185,7 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
         FailNewlyPaused();
         replies.Lent.Expire();
         scheduler.RemoveWithdrawn();
-        while (longQueries.CancelNext(now) is { } failure) OnAnswered(failure);
+        CancelLongQueries(now);
         while (connections.TakeSilent(now) is var (connection, queries))
         {
             var seconds = ClientConnections.SilenceTimeout.TotalSeconds;
@@ -200,6 +206,11 @@ internal sealed class PendingReads(NodeContext context, ActiveNode node, ClientR
     {
         longQueries.CancelAll();
         replies.RefuseAll(_pending);
+    }
+
+    void CancelLongQueries(TimeSpan now)
+    {
+        while (longQueries.CancelNext(now) is { } failure) OnAnswered(failure);
     }
 
     // Another node's build may read the row.
