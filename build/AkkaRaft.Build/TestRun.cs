@@ -81,14 +81,17 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
     {
         // Compiling ahead pays off only for the whole suite.
         Tune(compileNodesAhead: selection.Name is null && selection.Projects.Contains(ProcessTests));
+        if (selection.Needs.HasFlag(Needs.History) && installer.Machine.Missing(Needs.Shell | Needs.History) is null
+            && !await _build.ReleasedPrograms())
+            _results.Fail("the last release does not build");
+
         if (selection is { Part: "unit" } or { Name: not null })
         {
-            await BuildLastRelease(selection);
             await BuildSite(selection, hasLibraries: false);
             await RunWhatBuilds(selection);
             if (_results.IsEmpty) _results.Fail(selection.NoMatch());
         }
-        else if (await BuildEverything(selection))
+        else if (await _build.Everything(selection))
         {
             await BuildSite(selection, hasLibraries: true);
             var phases = PhasesOf([.. selection.Projects.Except([Simulation])]);
@@ -106,22 +109,6 @@ internal sealed class TestRun(Shell shell, Installer installer, TestProgress pro
             await RunWhatBuilds(selection);
             if (_results.Failed == 0) _results.Fail("AkkaRaft.sln does not build");
         }
-    }
-
-    /// <summary>Side by side, because a build leaves a core idle while it restores or compiles the library.</summary>
-    async Task<bool> BuildEverything(TestSelection selection)
-    {
-        var lastRelease = BuildLastRelease(selection);
-        var isBuilt = await _build.Everything(selection);
-        await lastRelease;
-        return isBuilt;
-    }
-
-    async Task BuildLastRelease(TestSelection selection)
-    {
-        if (selection.Needs.HasFlag(Needs.History) && installer.Machine.Missing(Needs.Shell | Needs.History) is null
-            && !await _build.ReleasedPrograms())
-            _results.Fail("the last release does not build");
     }
 
     async Task BuildSite(TestSelection selection, bool hasLibraries)
