@@ -174,6 +174,19 @@ public sealed class ElectionRules
         voter.Term.ShouldBe(4);
     }
 
+    /// <summary>Raft 5.4.1. The voter may have acknowledged the entries that it has lost.</summary>
+    [Theory, InlineData("4/3", false), InlineData("5/3", true)]
+    public void A_voter_under_repair_compares_a_candidate_with_the_log_that_it_had(string candidatesLast, bool granted)
+    {
+        var voter = Core.Recovered(term: 3, log: "1 1 3");
+        voter.State.Repair = new RepairState(new VoteFloor(Entries.Id("5/3")), id: 1);
+
+        voter.Receives(PreVoteRequest(from: 2, term: 3, last: candidatesLast));
+
+        voter.Sent.Select(sent => sent.Message).OfType<VoteReply>().ShouldHaveSingleItem()
+            .Refusal.ShouldBe(granted ? VoteRefusal.None : VoteRefusal.LogBehind);
+    }
+
     /// <summary>Raft 5.1.</summary>
     [Theory, InlineData(RaftRole.Follower), InlineData(RaftRole.PreCandidate), InlineData(RaftRole.Candidate), InlineData(RaftRole.Leader)]
     public void A_later_term_makes_everybody_a_follower(RaftRole role)
