@@ -65,6 +65,29 @@ public sealed class TablesOnDiskTests
     }
 
     [Fact]
+    public void A_snapshot_stays_readable_while_a_peer_gets_it_and_later_flushes_replace_its_rows()
+    {
+        using var cluster = Started(nodes: 3, keepsLog: false, chunkBytes: RowBytes);
+        var away = (cluster.Leader!.Value % 3) + 1;
+        cluster.Crash(away);
+        for (var key = 0; key < 100; key++) cluster.SendUntilDone(new Store(key));
+        cluster.RunFor(5.Seconds());
+        cluster.Restart(away);
+        cluster.RunUntil(new Condition("the transfer has begun", now => now.Counters.SnapshotChunks > 0));
+        var flushes = cluster.Counters.SnapshotsTaken;
+
+        cluster.StallLinks(away, 500.Milliseconds());
+        for (var key = 50; key < 100; key++) cluster.Send(new Store(key));
+        cluster.RunFor(500.Milliseconds());
+
+        cluster.Counters.SnapshotsTaken.ShouldBeGreaterThan(flushes);
+        cluster.Counters.SnapshotsInstalled.ShouldBe(0);
+        cluster.RunUntil(Conditions.Converged);
+        cluster.Counters.Repairs.ShouldBe(0);
+        ((Shelf)cluster.AllNodes[away - 1].Machine!).Items.Count.ShouldBe(100);
+    }
+
+    [Fact]
     public void A_read_error_counts_as_corruption_only_when_it_lasts()
     {
         var now = TimeSpan.Zero;
@@ -156,14 +179,15 @@ public sealed class TablesOnDiskTests
     static SimulatedFolder SnapshotsOf(SimulatedCluster cluster, int node) =>
         cluster.AllNodes[node - 1].Disk.Data.Snapshots(cluster.World.GroupId);
 
-    static SimulatedCluster Started(int nodes, bool keepsLog = true)
+    static SimulatedCluster Started(int nodes, bool keepsLog = true, int? chunkBytes = null)
     {
         var cluster = new SimulatedCluster(1, new ClusterOptions
         {
             Nodes = nodes,
             StateMachine = () => new Shelf(),
             Settings = settings => settings.WithTableStore(RaftTableStore.Disk).WithSnapshotBytes(BufferBytes)
-                .WithSnapshotTrailingEntries(keepsLog ? settings.SnapshotTrailingEntries : 0),
+                .WithSnapshotTrailingEntries(keepsLog ? settings.SnapshotTrailingEntries : 0)
+                .WithSnapshotChunkBytes(chunkBytes ?? settings.SnapshotChunkBytes),
         });
         cluster.Start();
         cluster.RunUntil(Conditions.LeaderElected);

@@ -22,6 +22,12 @@ internal sealed class Core
         _core = new RaftCore(Entries.Node(1), Options, recovered, seed, Time);
     }
 
+    Core(RecoveredState recovered)
+    {
+        Options = new CoreOptions();
+        _core = new RaftCore(Entries.Node(1), Options, recovered, 1, Time);
+    }
+
     /// <summary>Waits until the promise from the node's start is over.</summary>
     Core IsUpForLong()
     {
@@ -81,6 +87,33 @@ internal sealed class Core
         var id = new EntryId(new LogIndex(entries.Count + 1), new Term(ManualRecovery.TermsAhead));
         entries.Add(new ConfigurationEntry(id, Entries.Epoch, new Configuration([members[0]], [members[1]])));
         return new Core(id.Term.Value, null, entries, 3, options, 1).IsUpForLong();
+    }
+
+    /// <summary>A voter of three that has lost its entries between this log and the floor.</summary>
+    public static Core UnderRepair(long term, string log, string floor)
+    {
+        var recovered = new RecoveredState(new Term(term), null, Entries.Voters(3), Entries.Log(log))
+        {
+            Floor = new VoteFloor(Entries.Id(floor)),
+            RepairId = 1,
+        };
+        return new Core(recovered).IsUpForLong();
+    }
+
+    /// <summary>One of three that were restored at entry 5/1. It has met the storages "2a" and "3a".</summary>
+    public static Core Restored()
+    {
+        var last = Entries.Id("5/1");
+        var initialMembers = new Configuration(Entries.Voters(3).Voters) { RecoveryEpoch = 7 };
+        var recovered = new RecoveredState(new Term(1), null, initialMembers, [])
+        {
+            Base = last,
+            Storage = new StorageId("1a"),
+            Snapshot = new StoredSnapshot(new SnapshotMeta(last, initialMembers), 5, 5),
+        };
+        return new Core(recovered).Receives(
+            new InitialMemberSeen(Entries.Node(2), new StorageId("2a")),
+            new InitialMemberSeen(Entries.Node(3), new StorageId("3a"))).IsUpForLong();
     }
 
     /// <summary>All entries of the snapshot are compacted unless <paramref name="compacted"/> says less.</summary>

@@ -78,12 +78,10 @@ public sealed class WhoIsWhoStories
     [Fact, Trait("RaftBug", "B71")]
     public void Restored_initial_members_are_bound_before_anything_is_committed()
     {
-        var node = new RestoredMember();
-
-        var led = node.CampaignUntilVoteOf("2a");
+        var node = RestoredCandidateWithVoteOf("2a");
 
         node.Role.ShouldBe(RaftRole.Leader);
-        led.OfType<AppendToLog>().SelectMany(append => append.Entries).OfType<ConfigurationEntry>()
+        node.Effects.OfType<AppendToLog>().SelectMany(append => append.Entries).OfType<ConfigurationEntry>()
             .ShouldHaveSingleItem().Configuration.Members.ShouldAllBe(member => member.Storage != null);
     }
 
@@ -94,11 +92,7 @@ public sealed class WhoIsWhoStories
     [Fact, Trait("RaftBug", "B71")]
     public void The_vote_of_an_initial_member_that_was_restored_again_does_not_count()
     {
-        var node = new RestoredMember();
-
-        node.CampaignUntilVoteOf("2b");
-
-        node.Role.ShouldBe(RaftRole.Candidate);
+        RestoredCandidateWithVoteOf("2b").Role.ShouldBe(RaftRole.Candidate);
     }
 
     [Theory, Trait("RaftBug", "B71")]
@@ -106,65 +100,21 @@ public sealed class WhoIsWhoStories
     [InlineData("2b", false)]
     public void An_initial_member_that_was_restored_again_gets_no_vote(string storage, bool isGranted)
     {
-        var node = new RestoredMember();
-        node.TimeOut();
+        var node = Core.Restored().TimesOut();
 
-        var effects = node.Step(Messages.VoteRequest(2, 2, "5/1") with { FromStorage = new StorageId(storage) });
-        effects.AddRange(node.Step(Messages.TermDurable(2, isGranted ? 2 : null)));
+        node.Receives(
+            Messages.VoteRequest(2, 2, "5/1") with { FromStorage = new StorageId(storage) },
+            Messages.TermDurable(2, isGranted ? 2 : null));
 
-        effects.OfType<Send>().Select(send => send.Message).OfType<VoteReply>().ShouldHaveSingleItem()
+        node.Sent.Select(sent => sent.Message).OfType<VoteReply>().ShouldHaveSingleItem()
             .Refusal.ShouldBe(isGranted ? VoteRefusal.None : VoteRefusal.NotAdmitted);
     }
 
-    /// <summary>Node 1 of three that were restored from one backup. It has met the storages "2a" and "3a".</summary>
-    sealed class RestoredMember
+    /// <summary>The vote comes from node 2, which has that storage by then.</summary>
+    static Core RestoredCandidateWithVoteOf(string storage)
     {
-        readonly RaftCore _core;
-        TimeSpan _now = TimeSpan.FromSeconds(10);
-
-        public RestoredMember()
-        {
-            var last = new EntryId(new LogIndex(5), new Term(1));
-            var initialMembers = new Configuration(Entries.Voters(3).Voters) { RecoveryEpoch = 7 };
-            var recovered = new RecoveredState(new Term(1), null, initialMembers, [])
-            {
-                Base = last,
-                Storage = new StorageId("1a"),
-                Snapshot = new StoredSnapshot(new SnapshotMeta(last, initialMembers), 5, 5),
-            };
-            _core = new RaftCore(Entries.Node(1), new CoreOptions(), recovered, 1, Now);
-            Step(new InitialMemberSeen(Entries.Node(2), new StorageId("2a")));
-            Step(new InitialMemberSeen(Entries.Node(3), new StorageId("3a")));
-        }
-
-        public RaftRole Role => _core.State.Role;
-
-        Instant Now => new(_now, Entries.Epoch + _now);
-
-        public List<Effect> Step(Input input)
-        {
-            var effects = new Effects();
-            _core.Step(Now, input, effects);
-            return [.. effects.All];
-        }
-
-        public void TimeOut()
-        {
-            while (Role == RaftRole.Follower)
-            {
-                _now += CoreCluster.TickInterval;
-                Step(Tick.Instance);
-            }
-        }
-
-        /// <returns>The effects of the vote of node 2, which has that storage by then.</returns>
-        public List<Effect> CampaignUntilVoteOf(string storage)
-        {
-            TimeOut();
-            Step(Messages.VoteReply(2, 1, ElectionKind.PreVote, _core.State.CampaignRound));
-            Step(Messages.TermDurable(2, 1));
-            var vote = Messages.VoteReply(2, 2, ElectionKind.Vote, _core.State.CampaignRound);
-            return Step(vote with { FromStorage = new StorageId(storage) });
-        }
+        var node = Core.Restored().TimesOut().WinsPreVote().Receives(Messages.TermDurable(2, 1));
+        var vote = Messages.VoteReply(2, 2, ElectionKind.Vote, node.State.CampaignRound);
+        return node.Receives(vote with { FromStorage = new StorageId(storage) });
     }
 }

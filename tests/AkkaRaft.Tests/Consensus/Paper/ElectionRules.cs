@@ -178,8 +178,7 @@ public sealed class ElectionRules
     [Theory, InlineData("4/3", false), InlineData("5/3", true)]
     public void A_voter_under_repair_compares_a_candidate_with_the_log_that_it_had(string candidatesLast, bool granted)
     {
-        var voter = Core.Recovered(term: 3, log: "1 1 3");
-        voter.State.Repair = new RepairState(new VoteFloor(Entries.Id("5/3")), id: 1);
+        var voter = Core.UnderRepair(term: 3, log: "1 1 3", floor: "5/3");
 
         voter.Receives(PreVoteRequest(from: 2, term: 3, last: candidatesLast));
 
