@@ -94,10 +94,10 @@ internal sealed record OwnBar(
     public static OwnBar Template { get; } =
         new("template", "The service template", 5, 3, run => TemplateBar.Measure(run));
 
-    public static IReadOnlyList<OwnBar> All { get; } = [Recovery, Snapshot, Sizes, Tls, Roles, Tables, Transactions,
-        Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay, LargeValues,
-        Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Actor, Workloads, Speed, Watches,
-        Data];
+    /// <summary>In the order of measuring. Those with the README's figures come first.</summary>
+    public static IReadOnlyList<OwnBar> All { get; } = [Workloads, Speed, Recovery, Snapshot, Sizes, Tls, Roles, Tables,
+        Transactions, Actions, Allocations, Coordination, Leases, Persistence, Idle, Groups, FailOver, Kommander, Delay,
+        LargeValues, Template, LargeJournal, Archive, Overload, Tracking, Indexes, Embedded, Actor, Watches, Data];
 
     /// <summary>Numbers of writes in flight; the goal applies to the first.</summary>
     public static int[] AllocationsInFlight => [1000, 100, 1];

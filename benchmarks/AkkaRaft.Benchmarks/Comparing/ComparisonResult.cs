@@ -72,7 +72,12 @@ internal sealed record ComparisonResult(
         Spread.Of([.. ours.Where(mine => theirs.ContainsKey(mine.Key)).Select(mine => mine.Value / theirs[mine.Key])]);
 
     // Virtual machines of one size differ in speed by a factor of two or more, so the number of cores is not enough.
-    static string Processor() => (File.Exists(CpuInfo) ? File.ReadLines(CpuInfo) : [])
-        .FirstOrDefault(line => line.StartsWith("model name", StringComparison.Ordinal))?.Split(':', 2)[^1].Trim()
-        ?? $"{RuntimeInformation.ProcessArchitecture}";
+    // Nor is the name: some hosts give all generations of a processor the same one.
+    static string Processor() => ProcessorField("model name") is { } name
+        ? $"{name}, model {ProcessorField("model")}"
+        : $"{RuntimeInformation.ProcessArchitecture}";
+
+    static string? ProcessorField(string name) => (File.Exists(CpuInfo) ? File.ReadLines(CpuInfo) : [])
+        .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries))
+        .FirstOrDefault(field => field[0] == name)?[^1];
 }
