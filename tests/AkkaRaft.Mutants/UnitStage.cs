@@ -13,6 +13,7 @@ internal sealed class UnitStage(string library) : Stage
     [
         new("FullyQualifiedName~Tests.Consensus&FullyQualifiedName!~Consensus.Properties", ["Consensus"],
             IsTimed: false),
+        new("FullyQualifiedName~Tests.Repository.LocalMessagesTests", ["Consensus"], IsTimed: false),
         new("FullyQualifiedName~Tests.Consensus.Properties", ["Consensus"], IsTimed: false),
         new("FullyQualifiedName~Tests.Client|FullyQualifiedName~Tests.StateMachine", ["Client", "StateMachine"],
             IsTimed: true),
