@@ -25,6 +25,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
     readonly List<NodeCost> _costs = [.. plan.Resumed?.Costs ?? []];
     readonly Dictionary<string, string> _missing = [];
     readonly List<BarResult> _ownBars = [.. plan.Resumed?.OwnBars ?? []];
+    readonly Dictionary<string, string> _machines = plan.Resumed?.Machines.ToDictionary() ?? [];
     IReadOnlyList<FailOverResult> _failOvers = plan.Resumed?.FailOvers ?? [];
     double? _peakOfEtcd;
 
@@ -48,11 +49,13 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
             if (Directory.Exists(plan.Folder)) Directory.Delete(plan.Folder, recursive: true);
         }
 
-        ComparisonResult SoFar() => new(begun, plan, _missing, _results, _floors, _costs, _failOvers, _ownBars);
+        ComparisonResult SoFar() =>
+            new(begun, plan, _missing, _results, _floors, _costs, _failOvers, _ownBars, _machines);
     }
 
     async Task Rounds()
     {
+        _machines[ComparisonResult.RoundsPart] = ComparisonResult.Machine();
         RoundFloors? floors = null;
         var running = new List<RunningContender>();
         try
@@ -220,6 +223,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
 
     async Task<IReadOnlyList<FailOverResult>> FailOvers()
     {
+        _machines[ComparisonResult.FailOverPart] = ComparisonResult.Machine();
         IContender[] some = [.. plan.Contenders.Where(contender =>
             (contender == plan.Contenders[0] || contender is EtcdContender) && !_missing.ContainsKey(contender.Name))
             .Select(contender => FailOver.WithTimeout(contender, FailOver.DefaultTimeout))];
@@ -249,6 +253,7 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
             try
             {
                 say($"feature benchmark {bar.Name}");
+                _machines[bar.Name] = ComparisonResult.Machine();
                 var results = await bar.Run(Path.Combine(plan.Folder, bar.Name), say);
                 _ownBars.AddRange(results);
                 if (results.FirstOrDefault(result => result.IsMissing) is { } missing)

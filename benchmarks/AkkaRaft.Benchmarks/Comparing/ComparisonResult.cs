@@ -8,14 +8,22 @@ using AkkaRaft.Benchmarks.Floors;
 
 namespace AkkaRaft.Benchmarks.Comparing;
 
-/// <summary><c>Missing</c> has reasons. <c>Costs</c> are of our nodes only.</summary>
+/// <summary>
+/// <c>Missing</c> has reasons. <c>Costs</c> are of our nodes only. <c>Machines</c> says where each part was measured:
+/// <see cref="RoundsPart"/>, <see cref="FailOverPart"/>, and each <see cref="OwnBar"/> by its name.
+/// </summary>
 internal sealed record ComparisonResult(
     DateTimeOffset Begun, ComparisonPlan Plan, IReadOnlyDictionary<string, string> Missing,
     IReadOnlyList<Measured> Results, IReadOnlyList<MeasuredFloor> Floors, IReadOnlyList<NodeCost> Costs,
-    IReadOnlyList<FailOverResult> FailOvers, IReadOnlyList<BarResult> OwnBars)
+    IReadOnlyList<FailOverResult> FailOvers, IReadOnlyList<BarResult> OwnBars,
+    IReadOnlyDictionary<string, string> Machines)
 {
     /// <summary>With the client inside the leader's process.</summary>
     public const string Inside = "akkaraft, inside";
+
+    public const string RoundsPart = "rounds";
+
+    public const string FailOverPart = "fail-over";
 
     const string CpuInfo = "/proc/cpuinfo";
 
@@ -41,7 +49,7 @@ internal sealed record ComparisonResult(
         Plan.Rounds,
         WarmUpSeconds = Plan.WarmUp.TotalSeconds,
         MeasuredSeconds = Plan.Measured.TotalSeconds,
-        Machine = Machine(),
+        Machines,
         Plan.SourceHash,
         Bars,
         OwnBars,

@@ -5,7 +5,10 @@ using AkkaRaft.TestSupport;
 
 namespace AkkaRaft.Benchmarks.Comparing;
 
-/// <summary>Reads the finished parts of a full run, so that one failure after hours does not cost them all.</summary>
+/// <summary>
+/// Reads the finished parts of a full run, so that one failure after hours does not cost them all. No figure compares
+/// two parts, so the run may continue on another machine.
+/// </summary>
 internal static class InterruptedRun
 {
     /// <summary>Identifies the measured code. Unlike the commit, it stays the same when the manual changes.</summary>
@@ -21,7 +24,6 @@ internal static class InterruptedRun
         using var json = JsonDocument.Parse(text);
         Require(nameof(plan.SourceHash), plan.SourceHash, "is from other source code");
         Require("Command", command, "is from a run with other options");
-        Require("Machine", ComparisonResult.Machine(), "is from another kind of machine");
         var run = ComparisonResult.FromJson(text, plan);
 
         // Contenders are compared within a round, so one that is missing cannot be measured later by itself.
