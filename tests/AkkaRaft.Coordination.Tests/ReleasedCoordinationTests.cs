@@ -5,7 +5,7 @@ namespace AkkaRaft.Coordination.Tests;
 
 public sealed class ReleasedCoordinationTests
 {
-    [Theory, InlineData("0.3", false), InlineData("0.3", true), InlineData("0.4", false), InlineData("0.4", true)]
+    [Theory, InlineData("0.3", false), InlineData("0.3", true), InlineData("0.4", false), InlineData("0.4", true), Slow]
     [InlineData("0.5", false), InlineData("0.5", true), InlineData("0.6", false), InlineData("0.6", true)]
     public async Task Keys_leases_and_locks_open_intact(string release, bool isRestored)
     {

@@ -133,7 +133,7 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
         ((await Group.NodeOf(_system).GetStatus()).LastEntry.Index - before).ShouldBeLessThan(entities.Count / 2);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Writes_and_snapshots_of_nearly_16_MiB_are_stored_and_larger_ones_are_refused()
     {
         var (entity, large) = (new Entity(_system), RandomNumberGenerator.GetBytes(Largest));
@@ -249,7 +249,7 @@ public sealed class JournalTests(RaftPlugins plugins) : IClassFixture<RaftPlugin
         });
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Snapshots_are_selected_by_lower_bounds_and_across_pages()
     {
         var store = await SnapshotContract.Store.With(plugins, 1, 2);

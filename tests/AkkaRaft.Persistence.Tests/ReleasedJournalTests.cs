@@ -4,7 +4,7 @@ namespace AkkaRaft.Persistence.Tests;
 
 public sealed class ReleasedJournalTests
 {
-    [Theory, InlineData("0.3", false), InlineData("0.3", true), InlineData("0.4", false), InlineData("0.4", true)]
+    [Theory, InlineData("0.3", false), InlineData("0.3", true), InlineData("0.4", false), InlineData("0.4", true), Slow]
     [InlineData("0.5", false), InlineData("0.5", true), InlineData("0.6", false), InlineData("0.6", true)]
     public async Task Events_tags_snapshots_and_deletions_open_intact(string release, bool isRestored)
     {

@@ -9,7 +9,7 @@ public sealed class FrozenLeaderTests(ITestOutputHelper output) : ClusterTest(ou
     static readonly TimeSpan s_threeElectionTimeouts = TimeSpan.FromMilliseconds(3 * 1200);
 
     /// <summary>Thesis 6.4.</summary>
-    [Fact]
+    [Fact, Slow]
     public Task Leader_frozen_for_three_election_timeouts_is_replaced_and_gives_no_stale_answer_when_it_resumes() =>
         Freeze(s_threeElectionTimeouts, []);
 

@@ -6,7 +6,7 @@ public sealed class LeaderKillTests(ITestOutputHelper output) : ClusterTest(outp
     const int WritesBetweenKills = 60;
 
     /// <summary>Raft 5.4.3.</summary>
-    [Fact]
+    [Fact, Slow]
     public Task Leader_killed_again_and_again_under_load_loses_no_acknowledged_write_and_adds_none_twice() =>
         WithCluster(3, async cluster =>
     {

@@ -70,7 +70,7 @@ public sealed class TextTests(ITestOutputHelper output) : ClusterTest(output)
         (await Run(cluster, "keys")).Output.ShouldBe("[]");
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task Value_that_is_typed_at_the_launcher_keeps_its_blanks() => WithCluster(1, async cluster =>
     {
         await cluster.Start(Patience);

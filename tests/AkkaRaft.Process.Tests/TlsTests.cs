@@ -8,7 +8,7 @@ public sealed class TlsTests(ITestOutputHelper output) : ClusterTest(output)
 
     static readonly string s_shipped = RepositoryRoot.PathOf("hocon", "tls.conf");
 
-    [Fact]
+    [Fact, Slow]
     public Task Cluster_over_TLS_serves_and_survives_the_kill_of_its_leader() => WithTls(async (cluster, _) =>
     {
         await cluster.Start(Patience);

@@ -8,7 +8,7 @@ public sealed class RemoteDataTests(RemoteErrorTests.Systems systems) : IClassFi
 {
     public static TheoryData<Type> Types => [.. SampleData.Types];
 
-    [Theory, MemberData(nameof(Types))]
+    [Theory, MemberData(nameof(Types)), Slow]
     public async Task Every_public_data_type_arrives_with_all_its_fields(Type type)
     {
         var value = new SampleData().Of(type);

@@ -95,7 +95,7 @@ public sealed class PaymentTests : HostedTest
         (await _http.GetStringAsync("/ann")).ShouldBe("90");
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("/pay/10/then/outage", 504, "unknown", "90")]
     [InlineData("/pay/10/then/bug", 504, "unknown", "90")]
     [InlineData("/pay/10/then/refusal", 422, "unknown", "90")]

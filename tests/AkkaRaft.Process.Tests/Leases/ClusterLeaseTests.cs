@@ -79,7 +79,7 @@ public sealed class ClusterLeaseTests(ITestOutputHelper output) : ClusterTest(ou
         ShouldHaveHadOneOwnerAtATime(cluster);
     });
 
-    [FactWith(Needs.Shell)]
+    [FactWith(Needs.Shell), Slow]
     public Task An_owner_that_leaves_is_replaced_without_a_downing() => WithFolder(async folder =>
     {
         await using var cluster = new ShopCluster(s_program, 3, folder, fastFailover: true, Times);

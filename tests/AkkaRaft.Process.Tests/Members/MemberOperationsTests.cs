@@ -115,7 +115,7 @@ public sealed class MemberOperationsTests(ITestOutputHelper output) : ClusterTes
         await Statuses.WhenAllAgree(client, cluster);
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task A_cluster_shrinks_to_one_node_and_grows_again() => WithCluster(3, async cluster =>
     {
         await cluster.Start(Patience);

@@ -56,7 +56,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : ClusterTest(outpu
         }
     });
 
-    [Fact]
+    [Fact, Slow]
     public Task A_step_that_crashes_takes_down_one_node_at_a_time_and_only_twice() => WithFolder(async folder =>
     {
         await using var cluster = new PaymentsCluster(folder);

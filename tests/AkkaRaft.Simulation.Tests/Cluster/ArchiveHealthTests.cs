@@ -11,7 +11,7 @@ public sealed class ArchiveHealthTests : IDisposable
 
     SimulatedArchive Archive => _cluster.World.Archive!;
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(nameof(StoreFault.IsEmptied), 0), InlineData(nameof(StoreFault.IsEmptied), 10)]
     [InlineData(nameof(StoreFault.CopyStarts), 0), InlineData(nameof(StoreFault.CopyStarts), 10)]
     [InlineData(nameof(StoreFault.CopyStarts), 200)]
@@ -60,7 +60,7 @@ public sealed class ArchiveHealthTests : IDisposable
         (Archive.Archiver!.Gaps, Backups()).ShouldBe((0, 1));
     }
 
-    [Theory, InlineData(nameof(StoreFault.StopsListing)), InlineData(nameof(StoreFault.DiscardsWrites))]
+    [Theory, InlineData(nameof(StoreFault.StopsListing)), InlineData(nameof(StoreFault.DiscardsWrites)), Slow]
     public void A_store_that_stays_broken_stays_reported_and_is_not_flooded(string fault)
     {
         Begin();

@@ -118,7 +118,7 @@ public sealed class MachineFaultTests
         cluster.AllNodes.ShouldAllBe(node => node.View.Machines == 1);
     }
 
-    [Theory, InlineData(true), InlineData(false)]
+    [Theory, InlineData(true), InlineData(false), Slow]
     public void A_leader_whose_machine_hangs_transfers_leadership_and_is_not_elected_again(bool inQuery)
     {
         using var cluster = Serving(nodes: 5);

@@ -107,7 +107,7 @@ public sealed class OverloadTests
         first.Result!.Error.ShouldBeNull();
     }
 
-    [Theory, InlineData(true, 600, 1000), InlineData(false, 600, 1000), InlineData(false, 20, 200)]
+    [Theory, InlineData(true, 600, 1000), InlineData(false, 600, 1000), InlineData(false, 20, 200), Slow]
     public void Callers_are_served_although_their_timeout_is_short(bool isTransactional, int handler, int timeout)
     {
         using var cluster = Slow(isTransactional);
@@ -202,7 +202,7 @@ public sealed class OverloadTests
         ReportsRun(cluster).ShouldBeLessThanOrEqualTo(reports.Answered + 1);
     }
 
-    [Theory, InlineData(true), InlineData(false)]
+    [Theory, InlineData(true), InlineData(false), Slow]
     public void Too_many_commands_and_too_many_queries_share_the_time(bool isTransactional)
     {
         using var cluster = Slow(isTransactional);
@@ -214,7 +214,7 @@ public sealed class OverloadTests
         reports.Answered.ShouldBeGreaterThan(Seconds * 4 / 10);
     }
 
-    [Theory, InlineData(10), InlineData(200)]
+    [Theory, InlineData(10), InlineData(200), Slow]
     public void A_flood_of_one_query_does_not_starve_another(int perSecond)
     {
         using var cluster = Slow(isTransactional: true);
@@ -225,7 +225,7 @@ public sealed class OverloadTests
         others.Answered.ShouldBe(others.Ended.Count);
     }
 
-    [Theory, InlineData("leader", 1), InlineData("follower", 1), InlineData("any", 2)]
+    [Theory, InlineData("leader", 1), InlineData("follower", 1), InlineData("any", 2), Slow]
     public void Slow_queries_keep_their_rate_at_any_node(string where, int nodes)
     {
         using var cluster = Slow(isTransactional: true);
@@ -255,7 +255,7 @@ public sealed class OverloadTests
         Total(cluster).ShouldBe(Seconds + (20 * Capacity));
     }
 
-    [Theory, InlineData(true), InlineData(false)]
+    [Theory, InlineData(true), InlineData(false), Slow]
     public void No_refused_command_is_applied_although_messages_are_lost_or_late_and_leaders_crash(bool isTransactional)
     {
         using var cluster = Slow(isTransactional);

@@ -47,6 +47,7 @@ public sealed class ReadErrorTests
         cluster.SendUntilDone(new CountAll()).Result!.Output.ShouldBe(2);
     }
 
+    [Slow]
     [Theory, InlineData(1, 0.2, true), InlineData(5, 0.2, true), InlineData(20, 0.2, false), InlineData(8, 0.7, false)]
     public void The_only_voter_outlasts_read_errors_after_write_faults(uint seed, double share, bool hasShortWrites)
     {

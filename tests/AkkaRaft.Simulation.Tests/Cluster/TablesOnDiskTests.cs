@@ -137,7 +137,7 @@ public sealed class TablesOnDiskTests
         AkkaRaft.Storage.SnapshotNames.SlotsIn(SnapshotsOf(cluster, 1)).ShouldBeEmpty();
     }
 
-    [Theory, InlineData(0.0), InlineData(0.2)]
+    [Theory, InlineData(0.0), InlineData(0.2), Slow]
     public void A_switch_to_disk_survives_crashes_and_failed_writes(double failures)
     {
         using var cluster = Switching();

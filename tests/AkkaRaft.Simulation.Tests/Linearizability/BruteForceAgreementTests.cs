@@ -15,7 +15,7 @@ public sealed class BruteForceAgreementTests
         _ => (new RegisterInput.Set(random.Between(1, 3)), false, null),
     });
 
-    [Fact]
+    [Fact, Slow]
     public void Search_agrees_with_the_definition_on_counters() =>
         Compare(CounterModel.Instance, random => random.Between(0, 2) switch
     {

@@ -45,7 +45,7 @@ public sealed class FailedMigrationTests
         group.Cluster.AllNodes[group.Follower - 1].Fitness.ShouldBe(FitnessKind.Rehearsed);
     }
 
-    [Theory, InlineData(false), InlineData(true)]
+    [Theory, InlineData(false), InlineData(true), Slow]
     public void A_step_that_hangs_blocks_only_one_member(bool isDeposed)
     {
         using var group = new Deployment(_ => { }, settings: settings => settings.WithMigrationTimeout(20.Seconds()));

@@ -25,7 +25,7 @@ public sealed class ScriptTextTests
         failure.Facts.LastTrace(50).ShouldBe(expected.LastTrace(50));
     }
 
-    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties")]
+    [Theory, MemberData(nameof(Seeds)), Trait("Category", "Properties"), Slow]
     public void The_script_of_any_run_does_the_same_step_by_step(ulong seed)
     {
         var scenario = Simulate.Defined(cluster => cluster

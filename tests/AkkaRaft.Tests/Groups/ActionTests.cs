@@ -268,7 +268,7 @@ public sealed class ActionTests : IDisposable
                 is { IsOtherCluster: true } error && error.Message.Contains("is named \"tally\""));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Handlers_that_ignore_their_cancellation_do_not_accumulate_without_bound()
     {
         await using var cluster = new LocalCluster(1,

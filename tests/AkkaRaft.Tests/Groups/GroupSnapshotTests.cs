@@ -10,7 +10,7 @@ public sealed class GroupSnapshotTests
         settings.WithSnapshotEntries(50).WithSnapshotTrailingEntries(10).WithSnapshotStoreChunkBytes(7)
             .WithSnapshotChunkBytes(5).WithSnapshotWindowBytes(15);
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_node_starts_from_its_snapshot_and_the_log_after_it()
     {
         await using var cluster = new LocalCluster(1);

@@ -5,7 +5,7 @@ public sealed class StoppedHandlerTests
 {
     static readonly TimeSpan Patience = DeployedGroup.Patience;
 
-    [Fact]
+    [Fact, Slow]
     public async Task Canceling_a_query_or_a_long_query_ends_its_scan()
     {
         using var entered = new SemaphoreSlim(0);

@@ -100,7 +100,7 @@ public sealed class SwitchTests
         (await group.Client.Propose(new Pay(1))).ShouldBe(2);
     }
 
-    [Theory, InlineData("snapshot"), InlineData("backup"), InlineData("recovery")]
+    [Theory, InlineData("snapshot"), InlineData("backup"), InlineData("recovery"), Slow]
     public async Task A_transactional_group_stays_one(string data)
     {
         await using var group = new DeployedGroup(data == "recovery" ? 3 : 1);

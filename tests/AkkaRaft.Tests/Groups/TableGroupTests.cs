@@ -24,7 +24,7 @@ public sealed class TableGroupTests
         (row.Table, row.Key, row.Value).ShouldBe(("accounts", "\"ann\"", "10"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_truncated_or_corrupt_backup_is_refused_and_never_printed_wrong()
     {
         await using var cluster = new LocalCluster(1);

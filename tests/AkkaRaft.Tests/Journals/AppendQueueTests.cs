@@ -2,7 +2,7 @@ namespace AkkaRaft.Tests.Journals;
 
 public sealed class AppendQueueTests
 {
-    [Fact, Trait("Category", "Properties")]
+    [Fact, Trait("Category", "Properties"), Slow]
     public void Batches_of_any_requests_give_the_same_log_as_the_requests() => AppendScript.Gen.Sample(script =>
     {
         const int maxBytes = 900;

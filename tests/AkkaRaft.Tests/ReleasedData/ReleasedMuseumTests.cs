@@ -11,7 +11,7 @@ public sealed class ReleasedMuseumTests
     const string ReleasedCurator = "Ann", TodaysCurator = "Bob";
     const int Exhibits = 10;
 
-    [Theory, InlineData("museum", "memory"), InlineData("museum", "disk")]
+    [Theory, InlineData("museum", "memory"), InlineData("museum", "disk"), Slow]
     [InlineData("museum-0.6", "memory"), InlineData("museum-0.6", "disk")]
     public async Task Indexes_expiry_and_each_stage_of_a_migration_open_intact(string folder, string store)
     {

@@ -52,7 +52,7 @@ public sealed class CombinedSourceTests
         ("a-and-h", Source.Replace("\"a\"", "\"A\"").Replace("\"h\"", "\"H\"")),
     ];
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("", "abcdefghi."), InlineData("a", "_bcdefghi."), InlineData("b", "a_cdefghi.")]
     [InlineData("c", "ab_defghi."), InlineData("d", "abc_efghi."), InlineData("e", "abcd_fghi.")]
     [InlineData("f", "abcde_ghi."), InlineData("g", "abcdef_hi."), InlineData("h", "abcdefg_i.")]

@@ -28,7 +28,7 @@ public sealed class NotesAfterStep : Notes
 /// <summary>How nodes write the log archive through failovers, outages and losses.</summary>
 public sealed class ArchivingTests
 {
-    [Fact]
+    [Fact, Slow]
     public async Task A_new_leader_continues_the_chain_although_the_store_was_down_and_all_took_snapshots()
     {
         await using var group = new ArchivedCluster(3, ArchivedCluster.ShortLog);

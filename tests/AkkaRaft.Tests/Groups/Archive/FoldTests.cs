@@ -24,7 +24,7 @@ public sealed class FoldTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await _group.DisposeAsync();
 
-    [Theory, InlineData("memory"), InlineData("disk")]
+    [Theory, InlineData("memory"), InlineData("disk"), Slow]
     public async Task A_point_by_index_or_time_becomes_a_backup_from_which_a_new_cluster_serves(string store)
     {
         _group.Cluster.Configure($"akka.raft.table-store = {store}");
@@ -150,7 +150,7 @@ public sealed class FoldTests : IAsyncLifetime
             .Failure.ShouldBe(RaftBackupFailure.NotReplayable);
     }
 
-    [Theory, InlineData("deleted"), InlineData("truncated"), InlineData("flipped"), InlineData("replaced")]
+    [Theory, InlineData("deleted"), InlineData("truncated"), InlineData("flipped"), InlineData("replaced"), Slow]
     public async Task An_unusable_segment_gets_an_error_with_the_ranges_and_no_file(string fault)
     {
         await Begin();

@@ -81,7 +81,7 @@ public sealed class RetentionTests : IAsyncLifetime
         (await _group.AccountsAt(At(ann))).ShouldBe("ann=10");
     }
 
-    [Theory, InlineData(true, true), InlineData(true, false), InlineData(false, true)]
+    [Theory, InlineData(true, true), InlineData(true, false), InlineData(false, true), Slow]
     public async Task A_lower_Keep_frees_a_full_folder(bool hasArchive, bool isBackupDue)
     {
         _group.Plan = _group.Plan with { Keep = 7 };
@@ -101,7 +101,7 @@ public sealed class RetentionTests : IAsyncLifetime
         await Eventually.Holds("free space", () => !File.Exists(oldest));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_copy_of_the_disks_deletes_nothing_of_the_original_chain_even_if_that_is_idle()
     {
         await _group.Start<Bank>(1);

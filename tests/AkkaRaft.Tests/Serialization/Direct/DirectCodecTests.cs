@@ -29,7 +29,7 @@ public sealed class DirectCodecTests : CodecTest
         }
     }
 
-    [Theory, MemberData(nameof(Seeds))]
+    [Theory, MemberData(nameof(Seeds)), Slow]
     public void Damaged_json_is_declined_or_read_as_on_the_general_path(int seed)
     {
         var (random, accepted) = (new Random(seed), 0);

@@ -55,7 +55,7 @@ public sealed class AlteredFrameTests
             _ => WithEditedData(first, edits),
         });
 
-    [Fact]
+    [Fact, Slow]
     public void The_filter_never_throws_admits_nothing_forbidden_and_uses_bounded_memory()
     {
         var (control, admitted, denied) = (NewControl(), 0, 0);

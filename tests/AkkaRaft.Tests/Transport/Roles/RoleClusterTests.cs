@@ -273,7 +273,7 @@ public sealed class RoleClusterTests
         ((Piece)await asker.Next()).Bytes!.Bytes.Length.ShouldBe(100);
     }
 
-    [Theory, InlineData("audit"), InlineData("enforce")]
+    [Theory, InlineData("audit"), InlineData("enforce"), Slow]
     public async Task The_deny_list_closes_open_connections_and_refuses_new_ones(string mode)
     {
         await using var cluster = new RoleCluster(1, mode);
