@@ -24,13 +24,11 @@ internal static class ComparingCommands
             { Description = "Continues the run in --output: measures only the parts that are missing or have failed." };
         var kills = new Option<int>("--kills")
             { DefaultValueFactory = _ => 50, Description = "With --full: how often each leader is killed." };
-        var ownBars = new Option<string?>("--own-bars")
-            { Description = "With --full: an earlier comparison.json, whose feature benchmarks are reused." };
         var output = new Option<string>("--output") { DefaultValueFactory = _ => "docs/benchmarks",
             Description = "The folder that gets the table (Markdown), the data (JSON) and plots (SVG)." };
         var folder = FolderOption();
         var command = new Command("compare", "Measures AkkaRaft and its peers side by side, in rounds.")
-            { names, rounds, warmUp, seconds, full, resume, kills, ownBars, output, folder };
+            { names, rounds, warmUp, seconds, full, resume, kills, output, folder };
         command.SetAction(async (parsed, _) =>
         {
             var plan = new ComparisonPlan(Wanted(parsed.GetValue(names)!), OwnFolder(parsed.GetValue(folder)!),
@@ -39,7 +37,6 @@ internal static class ComparingCommands
             {
                 Full = parsed.GetValue(full),
                 Kills = parsed.GetValue(kills),
-                OwnBarsFrom = parsed.GetValue(ownBars),
             };
             var words = parsed.Tokens.Skip(1).Where(token => token.Value != resume.Name)
                 .Select(token => Path.IsPathRooted(token.Value) ? Path.GetFileName(token.Value) : token.Value);

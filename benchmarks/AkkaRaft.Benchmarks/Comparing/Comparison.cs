@@ -241,13 +241,6 @@ internal sealed class Comparison(ComparisonPlan plan, Action<string> say, Func<C
 
     async Task OwnBars(Func<Task> afterEach)
     {
-        if (plan.OwnBarsFrom is { } earlier)
-        {
-            if (_ownBars.Count == 0)
-                _ownBars.AddRange(ComparisonResult.FromJson(await File.ReadAllTextAsync(earlier), plan).OwnBars);
-            return;
-        }
-
         foreach (var bar in OwnBar.All.ExceptBy(_ownBars.Select(result => result.Source), bar => bar.Name))
         {
             try

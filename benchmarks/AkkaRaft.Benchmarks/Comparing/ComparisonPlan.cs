@@ -9,9 +9,6 @@ internal sealed record ComparisonPlan(IReadOnlyList<IContender> Contenders, stri
     /// <summary>Also latency over offered load, fail-over, and <see cref="Bars.OwnBar.All"/>.</summary>
     public bool Full { get; init; }
 
-    /// <summary>A comparison.json whose own bars are reused.</summary>
-    public string? OwnBarsFrom { get; init; }
-
     /// <summary>The parts that were finished before an interruption, and are not measured again.</summary>
     public ComparisonResult? Resumed { get; init; }
 

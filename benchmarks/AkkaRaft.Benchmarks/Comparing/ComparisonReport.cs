@@ -224,7 +224,6 @@ internal sealed class ComparisonReport
     {
         if (_result.OwnBars.Count == 0) return;
         Title("Other measurements");
-        if (_result.Plan.OwnBarsFrom is not null) Paragraph($"These were measured in an earlier run.");
         Paragraph($"""
             Each section is one feature benchmark. A row with *versus* has our median and the other
             side's, then the median of the per-round ratios and their range. [The method](method.md) describes
