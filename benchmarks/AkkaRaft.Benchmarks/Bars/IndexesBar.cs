@@ -104,8 +104,11 @@ internal static class IndexesBar
         for (var step = 1; step <= 2; step++)
         {
             await cluster.Deploy((last + step) % 3, SettingOf(indexing));
+
+            // A small lag proves nothing by itself: the leader still has the node's last answer before its restart.
+            var committed = (await Status(cluster)).CommitIndex;
             await Until(async () => await Status(cluster) is var leader
-                && leader.Peers.All(peer => leader.CommitIndex - peer.Match < 1000));
+                && leader.Peers.All(peer => peer.Match > committed && leader.CommitIndex - peer.Match < 1000));
         }
 
         var restarted = Task.CompletedTask;
