@@ -122,8 +122,8 @@ internal sealed partial class DataRun(OrderCluster cluster, OrderTable table, do
     /// <summary>From the moment at which all rows are due until the last one is removed.</summary>
     public async Task<Timing> Expire()
     {
-        // This import also writes the entries of the expiry.
-        var due = TimeProvider.System.GetUtcNow() + TimeSpan.FromSeconds(2) + (1.75 * ImportTime);
+        // This import also writes the entries of the expiry, and the machine's speed drifts between the two.
+        var due = TimeProvider.System.GetUtcNow() + TimeSpan.FromSeconds(5) + (3.5 * ImportTime);
         await table.Import(Client, due);
         var left = due - TimeProvider.System.GetUtcNow();
         Require(left > TimeSpan.Zero, "rows have expired before all were loaded");
