@@ -39,7 +39,12 @@ public sealed class ReadmeFiguresTests
         var table = Table(Report, "Failover");
 
         Regex.Replace(Readme, @"\s+", " ").ShouldContain($"a median of {Cell(table, "akkaraft", "median, ms")} ms; "
-            + $"etcd needs {Cell(table, "etcd", "median, ms")} ms");
+            + $"etcd needs {Cell(table, "etcd", "median, ms")} ms. But the slowest of "
+            + $"{Cell(table, "akkaraft", "runs")} failovers took {Slowest("akkaraft")} s, "
+            + $"and etcd's {Slowest("etcd")} s");
+
+        double Slowest(string system) =>
+            Math.Round(double.Parse(Cell(table, system, "max, ms"), CultureInfo.InvariantCulture) / 1000);
     }
 
     static string[] BesidePostgreSql(string workload, int inFlight)
